@@ -1,12 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip addr show`: addresses by interface, as iproute2 3.x to 6.x and busybox print them.
+"""Parse the addresses of each interface from `ip addr show` (iproute2 3.x to 6.x, and busybox).
 
-2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc pfifo_fast state UP qlen 1000
-    link/ether 52:54:00:12:34:56 brd ff:ff:ff:ff:ff:ff
-    inet 10.0.0.4/24 brd 10.0.0.255 scope global eth0
-       valid_lft forever preferred_lft forever
-    inet6 fe80::5054:ff:fe12:3456/64 scope link
+Example input:
+    2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc pfifo_fast state UP qlen 1000
+        link/ether 52:54:00:12:34:56 brd ff:ff:ff:ff:ff:ff
+        inet 10.0.0.4/24 brd 10.0.0.255 scope global eth0
+           valid_lft forever preferred_lft forever
+        inet6 fe80::5054:ff:fe12:3456/64 scope link
 """
 
 from __future__ import annotations
@@ -33,14 +34,14 @@ class Address(TypedDict):
 
 _COMMAND = "underlay.ip_addr"
 # Lines that describe the interface rather than its addresses, including the counters of -s.
-_OTHER = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
+_INTERFACE_DETAIL = re.compile(r"\s+(?:link/\S+|valid_lft|altname|alias|[RT]X(?: errors)?:|[0-9][0-9 ]*$|vf [0-9]+|promiscuity)")
 _ADDRESS = re.compile(r"[0-9a-fA-F:.]{2,45}")
 _ADDRESS_BITS = {"inet": 32, "inet6": 128}
 _PREFIX_LENGTH = re.compile(r"[0-9]{1,3}")
 
 
 def parse(text: str) -> Parsed[list[Address]]:
-    """The addresses in the tool's order."""
+    """Parse `ip addr show` into a list of addresses, in the order printed."""
     scan = Scan(text)
     addresses: list[Address] = []
     link: str | None = None  # the interface that indented lines belong to
@@ -50,25 +51,31 @@ def parse(text: str) -> Parsed[list[Address]]:
                 scan.reject(line)
         elif header := ip_link.from_header(line.text):
             link = header["name"]
-        elif link is None or not ip_link.is_broken_off(line.text):
+        elif link is None or not ip_link.is_unindented_continuation(line.text):
             link = None
             scan.reject(line)
     return scan.result(addresses, understood=bool(addresses) or link is not None)
 
 
 def _read_indented(addresses: list[Address], link: str, line: str) -> bool:
-    """Add the address on a line, or skip a detail of the interface. Returns False if the line is neither."""
+    """Parse an indented line below the interface named `link`, and return whether the line was recognised.
+
+    An "inet" or "inet6" line is appended to `addresses`. Lines that describe the interface itself are recognised but ignored.
+    """
     words = line.split()
     if words[0] not in _ADDRESS_BITS:
-        return _OTHER.match(line) is not None or ip_link.is_detail(line)
-    address = _address(link, words)
+        return _INTERFACE_DETAIL.match(line) is not None or ip_link.is_detail(line)
+    address = _parse_address(link, words)
     if address is not None:
         addresses.append(address)
     return address is not None
 
 
-def _address(link: str, words: list[str]) -> Address | None:
-    """Read "inet 10.0.0.4/24 …" or "inet 10.0.0.4 peer 10.0.0.5/32 …", where the prefix is the peer's."""
+def _parse_address(link: str, words: list[str]) -> Address | None:
+    """Parse the words of an address line such as "inet 10.0.0.4/24 scope global", or return None if they are invalid.
+
+    A point-to-point address, "inet 10.0.0.4 peer 10.0.0.5/32 …", has its prefix length on the peer.
+    """
     if len(words) < 2:
         return None
     family, local, *options = words
@@ -83,5 +90,9 @@ def _address(link: str, words: list[str]) -> Address | None:
 
 @subsystem("addresses", [_COMMAND])
 def build(evidence: Evidence) -> list[Address]:
-    """The addresses as `ip addr` lists them. Every host has one, so empty output means unknown."""
+    """List the host's addresses from `ip addr`.
+
+    Raises:
+        Missing: The output is unusable. Every host has an address, so this includes empty output.
+    """
     return evidence.read(_COMMAND, parse, empty_is_known=False)

@@ -1,18 +1,19 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip -s -s -d link show`: interfaces with their flags and counters, as iproute2 3.x to 6.x and busybox print them.
+"""Parse interfaces, their flags and their counters from `ip -s -s -d link show` (iproute2 3.x to 6.x, and busybox).
 
-2: eth0@if348: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master br0 state UP mode DEFAULT group default qlen 1000
-    link/ether 02:99:00:00:00:0f brd ff:ff:ff:ff:ff:ff link-netnsid 0 promiscuity 0  minmtu 68 maxmtu 65535
-    veth addrgenmode eui64 numtxqueues 2 numrxqueues 2
-    RX:  bytes packets errors dropped  missed   mcast
-          8552     112      0       0       0       0
-    RX errors:  length    crc   frame    fifo overrun
-                     0      0       0       0       0
-    TX:  bytes packets errors dropped carrier collsns
-          1006      13      0       0       0       0
+Example input:
+    2: eth0@if348: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master br0 state UP mode DEFAULT group default qlen 1000
+        link/ether 02:99:00:00:00:0f brd ff:ff:ff:ff:ff:ff link-netnsid 0 promiscuity 0  minmtu 68 maxmtu 65535
+        veth addrgenmode eui64 numtxqueues 2 numrxqueues 2
+        RX:  bytes packets errors dropped  missed   mcast
+              8552     112      0       0       0       0
+        RX errors:  length    crc   frame    fifo overrun
+                         0      0       0       0       0
+        TX:  bytes packets errors dropped carrier collsns
+              1006      13      0       0       0       0
 
-`ip addr` describes an interface with the same lines, so ip_addr.py shares their readers.
+`ip addr` describes an interface with the same lines, so ip_addr.py reuses the line parsers of this module.
 """
 
 from __future__ import annotations
@@ -59,8 +60,8 @@ class Link(TypedDict):
     tx_carrier_errors: Annotated[int | None, "Carrier errors since the interface was created (count)."]
 
 
-# Our name for each counter, by its table and column.
-_COLUMN = {
+# The field of Link for each counter, by the table and column in which ip prints it.
+_FIELD_BY_COLUMN = {
     ("RX", "packets"): "rx_packets",
     ("RX", "bytes"): "rx_bytes",
     ("RX", "errors"): "rx_errors",
@@ -81,7 +82,7 @@ _TABLE_WORDS = frozenset(
 )
 
 # Words that start a detail line but are not interface types.
-_DETAIL = frozenset(
+_DETAIL_KEYWORDS = frozenset(
     "addrgenmode alias altname vf prog/xdp prog/xdpgeneric prog/xdpdrv promiscuity bridge_slave bond_slave"
     " openvswitch_slave macvlan_slave team_slave vrf_slave ingress-qos-map egress-qos-map numtxqueues parentbus parentdev"
     " permaddr gso_max_size portname switchid protodown valid_lft query_rss trust link/ether".split()
@@ -93,16 +94,16 @@ _KINDS = frozenset(
 )
 _UDP_TUNNEL_KINDS = ("vxlan", "geneve")
 _WORD = re.compile(r"[a-z][a-z0-9_-]*")
-_ELSEWHERE = re.compile(r"if[0-9]+|NONE")
-# The end of a line about a port of a bond, which iproute2 4.x prints on a line of its own, flush left.
-_BROKEN_OFF = re.compile(r"ad_(?:actor|partner)_oper_port_state [0-9]{1,3} *")
+_NON_LOCAL_PARENT = re.compile(r"if[0-9]+|NONE")
+# iproute2 4.x prints the end of a bond member's details on a separate, unindented line.
+_BOND_PORT_CONTINUATION = re.compile(r"ad_(?:actor|partner)_oper_port_state [0-9]{1,3} *")
 _OPER_STATES = ("UNKNOWN", "NOTPRESENT", "DOWN", "LOWERLAYERDOWN", "TESTING", "DORMANT", "UP")
-_WITH_MAC = ("ether", "loopback", "infiniband")
-_BLANK = blank(Link)
+_LINK_TYPES_WITH_MAC = ("ether", "loopback", "infiniband")
+_BLANK_LINK = blank(Link)
 
 
 def parse(text: str) -> Parsed[list[Link]]:
-    """The interfaces in the tool's order."""
+    """Parse `ip link show` into a list of interfaces, in the order printed."""
     scan = Scan(text)
     reader = _Reader()
     # A truncated line is rejected: "mtu 150" may have been 1500.
@@ -113,16 +114,20 @@ def parse(text: str) -> Parsed[list[Link]]:
 
 
 class _Reader:
-    """Reads interfaces line by line."""
+    """A line-by-line parser that collects the interfaces in `links`."""
 
     def __init__(self) -> None:
         self.links: list[Link] = []
-        self._link: Link | None = None  # the one that indented lines belong to
+        self._link: Link | None = None  # the interface that indented lines belong to
         self._columns: list[str] | None = None  # the names of the counters on the next line
         self._in_virtual_functions = False
 
     def read(self, line: str) -> bool:
-        """Read a non-blank line. Returns False if it is not recognised."""
+        """Parse one non-blank line, and return whether it was recognised.
+
+        An unindented line starts an interface. An indented line is a counter heading ("RX: bytes packets …"), the row of numbers below such
+        a heading, or a detail of the current interface. A "vf" line starts the interface's SR-IOV virtual functions.
+        """
         if not line[0].isspace():
             return self._read_header(line)
         if self._link is None:
@@ -139,7 +144,8 @@ class _Reader:
         return _read_detail(self._link, line)
 
     def _read_header(self, line: str) -> bool:
-        if self._link is not None and is_broken_off(line):
+        """Start a new interface at an unindented line, and return whether the line was recognised."""
+        if self._link is not None and is_unindented_continuation(line):
             return True
         self._link = from_header(line)
         self._columns = None
@@ -150,6 +156,11 @@ class _Reader:
         return True
 
     def _read_counters(self, link: Link, columns: list[str], line: str) -> bool:
+        """Store a row of counters in `link`, and return whether the row has one number per column.
+
+        `columns` names the field for each number, with "" for a number to ignore. Counters of SR-IOV virtual functions are also ignored,
+        because they would overwrite those of the interface.
+        """
         values = maybe_integers(line)
         if values is None or len(values) != len(columns):
             return False
@@ -161,35 +172,41 @@ class _Reader:
 
 
 def _new_link(name: str, index: int | None, flags: list[str]) -> Link:
-    """An interface of which only the flags are known."""
-    return {**_BLANK, "name": name, "index": index, "flags": flags, "admin_up": "UP" in flags, "carrier": _has_carrier(flags)}
+    """Create an interface, deriving `admin_up` and `carrier` from its flags and leaving the remaining fields None."""
+    return {**_BLANK_LINK, "name": name, "index": index, "flags": flags, "admin_up": "UP" in flags, "carrier": _has_carrier(flags)}
 
 
 def _has_carrier(flags: list[str]) -> bool | None:
-    """Whether the interface has a carrier; None while it is administratively down, because the kernel then does not check."""
+    """Return whether the flags show a carrier, or None if the interface is administratively down (the kernel does not check then)."""
     if "LOWER_UP" in flags:
         return True
     return False if "UP" in flags else None
 
 
 def from_header(line: str) -> Link | None:
-    """Read "2: eth0@if348: <UP> mtu 1500 …"; None for any other line."""
+    """Parse an interface's first line, such as "2: eth0@if348: <UP> mtu 1500 …", or return None for any other line.
+
+    The name after "@" becomes `parent`, unless it is NONE or only an index (if348), as for a parent in another namespace.
+    """
     identity, _bracket, rest = line.partition(": <")
     printed_index, _colon, full_name = identity.partition(": ")
     index = maybe_integer(printed_index)
     if index is None or index < 0 or not full_name or " " in full_name:
         return None
-    unnamed = _from_settings(rest)
-    if unnamed is None:
+    unnamed_link = _parse_settings(rest)
+    if unnamed_link is None:
         return None
     name, _at, parent = full_name.partition("@")
-    has_local_parent = parent and not _ELSEWHERE.fullmatch(parent)
-    return {**unnamed, "index": index, "name": name, "parent": parent if has_local_parent else None}
+    has_local_parent = parent and not _NON_LOCAL_PARENT.fullmatch(parent)
+    return {**unnamed_link, "index": index, "name": name, "parent": parent if has_local_parent else None}
 
 
 @memoised
-def _from_settings(text: str) -> Link | None:
-    """An interface without a name, from "UP> mtu 1500 …", which many interfaces have in common."""
+def _parse_settings(text: str) -> Link | None:
+    """Parse the part of a header after "<", such as "UP> mtu 1500 …", into an unnamed interface, or return None without a ">".
+
+    The result is cached because many interfaces have identical settings.
+    """
     flags, bracket, rest = text.partition(">")
     if not bracket:
         return None
@@ -207,24 +224,24 @@ def _from_settings(text: str) -> Link | None:
     return link
 
 
-def is_broken_off(line: str) -> bool:
-    """Whether a line continues the details of the interface above it, although it is not indented."""
-    return _BROKEN_OFF.fullmatch(line) is not None
+def is_unindented_continuation(line: str) -> bool:
+    """Return whether an unindented line continues the previous interface's details, as iproute2 4.x prints them for bond members."""
+    return _BOND_PORT_CONTINUATION.fullmatch(line) is not None
 
 
 def is_detail(line: str) -> bool:
-    """Whether a non-blank line is a detail of an interface."""
+    """Return whether a non-blank line describes an interface, as "link/ether …" and "veth addrgenmode …" do."""
     return _read_detail(_new_link("", None, []), line)
 
 
 def _read_detail(link: Link, line: str) -> bool:
-    """Read a non-blank line below the header. Returns False if it is not a detail."""
+    """Store the MAC address, type or UDP port from an indented line in `link`, and return whether the line was recognised."""
     first_word, *rest = line.split(None, 2)
     if first_word.startswith("link/"):
         if link["mac"] is None and link["kind"] is None:
             _read_link_layer(link, line)
         return True
-    if first_word in _DETAIL or first_word.startswith("prog/"):
+    if first_word in _DETAIL_KEYWORDS or first_word.startswith("prog/"):
         return True
     # Recognise an unlisted type by the text that follows every type, or by being alone on its line (3.x).
     looks_like_type = not rest or " addrgenmode " in line or " numtxqueues " in line
@@ -237,26 +254,32 @@ def _read_detail(link: Link, line: str) -> bool:
 
 
 def _read_link_layer(link: Link, line: str) -> None:
-    """Read "link/ether 02:99:00:00:00:0f brd …"."""
+    """Store the MAC address and link type from a line such as "link/ether 02:99:00:00:00:0f brd …" in `link`."""
     first_word, *rest = line.split(None, 2)
     link_type = first_word[len("link/") :]
-    if rest and link_type in _WITH_MAC:
+    if rest and link_type in _LINK_TYPES_WITH_MAC:
         link["mac"] = rest[0].lower()
-    # "promiscuity" is only printed with -d, as is the line with the type.
+    # Bridges, veths and the like also show "ether". Trust it only in the output of -d (recognised by "promiscuity"), where a later line
+    # gives their real type.
     if link_type != "ether" or " promiscuity " in line:
         link["kind"] = link_type
 
 
 def _destination_port(words: list[str]) -> int | None:
+    """Return the number after "dstport" in the details of a VXLAN or Geneve device, or None if there is none."""
     word_after = dict(zip(words, words[1:]))
     return maybe_integer(word_after.get("dstport", ""))
 
 
 @memoised
 def _counter_columns(line: str) -> list[str] | None:
-    """Our names for the columns of "    RX: bytes  packets …", with "" for those we don't keep; None for any other line."""
+    """Translate a counter heading such as "RX: bytes packets …" into field names of Link.
+
+    Returns:
+        One name per column, with "" for a counter that is not kept, or None if the line is not a counter heading.
+    """
     table, _colon, rest = line.strip().partition(":")
     columns = rest.split()
     if table not in _TABLES or not columns or not _TABLE_WORDS.issuperset(columns):
         return None
-    return [_COLUMN.get((table, column), "") for column in columns]
+    return [_FIELD_BY_COLUMN.get((table, column), "") for column in columns]

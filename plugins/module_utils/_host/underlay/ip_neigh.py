@@ -1,10 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ip -4 neigh show`: the neighbour table, as iproute2 3.x to 6.x and busybox print it.
+"""Parse the neighbour table from `ip -4 neigh show` (iproute2 3.x to 6.x, and busybox).
 
-10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE
-10.0.0.9 dev eth0  FAILED
-10.0.0.200 proxy
+Example input:
+    10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE
+    10.0.0.9 dev eth0  FAILED
+    10.0.0.200 proxy
 """
 
 from __future__ import annotations
@@ -33,11 +34,15 @@ _ADDRESS = re.compile(r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F]{0,4}:[0-9a-fA-
 
 
 def parse(text: str) -> Parsed[list[Neighbour]]:
-    """The entries in the tool's order."""
-    return each_line(text, _neighbour)
+    """Parse `ip neigh show` into a list of entries, in the order printed."""
+    return each_line(text, _parse_neighbour)
 
 
-def _neighbour(line: str) -> Neighbour | None:
+def _parse_neighbour(line: str) -> Neighbour | None:
+    """Parse a line such as "10.0.0.1 dev eth0 lladdr 52:54:00:aa:bb:cc REACHABLE", or return None if it is not an entry.
+
+    An entry is an address followed by a device, a state, or just the word "proxy".
+    """
     address, *words = line.split()
     if not _ADDRESS.fullmatch(address):
         return None
@@ -51,5 +56,9 @@ def _neighbour(line: str) -> Neighbour | None:
 
 @subsystem("neighbours", [_COMMAND])
 def build(evidence: Evidence) -> list[Neighbour]:
-    """The entries as `ip neigh` lists them. An empty table is a valid result."""
+    """List the host's neighbour table, which may be empty.
+
+    Raises:
+        Missing: `ip neigh` gave no usable output.
+    """
     return evidence.read(_COMMAND, parse)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""IPsec policies."""
+"""Parse the kernel's IPsec policies, which determine the traffic that it encrypts or blocks."""
 
 from __future__ import annotations
 
@@ -35,27 +35,27 @@ _DETAIL = re.compile(r"(?:proto|level|enc-mask|security|crypto|lifetime|limit:|e
 
 
 def parse_ip_xfrm(text: str) -> Parsed[list[Policy]]:
-    """`ip xfrm policy list`: which traffic the kernel encrypts or blocks.
+    """Parse `ip xfrm policy list` into a list of policies, in the order printed.
 
-    src 172.16.0.11/32 dst 172.16.0.0/24 proto udp dport 6677
-        dir out priority 0 ptype main
-        tmpl src 0.0.0.0 dst 0.0.0.0
-            proto esp reqid 1 mode transport
-
-    Returns the policies in the tool's order.
+    Example input:
+        src 172.16.0.11/32 dst 172.16.0.0/24 proto udp dport 6677
+            dir out priority 0 ptype main
+            tmpl src 0.0.0.0 dst 0.0.0.0
+                proto esp reqid 1 mode transport
     """
     scan = Scan(text)
     policies: list[Policy] = []
     for line, stripped in scan.complete_lines():
         selector = _SELECTOR.fullmatch(stripped)
         if selector:
-            policies.append(_policy(selector))
+            policies.append(_new_policy(selector))
         elif not policies or not _read_detail(policies[-1], stripped):
             scan.reject(line)
     return scan.result(policies, understood=bool(policies))
 
 
-def _policy(selector: re.Match[str]) -> Policy:
+def _new_policy(selector: re.Match[str]) -> Policy:
+    """Create a policy from its "src … dst …" line, with defaults for the direction, priority and action that later lines set."""
     source, destination, protocol, source_port, port, rest = selector.groups()
     return Policy(
         source=source,
@@ -70,7 +70,11 @@ def _policy(selector: re.Match[str]) -> Policy:
 
 
 def _read_detail(policy: Policy, line: str) -> bool:
-    """Read a line below a policy's selector. Returns False if the line is not recognised."""
+    """Update a policy from one of the lines below its selector, and return whether the line was recognised.
+
+    A template ("tmpl") means that IPsec is applied, unless the policy blocks the traffic. A mark or an interface ID narrows the policy to
+    only some of the packets that its selector matches.
+    """
     if heading := _DIRECTION.fullmatch(line):
         policy["direction"], blocks, priority = heading.groups()
         policy["priority"] = int(priority)
@@ -88,6 +92,13 @@ def _read_detail(policy: Policy, line: str) -> bool:
 
 @subsystem("ipsec", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> list[Policy]:
-    """The policies for traffic, without those by which a key exchange daemon exempts its own sockets."""
+    """List the host's IPsec policies.
+
+    Per-socket policies, which have no direction, are left out: key exchange daemons use them to exempt their own traffic.
+
+    Raises:
+        NotApplicable: The command was not run on this host.
+        Missing: The command gave no usable output.
+    """
     evidence.require_command(_COMMAND)
     return [policy for policy in evidence.read(_COMMAND, parse_ip_xfrm) if policy["direction"]]

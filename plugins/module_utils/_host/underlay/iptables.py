@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules of iptables, from iptables-save or, where that is missing, from `iptables -L`."""
+"""Parse iptables rules from `iptables-save`, or from `iptables -L` where that is missing."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .packet_filter import Chain, Match, Rule, match, new_rule
 
 
 class PacketFilter(TypedDict):
-    """`loaded` is False if the table is not loaded. `hidden` quotes the tool's warning about rules that it cannot show."""
+    """An iptables rule set. `loaded` is False if the table is not loaded; `hidden` quotes a warning about rules that are not shown."""
 
     loaded: bool
     hidden: str | None
@@ -24,11 +24,11 @@ class PacketFilter(TypedDict):
 
 
 _NOT_LOADED = "is not loaded"
-_HIDDEN = ("legacy tables present", "is incompatible, use")
+_HIDDEN_RULES_WARNINGS = ("legacy tables present", "is incompatible, use")
 _COUNTERS = re.compile(r"\[([0-9]{1,20}):([0-9]{1,20})\]")
 _TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|\S+')
 _PORTS = re.compile(r"[0-9]{1,5}(?::[0-9]{1,5})?")
-_MAX_LENGTH = 8192
+_MAX_LINE_LENGTH = 8192
 
 _PRIORITIES = {"raw": -300, "mangle": -150, "nat": -100, "filter": 0, "security": 50}
 _HOOKS = frozenset(["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"])
@@ -60,15 +60,15 @@ _FIELDS: dict[str, str] = {
     "--mark": "mark",
     "--icmp-type": "icmp_type",
 }
-# Options without a value.
+# Options without a value, and the (field, values) that each one matches.
 _FLAGS: dict[str, tuple[str, list[str]]] = {
     "--syn": ("flags", ["SYN/FIN,SYN,RST,ACK"]),
     "-f": ("fragment", ["yes"]),
     "--physdev-is-bridged": ("bridge_port", ["+"]),
     "--physdev-is-in": ("bridge_port", ["+"]),
 }
-# Matches whose options are in the tables above. Others (set, limit, recent, …) may hold or not.
-_PLAIN_MATCHES = frozenset("tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark".split())
+# Match extensions whose options are in the tables above. Others (set, limit, recent, …) cannot be evaluated.
+_SUPPORTED_EXTENSIONS = frozenset("tcp udp sctp dccp icmp multiport state conntrack comment iprange addrtype pkttype physdev mark".split())
 _TARGET_OPTIONS = ("--to-destination", "--to-ports", "--set-xmark", "--set-mark", "--notrack")
 
 
@@ -78,56 +78,64 @@ class _Counters(NamedTuple):
 
 
 def parse_iptables_save(text: str) -> Parsed[PacketFilter]:
-    """`iptables-save -c`: chains and rules of all tables with their counters; also without counters, and `iptables -S`.
+    """Parse `iptables-save` (with or without -c) or `iptables -S`.
 
-    *filter
-    :INPUT DROP [12:3456]
-    [7:420] -A INPUT -p udp -m udp --dport 6677 -j ACCEPT
-    COMMIT
+    Example input:
+        *filter
+        :INPUT DROP [12:3456]
+        [7:420] -A INPUT -p udp -m udp --dport 6677 -j ACCEPT
+        COMMIT
 
-    Chains outside the filter table are prefixed with their table ("nat PREROUTING").
-
-    Returns chains and rules of all tables in the tool's order.
+    Returns:
+        The chains and rules of all tables, in the order printed. Chains outside the filter table are prefixed with their table, as in "nat
+        PREROUTING".
     """
     scan = Scan(text)
-    data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
+    ruleset = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
     table = "filter"
     understood = False
     for line, stripped in scan.complete_lines():
-        if len(stripped) > _MAX_LENGTH:
+        if len(stripped) > _MAX_LINE_LENGTH:
             scan.reject(line)
             continue
         if stripped.startswith("*") and len(stripped.split()) == 1:
             table = stripped[1:]
         elif stripped.startswith("#"):
-            _read_comment(data, stripped)
-        elif stripped != "COMMIT" and not _add_chain_or_rule(data, table, stripped):
+            _read_comment(ruleset, stripped)
+        elif stripped != "COMMIT" and not _add_chain_or_rule(ruleset, table, stripped):
             scan.reject(line)
             continue
         understood = True
-    _qualify_jump_targets(data)
-    return scan.result(data, understood)
+    _qualify_jump_targets(ruleset)
+    return scan.result(ruleset, understood)
 
 
-def _read_comment(data: PacketFilter, comment: str) -> None:
+def _read_comment(ruleset: PacketFilter, comment: str) -> None:
+    """Update the rule set if a "#" line reports that the table is not loaded, or that iptables cannot show some rules."""
     if comment.endswith(_NOT_LOADED):
-        data["loaded"] = False
-    if any(warning in comment for warning in _HIDDEN):
-        data["hidden"] = comment.lstrip("# ")[:200]
+        ruleset["loaded"] = False
+    if any(warning in comment for warning in _HIDDEN_RULES_WARNINGS):
+        ruleset["hidden"] = comment.lstrip("# ")[:200]
 
 
-def _qualify_jump_targets(data: PacketFilter) -> None:
-    """Prefix targets with their table if they are chains. This needs all chains to be known."""
-    chain_names = {chain["name"] for chain in data["chains"]}
-    for rule in data["rules"]:
+def _qualify_jump_targets(ruleset: PacketFilter) -> None:
+    """Prefix each target that is a chain with its table, so that it equals the chain's name: "DOCKER" becomes "nat DOCKER".
+
+    This runs after parsing, because only the full list of chains distinguishes a chain from a built-in target.
+    """
+    chain_names = {chain["name"] for chain in ruleset["chains"]}
+    for rule in ruleset["rules"]:
         table = rule["chain"].rpartition(" ")[0]
         qualified = f"{table} {rule['target']}"
         if qualified in chain_names:
             rule["target"] = qualified
 
 
-def _add_chain_or_rule(data: PacketFilter, table: str, line: str) -> bool:
-    """Add the chain or rule on a line. Returns False if it is neither."""
+def _add_chain_or_rule(ruleset: PacketFilter, table: str, line: str) -> bool:
+    """Add the chain or rule on a line to the rule set, and return whether the line was recognised.
+
+    A rule reads "-A INPUT …". A chain reads ":INPUT DROP [12:3456]" in iptables-save, and "-P INPUT DROP" or "-N NAME" in iptables -S.
+    """
     words = _TOKEN.findall(line) if '"' in line else line.split()
     counters, words = _split_counters(words)
     if len(words) < 2:
@@ -138,23 +146,23 @@ def _add_chain_or_rule(data: PacketFilter, table: str, line: str) -> bool:
         rule = new_rule(_qualified_name(table, chain), line)
         rule["packets"], rule["bytes"] = counters
         _read_options(rule, options)
-        data["rules"].append(rule)
+        ruleset["rules"].append(rule)
     elif command.startswith(":"):
         policy, *rest = arguments
         counters, _rest = _split_counters(rest)
-        data["chains"].append(_new_chain(table, command[1:], policy, *counters))
+        ruleset["chains"].append(_new_chain(table, command[1:], policy, *counters))
     elif command == "-P" and len(arguments) >= 2:
         name, policy = arguments[:2]
-        data["chains"].append(_new_chain(table, name, policy, *counters))
+        ruleset["chains"].append(_new_chain(table, name, policy, *counters))
     elif command == "-N" and len(arguments) == 1:
-        data["chains"].append(_new_chain(table, arguments[0], "-", None, None))
+        ruleset["chains"].append(_new_chain(table, arguments[0], "-", None, None))
     else:
         return False
     return True
 
 
-def _new_chain(table: str, name: str, policy: str, packets: int | None, size: int | None) -> Chain:
-    """Build a Chain. Only built-in chains have a hook and a priority."""
+def _new_chain(table: str, name: str, policy: str, packets: int | None, byte_count: int | None) -> Chain:
+    """Create a chain with its policy's counters. Only built-in chains get a netfilter hook and a priority."""
     builtin = name in _HOOKS_OF_TABLE.get(table, _HOOKS)
     return Chain(
         name=_qualified_name(table, name),
@@ -162,18 +170,21 @@ def _new_chain(table: str, name: str, policy: str, packets: int | None, size: in
         priority=_PRIORITIES.get(table, 0) if builtin else None,
         policy=policy if policy in ("ACCEPT", "DROP", "QUEUE", "RETURN") else None,
         packets=packets,
-        bytes=size,
+        bytes=byte_count,
         links=[],
     )
 
 
 def _qualified_name(table: str, name: str) -> str:
-    """A chain's name, prefixed with its table unless that is filter."""
+    """Return a chain's name prefixed with its table, as in "nat PREROUTING". The filter table gets no prefix."""
     return name if table == "filter" else f"{table} {name}"
 
 
 def _split_counters(words: list[str]) -> tuple[_Counters, list[str]]:
-    """Split a rule into its counters ("[8:576]" from iptables-save -c, "-c 8 576" from iptables -vS) and the other words."""
+    """Return the packet and byte counters among a line's words (both None if absent), and the remaining words.
+
+    `iptables-save -c` prints them first, as "[8:576]". `iptables -vS` prints them as the option "-c 8 576".
+    """
     bracketed = _COUNTERS.fullmatch(words[0]) if words else None
     if bracketed:
         return _Counters(*map(int, bracketed.groups())), words[1:]
@@ -186,7 +197,7 @@ def _split_counters(words: list[str]) -> tuple[_Counters, list[str]]:
 
 
 def _read_options(rule: Rule, words: list[str]) -> None:
-    """Fill in a rule's matches and target."""
+    """Fill in a rule's matches and target from the words after "-A CHAIN", such as "! -i lo -p udp --dport 6677 -j ACCEPT"."""
     index = 0
     while index < len(words):
         negated = words[index] == "!"
@@ -204,12 +215,12 @@ def _read_options(rule: Rule, words: list[str]) -> None:
             rule["goto"] = option == "-g"
             rule["option"] = _target_option(words[index:])
             break
-        if option == "-m" and value not in _PLAIN_MATCHES:
+        if option == "-m" and value not in _SUPPORTED_EXTENSIONS:
             end = _end_of_extension(words, index + 1)
             rule["matches"].append(_extension_match(value, words[index:end]))
             index = end
             continue
-        condition = _condition(option, value, _word_at(words, index + 1))
+        condition = _option_match(option, value, _word_at(words, index + 1))
         if condition is not None:
             rule["matches"].append({**condition, "negated": negated})
         index += _value_count(option, value)
@@ -220,7 +231,7 @@ def _word_at(words: Sequence[str], index: int) -> str:
 
 
 def _target_option(words: Sequence[str]) -> str | None:
-    """The redirect target or the mark, from the words after -j."""
+    """Return the redirect destination or the mark from the words after -j, or None if the target has no option of interest."""
     for index, word in enumerate(words):
         if word in _TARGET_OPTIONS:
             return _word_at(words, index + 1)
@@ -228,14 +239,17 @@ def _target_option(words: Sequence[str]) -> str | None:
 
 
 def _end_of_extension(words: Sequence[str], index: int) -> int:
-    """The index after the options of a match extension."""
+    """Return the index at which a match extension's options end: that of the next -m, -j or -g, or the end of the rule."""
     while index < len(words) and words[index] not in ("-m", "-j", "-g"):
         index += 1
     return index
 
 
 def _extension_match(name: str, options: Sequence[str]) -> Match:
-    """The condition for "-m NAME". Only rpfilter is understood; any other gets the field None, which means that it may or may not hold."""
+    """Return the condition for a match extension "-m NAME" whose options are not parsed one by one.
+
+    Only rpfilter is understood. Any other extension gets the field None, which means that it cannot be evaluated.
+    """
     if name != "rpfilter":
         return match(None, [name])
     route = "missing" if "--invert" in options else "exists"
@@ -243,7 +257,7 @@ def _extension_match(name: str, options: Sequence[str]) -> Match:
 
 
 def _value_count(option: str, next_word: str) -> int:
-    """How many values follow an option."""
+    """Return how many values follow an iptables option. An unknown option is assumed to take one, unless another option comes next."""
     if option in _FLAGS or option.startswith("--limit-iface"):
         return 0
     if option == "--tcp-flags":
@@ -253,8 +267,16 @@ def _value_count(option: str, next_word: str) -> int:
     return 0 if next_word.startswith("-") else 1
 
 
-def _condition(option: str, value: str, second_value: str) -> Match | None:
-    """The condition that an option states; None if it does not restrict the rule."""
+def _option_match(option: str, value: str, second_value: str) -> Match | None:
+    """Convert an iptables option into a condition, or return None if the option does not restrict the rule.
+
+    An unknown option gives a condition with the field None, which means that it cannot be evaluated.
+
+    Args:
+        option: The option, such as "--dport".
+        value: The word after the option; empty at the end of the rule.
+        second_value: The word after `value`. Only "--tcp-flags MASK FLAGS" uses it.
+    """
     if option in ("-m", "--comment") or option.startswith("--limit-iface"):
         return None
     if option in _FLAGS:
@@ -273,6 +295,7 @@ def _condition(option: str, value: str, second_value: str) -> Match | None:
 
 
 def _port_match(field: str, ports: list[str]) -> Match:
+    """Return a condition on ports, rewriting "1:1023" as "1-1023". Service names cannot be evaluated, so they give the field None."""
     are_numeric = all(map(_PORTS.fullmatch, ports))
     return match(field if are_numeric else None, [port.replace(":", "-") for port in ports])
 
@@ -299,7 +322,7 @@ _EXTENSIONS = re.compile(
 class _Row(NamedTuple):
     """A rule, split into its columns."""
 
-    columns: dict[str, str]  # those before the source, by heading
+    columns: dict[str, str]  # the values to the left of the source address, by column name
     source: str
     destination: str
     extensions: str  # the rest of the line, without comments
@@ -307,42 +330,46 @@ class _Row(NamedTuple):
 
 
 def parse_iptables_list(text: str) -> Parsed[PacketFilter]:
-    """`iptables -L -n -v`: chains and rules with their counters; also without -v, and with -x or --line-numbers.
+    """Parse `iptables -L -n`, with or without -v, -x and --line-numbers.
 
-    Chain INPUT (policy DROP 12 packets, 3456 bytes)
-     pkts bytes target     prot opt in     out     source               destination
-        7   420 ACCEPT     udp  --  *      *       0.0.0.0/0            0.0.0.0/0            udp dpt:6677
+    Example input:
+        Chain INPUT (policy DROP 12 packets, 3456 bytes)
+         pkts bytes target     prot opt in     out     source               destination
+            7   420 ACCEPT     udp  --  *      *       0.0.0.0/0            0.0.0.0/0            udp dpt:6677
 
     Without -v, interfaces are not printed, so every rule's matches are incomplete. Without -x, large counters are rounded (12K), including
     policy counters.
 
-    Returns chains and rules of the one table that was listed, which is called filter here.
+    Returns:
+        The chains and rules of the listed table, which is assumed to be the filter table.
     """
     scan = Scan(text)
-    data = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
+    ruleset = PacketFilter(loaded=True, hidden=None, chains=[], rules=[])
     heading: list[str] = []
     for line, stripped in nonblank(text):
         chain = _CHAIN.fullmatch(stripped)
         words = stripped.split()
         if chain and line.terminated:
-            name, policy, packets, size = chain.groups("")
-            data["chains"].append(_new_chain("filter", name, policy, _count(packets), _count(size)))
+            name, policy, packets, byte_count = chain.groups("")
+            ruleset["chains"].append(_new_chain("filter", name, policy, _parse_counter(packets), _parse_counter(byte_count)))
             heading = []
         elif _is_heading(words):
             heading = words
         elif stripped.startswith("#"):
             if "legacy tables present" in stripped:
-                data["hidden"] = stripped.lstrip("# ")[:200]
-        elif not line.terminated or not _add_listed_rule(data, heading, stripped):
+                ruleset["hidden"] = stripped.lstrip("# ")[:200]
+        elif not line.terminated or not _add_listed_rule(ruleset, heading, stripped):
             scan.reject(line)
-    return scan.result(data, understood=bool(data["chains"]))
+    return scan.result(ruleset, understood=bool(ruleset["chains"]))
 
 
 def _is_heading(words: list[str]) -> bool:
+    """Return whether the words are the column headings that `iptables -L` prints for each chain."""
     return "target" in words[:4] and "prot" in words and "source" in words
 
 
-def _count(text: str) -> int | None:
+def _parse_counter(text: str) -> int | None:
+    """Parse a counter such as "420" or "12K" (12000), or return None if the text is not a counter."""
     counter = _ROUNDED_COUNTER.fullmatch(text)
     if counter is None:
         return None
@@ -350,42 +377,47 @@ def _count(text: str) -> int | None:
     return int(digits) * _UNITS[unit]
 
 
-def _add_listed_rule(data: PacketFilter, heading: list[str], line: str) -> bool:
-    """Add a rule to the latest chain. Returns False if the line is not a rule."""
-    if not data["chains"] or not heading or len(line) > _MAX_LENGTH:
+def _add_listed_rule(ruleset: PacketFilter, heading: list[str], line: str) -> bool:
+    """Add a row of `iptables -L` to the most recent chain, and return whether it is a valid rule. `heading` has the column names."""
+    if not ruleset["chains"] or not heading or len(line) > _MAX_LINE_LENGTH:
         return False
     row = _split_row(heading, line)
     if row is None:
         return False
-    rule = new_rule(data["chains"][-1]["name"], row.text)
+    rule = new_rule(ruleset["chains"][-1]["name"], row.text)
     rule["target"] = row.columns.get("target")
     rule["goto"] = "[goto]" in row.extensions
-    rule["packets"] = _count(row.columns.get("pkts", ""))
-    rule["bytes"] = _count(row.columns.get("bytes", ""))
+    rule["packets"] = _parse_counter(row.columns.get("pkts", ""))
+    rule["bytes"] = _parse_counter(row.columns.get("bytes", ""))
     rule["matches"] = _listed_matches(row)
-    data["rules"].append(rule)
+    ruleset["rules"].append(rule)
     return True
 
 
 def _split_row(heading: list[str], line: str) -> _Row | None:
-    """Split a rule by the columns of the heading; None if it does not fit them."""
+    """Split a row of `iptables -L` into the columns named in `heading`, or return None if the row does not fit them."""
     names = heading[: heading.index("source")]
     words = list(map(_numeric_network, line.split()))
     source_index = _find_source(words, len(names))
     if source_index is None or source_index + 1 >= len(words):
         return None
     if source_index < len(names):
+        # The target column is blank in a rule that only counts.
         names = [name for name in names if name != "target"]
     columns = dict(zip(names, words))
     source, destination = words[source_index : source_index + 2]
-    if not _is_address(destination) or _count(columns.get("pkts", "0")) is None:
+    if not _is_address(destination) or _parse_counter(columns.get("pkts", "0")) is None:
         return None
     extensions = "".join(line.split(None, source_index + 2)[source_index + 2 :])
     return _Row(columns, source, destination, _COMMENT.sub("", extensions), " ".join(words))
 
 
 def _find_source(words: list[str], column: int) -> int | None:
-    """The index of the source address. It comes one word early in a rule that only counts, whose target is empty."""
+    """Return the index of the source address in a row of `iptables -L`, or None if it is not found.
+
+    `column` is the index of "source" in the heading. The address comes one word earlier in a rule that only counts, because its target
+    column is blank.
+    """
     for index in range(max(column - 1, 0), min(column + 1, len(words))):
         if _is_address(words[index]):
             return index
@@ -393,6 +425,7 @@ def _find_source(words: list[str], column: int) -> int | None:
 
 
 def _listed_matches(row: _Row) -> list[Match]:
+    """Return the conditions in a row of `iptables -L`, leaving out wildcards. Conditions that cannot be evaluated have the field None."""
     values = {
         "protocol": row.columns.get("prot"),
         "source": row.source,
@@ -404,22 +437,27 @@ def _listed_matches(row: _Row) -> list[Match]:
     for field, value in values.items():
         if value and value.lstrip("!") not in _ANY:
             matches.append(match(field, [value.lstrip("!")], negated=value.startswith("!")))
-    if row.columns.get("opt", "--") != "--":
+    if row.columns.get("opt", "--") != "--":  # this column shows the -f option
         matches.append(match("fragment", ["yes"]))
     if "in" not in row.columns:
+        # Without -v, the rule may be limited to an interface that is not shown.
         matches.append(match(None, ["interface"]))
     extensions = [extension for extension in _EXTENSIONS.findall(row.extensions) if not _TARGET_OPTION.match(extension)]
     return matches + list(map(_listed_extension_match, extensions))
 
 
 def _numeric_network(word: str) -> str:
-    """Replace a name from /etc/networks, which the tool prints without -n, with its number."""
+    """Replace a name from /etc/networks, which iptables prints without -n, with its address: "loopback/8" becomes "127.0.0.0/8"."""
     negation = "!" if word.startswith("!") else ""
     name = word[len(negation) :]
     return negation + _NETWORKS.get(name, name)
 
 
 def _is_address(word: str) -> bool:
+    """Return whether a word of `iptables -L` is an address, a network or "anywhere".
+
+    A dot or colon is required because a plain number would also match the pattern for IPv6.
+    """
     if word in _ANYWHERE:
         return True
     has_separator = "." in word or ":" in word
@@ -427,6 +465,10 @@ def _is_address(word: str) -> bool:
 
 
 def _listed_extension_match(extension: str) -> Match:
+    """Convert a match as `iptables -L` prints it, such as "udp dpt:6677" or "state NEW", into a condition.
+
+    Only numeric destination ports and connection states can be evaluated. Anything else gets the field None.
+    """
     if ports := _LISTED_PORTS.match(extension):
         negation, port_range, port_list = ports.groups()
         values = (port_range or port_list).replace(":", "-").split(",")

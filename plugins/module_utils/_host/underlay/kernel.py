@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Kernel modules, and whether the Open vSwitch module matches the running kernel."""
+"""Find the loaded kernel modules, and whether the Open vSwitch module matches the running kernel."""
 
 from __future__ import annotations
 
@@ -31,11 +31,10 @@ _MODULE_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
 
 @memoised
 def parse_proc_modules(text: str) -> Parsed[list[Module]]:
-    """`/proc/modules` and `lsmod`: loaded kernel modules.
+    """Parse /proc/modules or `lsmod` into a list of loaded modules, in the order printed.
 
-    openvswitch 70989 3 vport_vxlan,vport_gre, Live 0xffffffffa0326000 (OE)
-
-    Returns the modules in the kernel's order.
+    Example input:
+        openvswitch 70989 3 vport_vxlan,vport_gre, Live 0xffffffffa0326000 (OE)
     """
     scan = Scan(text)
     modules: list[Module] = []
@@ -44,14 +43,18 @@ def parse_proc_modules(text: str) -> Parsed[list[Module]]:
         words = stripped.split()
         if not modules and words[:2] == ["Module", "Size"]:
             has_heading = True
-        elif line.terminated and (module := _module(words)):
+        elif line.terminated and (module := _parse_module(words)):
             modules.append(module)
         else:
             scan.reject(line)
     return scan.table_result(modules, has_heading)
 
 
-def _module(words: list[str]) -> Module | None:
+def _parse_module(words: list[str]) -> Module | None:
+    """Parse the words "NAME SIZE REFERENCES USERS …" of one module, or return None if they are invalid.
+
+    A kernel that does not count references prints "-" instead of the number.
+    """
     if len(words) < 3:
         return None
     # lsmod leaves out the users if there are none.
@@ -68,7 +71,7 @@ class ModuleFile(TypedDict):
     """A kernel module's file. Missing fields are None."""
 
     filename: str | None
-    built_in: bool | None  # the kernel has it without a file
+    built_in: bool | None  # the module is compiled into the kernel
     vermagic: str | None
 
 
@@ -78,14 +81,15 @@ _FIELD = re.compile(r"([A-Za-z0-9_ -]{1,40}):(?:[ \t]+(.*)|$)")
 
 @memoised
 def parse_modinfo(text: str) -> Parsed[ModuleFile]:
-    """`modinfo openvswitch`: the file that would be loaded for a module, and for which kernel it was built.
+    """Parse `modinfo MODULE` to find the file that would be loaded, and the kernel that it was built for.
 
-    filename:       /lib/modules/3.13.0-24-generic/kernel/net/openvswitch/openvswitch.ko
-    depends:        libcrc32c,vxlan,gre
-    intree:         Y
-    vermagic:       3.13.0-24-generic SMP mod_unload modversions
+    Example input:
+        filename:       /lib/modules/3.13.0-24-generic/kernel/net/openvswitch/openvswitch.ko
+        depends:        libcrc32c,vxlan,gre
+        intree:         Y
+        vermagic:       3.13.0-24-generic SMP mod_unload modversions
 
-    Returns the first value of each field; "parm" and signatures are skipped.
+    If a field is repeated, its first value is used. Parameters and signatures are ignored.
     """
     scan = Scan(text)
     fields: dict[str, str] = {}
@@ -115,7 +119,7 @@ class Kernel(TypedDict):
     ovs_file: Annotated[str | None, "The file that would be loaded for the Open vSwitch module."]
     ovs_matches_running: Annotated[bool | None, "The module file exists and was built for the running kernel."]
     modules: Annotated[list[str] | None, "Names of the loaded modules."]
-    nftables_in_use: Annotated[bool | None, "Something other than a module holds nf_tables, as each of its rules does."]
+    nftables_in_use: Annotated[bool | None, "nf_tables has more references than dependent modules, which indicates nftables rules."]
 
 
 _COMMAND = "underlay.kernel_modules"
@@ -128,14 +132,18 @@ _GREP_FOUND_NOTHING = 1
 
 @subsystem("kernel", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Kernel:
-    """Combine /proc/modules, modinfo and the list of built-in modules. Any one of them is enough."""
+    """Build the kernel module facts from /proc/modules, `modinfo openvswitch` and the list of built-in modules.
+
+    Raises:
+        Missing: None of the three sources is usable.
+    """
     # The exit code comes from the search for built-in modules, which usually finds none.
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
     modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, empty_is_known=False)
     ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), parse_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 
-    ovs_is_known = ovs_file is not None or built_in is not None or _file_is_missing(evidence)
+    ovs_is_known = ovs_file is not None or built_in is not None or _ovs_file_is_missing(evidence)
     if modules is None and not ovs_is_known:
         raise Missing(f"{_COMMAND} has no module information")
     if modules is None:
@@ -151,14 +159,21 @@ def build(evidence: Evidence) -> Kernel:
 
 
 def _holds_nftables_rules(module: Module) -> bool:
-    """Whether this is nf_tables and more than other modules hold it, as rules do. Merely running iptables-nft loads it without rules."""
+    """Return whether the module is nf_tables and appears to have rules.
+
+    Being loaded is not enough, because merely running iptables-nft loads it. Each rule holds a reference, so look for more references than
+    dependent modules. If the kernel does not count references, assume that there are rules.
+    """
     if module["name"] != "nf_tables":
         return False
     return module["references"] is None or module["references"] > len(module["used_by"])
 
 
 def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: ModuleFile | None) -> bool | None:
-    """Whether Open vSwitch is built into the kernel, according to modinfo or to the search of modules.builtin."""
+    """Return whether Open vSwitch is compiled into the kernel, or None if that is unknown.
+
+    `search_result` is the output of a grep in modules.builtin, and `ovs_file` is the parsed `modinfo openvswitch`.
+    """
     if ovs_file is not None and ovs_file["built_in"]:
         return True
     if search_result is None:
@@ -170,14 +185,15 @@ def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: Mo
     return False if list_was_read else None
 
 
-def _file_is_missing(evidence: Evidence) -> bool:
+def _ovs_file_is_missing(evidence: Evidence) -> bool:
+    """Return whether modinfo reported that it cannot find the openvswitch module."""
     return _MODULE_NOT_FOUND.search(evidence.stderr(_COMMAND)) is not None
 
 
 def _matches_running_kernel(evidence: Evidence, ovs_file: ModuleFile | None) -> bool | None:
-    """Whether the module that would be loaded was built for the running kernel; a missing file does not match."""
+    """Return whether the Open vSwitch module file exists and was built for the running kernel, or None if that is unknown."""
     if ovs_file is None:
-        return False if _file_is_missing(evidence) else None
+        return False if _ovs_file_is_missing(evidence) else None
     running_release = read_system(evidence)["kernel"]
     releases = _releases_of(ovs_file)
     if running_release is None or not releases:
@@ -186,7 +202,7 @@ def _matches_running_kernel(evidence: Evidence, ovs_file: ModuleFile | None) -> 
 
 
 def _releases_of(module_file: ModuleFile) -> set[str]:
-    """The kernel releases that appear in a module's vermagic and in its path."""
+    """Return the kernel releases named in a module's vermagic and in its path, /lib/modules/RELEASE/…."""
     releases = set()
     if module_file["vermagic"]:
         releases.add(module_file["vermagic"].split()[0])

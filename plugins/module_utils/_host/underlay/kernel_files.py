@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The files under /proc and /sys that two commands print, each line prefixed with its path."""
+"""Read the /proc and /sys files that underlay.resources and underlay.activity print as "PATH:LINE"."""
 
 from __future__ import annotations
 
@@ -18,27 +18,41 @@ _LINE_WITHOUT_PATH = re.compile(r"\n(?!/)[^\S\n]*\S.*\n")
 
 
 def read_resources(evidence: Evidence) -> dict[str, str]:
-    """The files that underlay.resources printed, by path. Raises Missing."""
+    """Return the contents of the collected files with kernel settings and sizes, such as sysctls and /proc/meminfo, by path.
+
+    Raises:
+        Missing: The command printed no files.
+    """
     section = evidence.sections(RESOURCES).get("")
     text = section.text if section else ""
-    return _by_path(evidence, RESOURCES, text)
+    return _contents_by_path(evidence, RESOURCES, text)
 
 
 def read_activity(evidence: Evidence, round_number: int = 1) -> dict[str, str]:
-    """The files that underlay.activity printed in one round, by path. Raises Missing."""
+    """Return the contents of the kernel's counter files, such as /proc/stat, by path. Each collection round takes one sample.
+
+    Raises:
+        Missing: The command printed no files in that round.
+    """
     text = evidence.text(ACTIVITY, round_number, accept=(0, 1, 2))
-    return _by_path(evidence, ACTIVITY, text)
+    return _contents_by_path(evidence, ACTIVITY, text)
 
 
 def read_second_activity(evidence: Evidence) -> dict[str, str] | None:
-    """Like read_activity(), for round 2, but returns None instead of raising. It is no gap if there was no second round."""
+    """Return the second sample of the kernel's counter files by path, or None if there is none.
+
+    Unusable output is noted as a gap in the facts. A run without a second round is not.
+    """
     if evidence.output(ACTIVITY, 2) is None:
         return None
     return evidence.optional(lambda: read_activity(evidence, 2))
 
 
-def _by_path(evidence: Evidence, command_id: str, text: str) -> dict[str, str]:
-    """Group lines by path. Lines without a path are reported, because they may hold missing data."""
+def _contents_by_path(evidence: Evidence, command_id: str, text: str) -> dict[str, str]:
+    """Group "PATH:LINE" output into the contents of each file, and raise Missing if there are no files.
+
+    A line without a path may belong to any file, so the facts are then marked as incomplete.
+    """
     if _LINE_WITHOUT_PATH.search("\n" + text):
         evidence.note_gap(f"{command_id}: a line has no file name")
     contents = files(text)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Kernel messages that indicate problems."""
+"""Find and classify the messages in the kernel log that indicate problems."""
 
 from __future__ import annotations
 
@@ -32,13 +32,13 @@ class Log(TypedDict):
     """The parsed log. `now_s` is the host's clock, if it was printed."""
 
     now_s: float | None
-    lines: int  # messages in the text, of whatever meaning
+    lines: int  # the total number of messages, recognised or not
     events: list[Message]
-    unlisted: list[Message]  # of the last hour: messages without a signature that are not known to be harmless
+    unlisted: list[Message]  # the last hour's messages that have no signature and are not known to be harmless
 
 
 _UNLISTED = "other"
-# The first match gives the message's signature, and its group is the subject.
+# (signature, pattern). A signature names a known kind of message. The first matching pattern wins, and captures the subject.
 SIGNATURES: tuple[tuple[str, str], ...] = (
     # VMs and systemd units that reached their own limit. Other cgroups are containers.
     ("oom_kill", r"Memory cgroup out of memory: Kill(?:ed)? process [0-9]+ \((qemu[^()]{1,64}|kvm)\)"),
@@ -89,12 +89,12 @@ SIGNATURES: tuple[tuple[str, str], ...] = (
 )
 _SIGNATURES = [(name, re.compile(pattern)) for name, pattern in SIGNATURES]
 # A quick filter: every signature contains one of these, and most messages don't.
-_HINTS = (
+_SIGNATURE_KEYWORDS = (
     "out of memory|memcg|traps:|watchdog|blocked for|lockup|stall|bug|oops|fault|panic|machine check|edac|table full|overflow|flooding|link"
     '|read-only|error|xfs|unstable|openvswitch|apparmor="denied|avc:|md5|unit hang|timeout|unsupported|allocation failure|file-max|heated'
     "|csum"
 ).split("|")
-# What healthy hosts keep logging, partly as errors.
+# Messages that healthy hosts log routinely, some of them at error level.
 _HARMLESS = re.compile(
     # Stray packets, and rules that log.
     r"martian (?:source|destination)|ll header|IN=\S* OUT=|UDP(?:v6|Lite)?: (?:bad checksum|short packet)|IPVS: .{0,80}no destination"
@@ -106,16 +106,16 @@ _HARMLESS = re.compile(
     r"|audit\(|callbacks suppressed"
 )
 
-_PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
+_LEVEL_PREFIX = re.compile(r"(?:<[0-9]{1,3}>|[a-z0-9]{2,8} {0,6}:[a-z]{4,6} {0,6}: )?")
 _UPTIME = re.compile(r"\[ {0,12}([0-9]{1,10}\.[0-9]{1,9})\](?:\[ {0,6}[TC][0-9]{1,9}\])? ?")
 _DATE = re.compile(r"\[([A-Z][a-z]{2} [A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9:]{8} [0-9]{4})\] ?")
 _ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:]{8}(?:[.,][0-9]{1,6})?)(Z|[+-][0-9]{2}:?[0-9]{2})? ")
 _SYSLOG = re.compile(r"[A-Z][a-z]{2} {1,2}[0-9]{1,2} [0-9]{2}:[0-9]{2}:[0-9]{2} ")
 _SENDER = re.compile(r"(?:\S{1,255} )?kernel: ?")
-_NOW_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
-_FRAME = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
+_PROC_UPTIME = re.compile(r"([0-9]{1,12}\.[0-9]{1,4}) [0-9]{1,15}\.[0-9]{1,4}")
+_JOURNAL_NOTICE = re.compile(r"-- (?:Logs begin|Journal begins|No entries|Boot|Reboot|Subject).*|No journal files were found\..*")
 _DAY_S = 86400
-_MAX_LENGTH = 4096
+_MAX_MESSAGE_LENGTH = 4096
 _MAX_EVENTS = 2000
 
 
@@ -128,16 +128,19 @@ class _TimestampedText(NamedTuple):
 
 
 def parse(text: str) -> Parsed[Log]:
-    """The kernel log from `dmesg` (also -T, -x, -r), `journalctl -k` or kern.log, optionally after the host's clock and uptime.
+    """Parse the kernel log from `dmesg` (also with -T, -x or -r), `journalctl -k` or kern.log.
 
-    1795353042 2026-11-22 22:10:42 +0900
-    350735.47 234388.90
-    [350001.861336] Out of memory: Killed process 1440 (java) total-vm:8123456kB
-    [Sun Nov 22 15:12:14 2026] ixgbe 0000:04:00.0 p1p1: NIC Link is Down
-    kern  :info  : [ 1779.861336] br-overlay: port 1(tnvxlan) entered blocking state
-    Nov 22 15:12:14 compute1 kernel: [ 1779.861336] nf_conntrack: table full, dropping packet
+    The host's current time and /proc/uptime may come first. They are needed to date the messages:
 
-    Returns the last 2000 known and unlisted messages, oldest first, and the total number of messages.
+        1795353042 2026-11-22 22:10:42 +0900
+        350735.47 234388.90
+        [350001.861336] Out of memory: Killed process 1440 (java) total-vm:8123456kB
+        [Sun Nov 22 15:12:14 2026] ixgbe 0000:04:00.0 p1p1: NIC Link is Down
+        kern  :info  : [ 1779.861336] br-overlay: port 1(tnvxlan) entered blocking state
+        Nov 22 15:12:14 compute1 kernel: [ 1779.861336] nf_conntrack: table full, dropping packet
+
+    Returns:
+        The total number of messages, and the last 2000 each of the known (`events`) and unknown (`unlisted`) ones, oldest first.
     """
     scan = Scan(text)
     reader = _Reader()
@@ -146,26 +149,30 @@ def parse(text: str) -> Parsed[Log]:
             scan.reject(line)
     now_s = float(reader.now.epoch_s) if reader.now else None
     log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:], unlisted=reader.unlisted[-_MAX_EVENTS:])
-    return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_frame))
+    return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_notice))
 
 
 class _Reader:
-    """Reads the host's clock and uptime, and then the messages."""
+    """A line-by-line parser for the host's clock and uptime, followed by the kernel's messages."""
 
     def __init__(self) -> None:
         self.now: logtime.HostTime | None = None
         self.events: list[Message] = []
         self.unlisted: list[Message] = []
         self.message_count = 0
-        self.has_journal_frame = False
+        self.has_journal_notice = False
         self._uptime_s: float | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
-        """Read a non-blank line. Returns False if it is truncated or not recognised."""
+        """Parse one non-blank line, and return False if it is truncated or not recognised.
+
+        The host's time and uptime are only accepted before the first message. Notices of journalctl ("-- No entries --") and the indented
+        continuation lines of a message are recognised but not stored.
+        """
         if not self.message_count and line.terminated and self._read_clock(stripped):
             return True
-        if _FRAME.fullmatch(stripped):
-            self.has_journal_frame = True
+        if _JOURNAL_NOTICE.fullmatch(stripped):
+            self.has_journal_notice = True
             return True
         message = _split_timestamps(line.text, self.now)
         if message is None:
@@ -177,22 +184,25 @@ class _Reader:
         return line.terminated
 
     def _read_clock(self, line: str) -> bool:
+        """Store the host's current time or uptime, and return whether the line holds either."""
         if now := logtime.now(line):
             self.now = now
-        elif uptime := _NOW_UPTIME.fullmatch(line):
+        elif uptime := _PROC_UPTIME.fullmatch(line):
             self._uptime_s = float(uptime.group(1))
         else:
             return False
         return True
 
     def _add_event(self, message: _TimestampedText) -> None:
-        meaning = signature(message.text)
-        if meaning is not None:
-            self.events.append(self._event(message, *meaning))
+        """Add a known kind of message to `events`, or an unknown one to `unlisted` if it is from the last hour and not harmless."""
+        signature_and_subject = signature(message.text)
+        if signature_and_subject is not None:
+            self.events.append(self._build_message(message, *signature_and_subject))
         elif self._is_recent(message) and not _HARMLESS.search(message.text):
-            self.unlisted.append(self._event(message, _UNLISTED, None))
+            self.unlisted.append(self._build_message(message, _UNLISTED, None))
 
-    def _event(self, message: _TimestampedText, name: str, subject: str | None) -> Message:
+    def _build_message(self, message: _TimestampedText, name: str, subject: str | None) -> Message:
+        """Build a dated Message with the signature `name`, shortening its text to 300 characters."""
         text = message.text.strip()[:300]
         return Message(signature=name, subject=subject, epoch_s=self._epoch_s(message), message=text)
 
@@ -200,6 +210,7 @@ class _Reader:
         return self.now is not None and is_in_last_hour(self._epoch_s(message), self.now.epoch_s)
 
     def _epoch_s(self, message: _TimestampedText) -> float | None:
+        """Return when a message was logged in seconds since the epoch, from its date or else its time since boot; None if unknown."""
         if message.epoch_s is not None:
             return message.epoch_s
         if message.uptime_s is None or self.now is None or self._uptime_s is None:
@@ -209,10 +220,14 @@ class _Reader:
 
 
 def _split_timestamps(line: str, now: logtime.HostTime | None) -> _TimestampedText | None:
-    """Split a line into its timestamps and its text. None if it starts with neither a timestamp nor a log level."""
+    """Split a log line into its timestamps and its text, or return None if it starts with neither a timestamp nor a log level.
+
+    The text may follow a level, a date, a sender and the time since boot, as in "Nov 22 15:12:14 compute1 kernel: [ 1779.861336] …". `now`
+    is the host's clock, which supplies the time zone and year where the date lacks them.
+    """
     epoch_s: float | None = None
     uptime_s: float | None = None
-    offset = _skip(_PREFIX, line, 0)
+    offset = _skip(_LEVEL_PREFIX, line, 0)
     uptime = _UPTIME.match(line, offset)
     if uptime is None and (date := _read_date(line, offset, now)):
         epoch_s, date_end = date
@@ -225,18 +240,23 @@ def _split_timestamps(line: str, now: logtime.HostTime | None) -> _TimestampedTe
             offset = _skip(_SENDER, line, offset)
     if offset == 0:
         return None
-    return _TimestampedText(line[offset : offset + _MAX_LENGTH], uptime_s, epoch_s)
+    return _TimestampedText(line[offset : offset + _MAX_MESSAGE_LENGTH], uptime_s, epoch_s)
 
 
 def _skip(pattern: re.Pattern[str], line: str, offset: int) -> int:
+    """Return the offset after `pattern` if it matches at `offset`, and otherwise `offset` itself."""
     match = pattern.match(line, offset)
     return match.end() if match else offset
 
 
 def _read_date(line: str, offset: int, now: logtime.HostTime | None) -> tuple[float | None, int] | None:
-    """Read the date at this offset: (seconds since the epoch or None if unknown, the offset after it). None if there is no date."""
-    if spelled := _DATE.match(line, offset):
-        return logtime.local(spelled.group(1), now), spelled.end()
+    """Parse a date in `dmesg -T`, ISO or syslog format at `offset`, taking a missing time zone or year from the host's clock `now`.
+
+    Returns:
+        (seconds since the epoch or None if they cannot be determined, the offset after the date), or None if there is no date.
+    """
+    if dmesg_date := _DATE.match(line, offset):
+        return logtime.local(dmesg_date.group(1), now), dmesg_date.end()
     if iso := _ISO.match(line, offset):
         local_time, zone = iso.groups()
         clock = _clock_in_zone(zone) if zone else now
@@ -247,24 +267,32 @@ def _read_date(line: str, offset: int, now: logtime.HostTime | None) -> tuple[fl
 
 
 def _clock_in_zone(zone: str) -> logtime.HostTime:
-    """A clock that only serves to convert times of the zone "Z", "+0900" or "+09:00"."""
+    """Return a dummy HostTime that only carries the UTC offset of a zone such as "Z", "+0900" or "+09:00", to convert local times."""
     offset_s = 0 if zone == "Z" else utc_offset_s(zone[0], zone[1:3], zone[-2:])
     return logtime.HostTime(epoch_s=0, utc_offset_s=offset_s)
 
 
 @memoised
 def signature(message: str) -> tuple[str, str | None] | None:
-    """Return a message's signature and subject."""
-    if not any(map(message.lower().__contains__, _HINTS)):
+    """Classify a kernel message by the first pattern in SIGNATURES that matches it.
+
+    Returns:
+        (signature, subject) such as ("link_down", "eth1"), or None for an unknown message. The subject is the process, interface or device
+        that the message names, or None.
+    """
+    if not any(map(message.lower().__contains__, _SIGNATURE_KEYWORDS)):
         return None
     for name, pattern in _SIGNATURES:
         match = pattern.search(message)
         if match:
-            return name, next(filter(None, match.groups()), None)
+            subject = next(filter(None, match.groups()), None)  # the first group that captured any text
+            return name, subject
     return None
 
 
 class Event(TypedDict):
+    """Kernel messages of one kind about the same process, interface or device."""
+
     signature: Annotated[
         str,
         "Its meaning: oom_kill, netdev_watchdog, hung_task, link_down, conntrack_full, …; see SIGNATURES in underlay/kernel_log.py.",
@@ -281,7 +309,7 @@ class KernelLog(TypedDict):
     """Messages in the kernel buffer that indicate problems."""
 
     events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
-    datapath: Annotated[list[_messages.MessageGroup], "What the datapath and the path of packets logged in the last hour, by message."]
+    datapath: Annotated[list[_messages.MessageGroup], "The last hour's datapath and packet checksum messages, grouped by message."]
     messages: Annotated[list[_messages.MessageGroup], "All other messages of the last hour, known or not, except harmless ones."]
 
 
@@ -289,51 +317,73 @@ _COMMAND = "underlay.kernel_log"
 _ANY_DATAPATH_MESSAGE = "openvswitch"
 _OTHER_DATAPATH = "other_datapath"
 _DATAPATH_SIGNATURES = (_ANY_DATAPATH_MESSAGE, _OTHER_DATAPATH, "datapath_over_mtu", "datapath_loop", "checksum_failure")
-_OUR_DATAPATH = "midonet"
+_MIDONET_DATAPATH = "midonet"
 _OPEN_VSWITCH_DATAPATH = "ovs-system"
 
 
 @subsystem("kernel_log", [_COMMAND])
 def build(evidence: Evidence) -> KernelLog:
-    """The messages in the kernel's buffer."""
+    """Summarise the problems in the kernel log, listing the datapath's recent messages separately from the rest.
+
+    Raises:
+        Missing: The log could not be read.
+    """
     log = evidence.read(_COMMAND, parse, accept=None, empty_is_known=False)
     error = evidence.error_line(_COMMAND)
     if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
         raise Missing(f"{_COMMAND}: {error}")
-    of_datapath = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
-    of_host = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
+    datapath_events = [event for event in log["events"] if event["signature"] in _DATAPATH_SIGNATURES]
+    host_events = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(
-        events=[_event(messages, log["now_s"]) for messages in _group(log["events"])],
-        datapath=_messages.group(_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, of_datapath)),
-        messages=_messages.group(_occurrence(event, log["now_s"]) for event in (*of_host, *log["unlisted"])),
+        events=[_summarise_group(messages, log["now_s"]) for messages in _group_messages(log["events"])],
+        datapath=_messages.group(_to_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, datapath_events)),
+        messages=_messages.group(_to_occurrence(event, log["now_s"]) for event in (*host_events, *log["unlisted"])),
     )
 
 
 def _mark_other_datapaths(evidence: Evidence, events: list[Message]) -> list[Message]:
-    """Give a signature of their own to the messages about other datapaths and their ports, which share MidoNet's kernel module."""
+    """Return the messages, with the signature "other_datapath" on any that concern a datapath other than MidoNet's.
+
+    Open vSwitch's own datapath (ovs-system) uses the same kernel module, so its messages look like MidoNet's.
+    """
     if not events:
         return []
     links = ip_link.parse(evidence.without_gaps().stdout("underlay.ip_link")).data
-    foreign_names = {link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH}
-    return [{**event, "signature": _OTHER_DATAPATH} if _is_foreign(event, foreign_names) else event for event in events]
+    ovs_system_ports = {link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH}
+    marked_events: list[Message] = []
+    for event in events:
+        if _concerns_other_datapath(event, ovs_system_ports):
+            marked_events.append({**event, "signature": _OTHER_DATAPATH})
+        else:
+            marked_events.append(event)
+    return marked_events
 
 
-def _is_foreign(event: Message, foreign_names: set[str]) -> bool:
+def _concerns_other_datapath(event: Message, ovs_system_ports: set[str]) -> bool:
+    """Return whether a kernel message is about a datapath other than MidoNet's, or about a port of Open vSwitch's ovs-system.
+
+    The subject of a loop message is a datapath; other messages name an interface. A checksum failure is a problem of the NIC, whichever
+    datapath the NIC belongs to.
+    """
     names_a_datapath = event["signature"] == "datapath_loop"
     if names_a_datapath:
-        return event["subject"] not in (None, _OUR_DATAPATH)
-    is_about_a_card = event["signature"] == "checksum_failure"
-    return event["subject"] in foreign_names and not is_about_a_card
+        return event["subject"] not in (None, _MIDONET_DATAPATH)
+    is_about_a_nic = event["signature"] == "checksum_failure"
+    return event["subject"] in ovs_system_ports and not is_about_a_nic
 
 
-def _occurrence(event: Message, now: float | None) -> _messages.Occurrence:
+def _to_occurrence(event: Message, now: float | None) -> _messages.Occurrence:
+    """Convert a kernel message to the form in which all services' log messages are grouped.
+
+    The two catch-all signatures identify no particular message, so they become None. `now` is the host's time in epoch seconds.
+    """
     age = age_s(event["epoch_s"], now)
     signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNLISTED) else event["signature"]
     return _messages.Occurrence(age_s=age, level=None, signature=signature, message=event["message"])
 
 
-def _group(messages: list[Message]) -> list[list[Message]]:
+def _group_messages(messages: list[Message]) -> list[list[Message]]:
     """Group messages by signature and subject, ordered by last occurrence."""
     groups: dict[tuple[str, str | None], list[Message]] = {}
     for message in messages:
@@ -343,7 +393,8 @@ def _group(messages: list[Message]) -> list[list[Message]]:
     return list(groups.values())
 
 
-def _event(messages: list[Message], now: float | None) -> Event:
+def _summarise_group(messages: list[Message], now: float | None) -> Event:
+    """Summarise messages with the same signature and subject, given oldest first. `now` is the host's time in epoch seconds."""
     last = messages[-1]
     age = age_s(last["epoch_s"], now)
     return Event(

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Speed, driver and offloads of the physical interfaces."""
+"""Parse the speed, driver and offloads of the physical interfaces from ethtool."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ from ..parsing.parsed import TOOL_ERROR, Parsed, blank
 
 
 class LinkSettings(TypedDict):
+    """The settings that ethtool reports for one physical interface."""
+
     name: Annotated[str | None, "The interface."]
     speed_mbps: Annotated[int | None, "Its speed, in megabits per second; null without a link."]
     duplex: Annotated[str | None, "Full or Half."]
@@ -43,19 +45,19 @@ _OFFLOADS = (
     "tx-udp_tnl-csum-segmentation",
 )
 _HEADING = re.compile(r"(Settings|Features|Offload parameters) for ([^\s:][^:]{0,63}):")
-_STATISTICS = ("NIC statistics:", "Per-queue statistics:")
+_STATISTICS_HEADINGS = ("NIC statistics:", "Per-queue statistics:")
 _SETTING = re.compile(r"([A-Za-z][A-Za-z0-9 ()/_-]{0,60}): *(.*)")
 # Link modes, FEC modes and message levels continue on indented lines.
-_CONTINUED = re.compile(
+_SETTING_CONTINUATION = re.compile(
     r"\s+(?:[0-9]{1,7}[Bb]ase\S{0,40}|drv|probe|link|timer|ifdown|ifup|rx_err|tx_err|tx_queued|intr|tx_done|rx_status|pktdata|hw|wol|unknown_\S{1,20}"
     r"|0x[0-9a-f]{1,16}|None|RS|BASER|LLRS|Off|Auto|Symmetric|Receive-only|Transmit-only|Not reported)(?:\s.*)?"
 )
 _COUNTER = re.compile(r"(\S(?:.{0,120}\S)?): +(-?[0-9]{1,20})")
 _FEATURE = re.compile(r"([a-zA-Z0-9_-][a-zA-Z0-9_ -]{0,60}): (on|off)( \[.*\])?")
 _SPEED = re.compile(r"([0-9]{1,7})Mb/s.*")
-_DRIVER = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
+_DRIVER_FIELDS = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
 _OTHER_DRIVER_LINES = ("expansion-rom-version", "supports-")
-# ethtool prints this on stderr and continues.
+# ethtool prints these notes on stderr and continues.
 _NOTES = re.compile(
     r"(?i)(?:netlink error: .*|no (?:stats|data) available|cannot get .*|cannot restore .*|actual changes:.*|standard stats for .*"
     r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
@@ -68,20 +70,23 @@ _match_note = memoised(_NOTES.fullmatch)
 
 @memoised
 def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
-    """`ethtool IF`, `ethtool -i IF`, `ethtool -S IF` and `ethtool -k IF`, alone or one after another for the same interface.
+    """Parse `ethtool IF`, `ethtool -i IF`, `ethtool -S IF` and `ethtool -k IF`, alone or concatenated.
 
-    Settings for eth1:
-            Speed: 10000Mb/s
-            Link detected: yes
-    driver: ixgbe
-    NIC statistics:
-         rx_crc_errors: 0
-    Features for eth1:
-    large-receive-offload: off [fixed]
+    Example input:
+        Settings for eth1:
+                Speed: 10000Mb/s
+                Link detected: yes
+        driver: ixgbe
+        NIC statistics:
+             rx_crc_errors: 0
+        Features for eth1:
+        large-receive-offload: off [fixed]
 
-    Releases before 3.3 call the last heading "Offload parameters for eth1:". What follows another "Settings for" is another interface.
+    Releases before 3.3 print "Offload parameters for eth1:" as the last heading. Each "Settings for" starts a new interface.
 
-    Returns the interfaces in the order of the text. -i and -S alone don't print a name.
+    Returns:
+        The interfaces in the order printed. The name is None for -i or -S alone, which do not print it. Output that consists only of notes
+        such as "Cannot get …" counts as a tool error.
     """
     scan = Scan(text)
     reader = _Reader()
@@ -94,7 +99,7 @@ def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
 
 
 class _Reader:
-    """Reads the sections of each interface line by line."""
+    """A line-by-line parser that collects the interfaces in `devices`, and ethtool's non-fatal errors in `notes`."""
 
     def __init__(self) -> None:
         self.devices: list[LinkSettings] = []
@@ -102,10 +107,13 @@ class _Reader:
         self._read_in_section: Callable[[LinkSettings, str], bool] | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
-        """Read a non-blank line. Returns False if it is not recognised."""
+        """Parse one non-blank line, and return whether it was recognised.
+
+        A heading selects the function that parses the lines below it. A value without a final newline may be truncated, and is rejected.
+        """
         if heading := _match_heading(stripped):
             self._start_named_section(*heading.groups())
-        elif stripped in _STATISTICS:
+        elif stripped in _STATISTICS_HEADINGS:
             self._start_section(_skip_counter)
         elif _match_note(stripped):
             self.notes.append(stripped)
@@ -119,6 +127,10 @@ class _Reader:
         return True
 
     def _start_named_section(self, title: str, name: str) -> None:
+        """Start the section under a heading "TITLE for NAME:", such as "Features for eth1:".
+
+        "Settings" always starts a new interface. Other sections continue the current interface, unless it has a different name.
+        """
         is_same_device = self.devices and title != "Settings" and self.devices[-1]["name"] in (None, name)
         if not is_same_device:
             self.devices.append(_new_device())
@@ -126,6 +138,7 @@ class _Reader:
         self._read_in_section = _read_setting if title == "Settings" else _read_feature
 
     def _start_section(self, read_line: Callable[[LinkSettings, str], bool]) -> None:
+        """Start a section that names no interface (-i or -S), whose lines `read_line` will parse into the current interface."""
         if not self.devices:
             self.devices.append(_new_device())
         self._read_in_section = read_line
@@ -136,17 +149,20 @@ def _new_device() -> LinkSettings:
 
 
 def _skip_counter(_device: LinkSettings, line: str) -> bool:
+    """Return whether a line is a counter of `ethtool -S`. The value is not stored."""
     return _COUNTER.fullmatch(line.strip()) is not None
 
 
 def _read_driver_field(device: LinkSettings, line: str) -> bool:
+    """Store a line of `ethtool -i`, such as "driver: ixgbe", in `device`, and return whether it was recognised."""
     name, colon, value = line.strip().partition(":")
-    if name in _DRIVER:
-        device[_DRIVER[name]] = value.strip() or None  # type: ignore[literal-required]
-    return bool(colon) and (name in _DRIVER or name.startswith(_OTHER_DRIVER_LINES))
+    if name in _DRIVER_FIELDS:
+        device[_DRIVER_FIELDS[name]] = value.strip() or None  # type: ignore[literal-required]
+    return bool(colon) and (name in _DRIVER_FIELDS or name.startswith(_OTHER_DRIVER_LINES))
 
 
 def _read_feature(device: LinkSettings, line: str) -> bool:
+    """Store an offload of interest in `device`, and return whether the line is a feature such as "rx-checksumming: on [fixed]"."""
     feature = _match_feature(line.strip())
     if feature is None:
         return False
@@ -160,9 +176,10 @@ def _read_feature(device: LinkSettings, line: str) -> bool:
 
 
 def _read_setting(device: LinkSettings, line: str) -> bool:
+    """Store a line of plain `ethtool`, such as "Duplex: Full", in `device`, and return whether it was recognised."""
     setting = _SETTING.fullmatch(line.strip())
     if setting is None:
-        return _CONTINUED.fullmatch(line) is not None
+        return _SETTING_CONTINUATION.fullmatch(line) is not None
     name = setting.group(1)
     value = setting.group(2).strip()
     if name == "Speed":
@@ -177,6 +194,7 @@ def _read_setting(device: LinkSettings, line: str) -> bool:
 
 
 def _speed_mbps(text: str) -> int | None:
+    """Parse a speed such as "10000Mb/s", or return None if the speed is unknown."""
     speed = _SPEED.fullmatch(text)
     # Old drivers report 65535 for "unknown".
     if speed is None or speed.group(1) == "65535":
@@ -186,6 +204,12 @@ def _speed_mbps(text: str) -> int | None:
 
 @subsystem("link_settings", [_COMMAND])
 def build(evidence: Evidence) -> list[LinkSettings]:
-    """What ethtool reports for each physical interface. An empty list where there is none (containers, some clouds)."""
+    """List the settings of each physical interface. Containers and some clouds have none.
+
+    ethtool fails if a driver does not support a query, so several non-zero exit codes are accepted.
+
+    Raises:
+        Missing: ethtool gave no usable output.
+    """
     devices = evidence.read(_COMMAND, parse_ethtool, accept=(0, 1, 75, 80, 81, 82))
     return [device for device in devices if device["name"] is not None]

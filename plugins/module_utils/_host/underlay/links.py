@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interfaces with their flags and counters, and what they and their queues dropped between the two samples."""
+"""Build the facts about interfaces and their queues, including how their counters changed between two samples."""
 
 from __future__ import annotations
 
@@ -32,21 +32,29 @@ class Delta(TypedDict):
 
 
 class Link(ip_link.Link):
+    """One interface, with the change in its counters between the two samples."""
+
     delta: Delta | None
 
 
-_LINKS = "underlay.ip_link"
+_LINKS_COMMAND = "underlay.ip_link"
 
 
 _COUNTERS = ("rx_packets", "rx_errors", "rx_dropped", "tx_packets", "tx_errors", "tx_dropped")
 
 
-@subsystem("links", [_LINKS])
+@subsystem("links", [_LINKS_COMMAND])
 def build_links(evidence: Evidence) -> list[Link]:
-    """The interfaces of the first sample, each with its growth until the second."""
-    first_sample = evidence.read(_LINKS, ip_link.parse, empty_is_known=False)
-    second_sample = evidence.read_second_sample(_LINKS, ip_link.parse) or []
-    seconds = evidence.seconds_between(_LINKS)
+    """List the host's interfaces, each with its counter deltas between the two samples.
+
+    Temporary interfaces of the connectivity test are left out.
+
+    Raises:
+        Missing: The first `ip link` gave no usable output.
+    """
+    first_sample = evidence.read(_LINKS_COMMAND, ip_link.parse, empty_is_known=False)
+    second_sample = evidence.read_second_sample(_LINKS_COMMAND, ip_link.parse) or []
+    seconds = evidence.seconds_between(_LINKS_COMMAND)
     # A recreated interface has a new index.
     later_links = {(link["name"], link["index"]): link for link in second_sample}
     links = []
@@ -59,7 +67,16 @@ def build_links(evidence: Evidence) -> list[Link]:
 
 
 def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, seconds: float | None) -> Delta | None:
-    """The growth of an interface's or a datapath port's counters; None without a second sample or after a reset."""
+    """Compute the counter deltas and the error and drop ratios of an interface or a datapath port.
+
+    Args:
+        before: The first sample, with keys such as rx_packets and tx_dropped.
+        after: The second sample, or None if there is none.
+        seconds: The time between the samples, or None if unknown.
+
+    Returns:
+        The deltas, or None if `after` or `seconds` is None or the counters were reset.
+    """
     if after is None or seconds is None:
         return None
     deltas = counter_deltas(before, after, _COUNTERS)
@@ -67,18 +84,17 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
         return None
     rx_dropped = deltas["rx_dropped"]
     if after.get("rx_missed") and before.get("rx_missed") is not None:
-        # /proc/net/dev adds the two up as well.
+        # Count missed packets as dropped, as /proc/net/dev does.
         rx_missed = max(0, after["rx_missed"] - before["rx_missed"])
-        rx_dropped = _add(rx_dropped, rx_missed)
-    packets = _add(deltas["rx_packets"], deltas["tx_packets"])
-    errors = _add(deltas["rx_errors"], deltas["tx_errors"])
-    drops = _add(rx_dropped, deltas["tx_dropped"])
+        rx_dropped = _add_if_known(rx_dropped, rx_missed)
+    packets = _add_if_known(deltas["rx_packets"], deltas["tx_packets"])
+    errors = _add_if_known(deltas["rx_errors"], deltas["tx_errors"])
+    drops = _add_if_known(rx_dropped, deltas["tx_dropped"])
     return Delta(
         seconds=seconds,
         rx_packets=deltas["rx_packets"],
-        # Where counters have 32 bits, these wrap long before the others.
-        rx_bytes=(counter_deltas(before, after, ("rx_bytes",)) or {}).get("rx_bytes"),
-        tx_bytes=(counter_deltas(before, after, ("tx_bytes",)) or {}).get("tx_bytes"),
+        rx_bytes=_byte_delta(before, after, "rx_bytes"),
+        tx_bytes=_byte_delta(before, after, "tx_bytes"),
         rx_errors=deltas["rx_errors"],
         rx_dropped=rx_dropped,
         tx_packets=deltas["tx_packets"],
@@ -89,14 +105,23 @@ def counter_delta(before: Mapping[str, Any], after: Mapping[str, Any] | None, se
     )
 
 
-def _add(first: int | None, second: int | None) -> int | None:
+def _byte_delta(before: Mapping[str, Any], after: Mapping[str, Any], counter: str) -> int | None:
+    """Return the increase of one byte counter, or None if it is unknown or went backwards.
+
+    A 32-bit byte counter wraps long before the packet counters do, so a decrease must not count as a reset of all counters.
+    """
+    deltas = counter_deltas(before, after, (counter,))
+    return None if deltas is None else deltas[counter]
+
+
+def _add_if_known(first: int | None, second: int | None) -> int | None:
     if first is None or second is None:
         return None
     return first + second
 
 
 def _bad_share(bad: int | None, good: int | None) -> float | None:
-    """The fraction of all packets that is bad (0 to 1); 0 without any packets, and None if a number is unknown."""
+    """Return the share of bad packets among all packets (0 to 1): 0 without any packets, and None if a count is unknown."""
     if bad is None or good is None:
         return None
     return round(bad / (bad + good), 6) if bad else 0.0
@@ -107,30 +132,29 @@ class Qdisc(TypedDict):
 
     kind: str
     link: str
-    is_top: bool  # the root or the ingress discipline, whose counters include those of the ones below
+    is_top: bool  # the root or the ingress discipline, whose counters include its children's
     sent: int | None  # packets
     dropped: int | None
 
 
 _QDISC = re.compile(r"qdisc (\S{1,32}) [0-9a-f]{0,4}: dev (\S{1,64}) (root|parent \S{1,12})(?: .*)?")
 _QDISC_COUNTERS = re.compile(r"Sent [0-9]{1,20} bytes ([0-9]{1,20}) pkts? \(dropped ([0-9]{1,20}),.*")
-_TOP_PLACES = ("root", "parent ffff:fff1")
+_TOP_LEVEL_PARENTS = ("root", "parent ffff:fff1")
 
 
 def parse_tc_qdisc(text: str) -> Parsed[list[Qdisc]]:
-    """`tc -s qdisc show`: the counters of each queueing discipline.
+    """Parse `tc -s qdisc show` into a list of queueing disciplines with their counters, in the order printed.
 
-    qdisc fq_codel 0: dev eth1 root refcnt 2 limit 10240p flows 1024
-     Sent 8552 bytes 112 pkt (dropped 3, overlimits 0 requeues 0)
-
-    Returns the disciplines in the tool's order.
+    Example input:
+        qdisc fq_codel 0: dev eth1 root refcnt 2 limit 10240p flows 1024
+         Sent 8552 bytes 112 pkt (dropped 3, overlimits 0 requeues 0)
     """
     scan = Scan(text)
     qdiscs: list[Qdisc] = []
     for line, stripped in scan.complete_lines():
         if head := _QDISC.fullmatch(stripped):
-            kind, link, place = head.groups()
-            qdiscs.append(Qdisc(kind=kind, link=link, is_top=place in _TOP_PLACES, sent=None, dropped=None))
+            kind, link, parent = head.groups()
+            qdiscs.append(Qdisc(kind=kind, link=link, is_top=parent in _TOP_LEVEL_PARENTS, sent=None, dropped=None))
         elif qdiscs and (counters := _QDISC_COUNTERS.fullmatch(stripped)):
             qdiscs[-1]["sent"], qdiscs[-1]["dropped"] = map(int, counters.groups())
         else:
@@ -139,24 +163,36 @@ def parse_tc_qdisc(text: str) -> Parsed[list[Qdisc]]:
 
 
 class DroppingQueue(TypedDict):
+    """A queueing discipline that dropped packets between the two samples."""
+
     link: Annotated[str, "The interface."]
     kind: Annotated[str, "The queueing discipline, such as fq_codel, netem or ingress."]
     dropped: Annotated[int, "Packets that it dropped between the samples (count)."]
     passed: Annotated[int, "Packets that it sent in that time (count)."]
 
 
-_QUEUES = "underlay.queues"
+_QUEUES_COMMAND = "underlay.queues"
 
 
-@subsystem("queues", [_QUEUES], groups=["compute", "gateway"])
+@subsystem("queues", [_QUEUES_COMMAND], groups=["compute", "gateway"])
 def build_queues(evidence: Evidence) -> list[DroppingQueue]:
-    """The queueing disciplines that dropped packets between the two samples. Empty without a second sample, or without tc."""
-    evidence.require_command(_QUEUES)
-    first_sample = {(qdisc["link"], qdisc["kind"]): qdisc for qdisc in evidence.read(_QUEUES, parse_tc_qdisc) if qdisc["is_top"]}
+    """List the queueing disciplines that dropped packets between the two samples.
+
+    Only root and ingress disciplines are considered, because their counters include their children's. The list is empty without a second
+    sample, or without tc.
+
+    Raises:
+        NotApplicable: The command was not run on this host.
+        Missing: The first sample is unusable.
+    """
+    evidence.require_command(_QUEUES_COMMAND)
+    first_sample = {(qdisc["link"], qdisc["kind"]): qdisc for qdisc in evidence.read(_QUEUES_COMMAND, parse_tc_qdisc) if qdisc["is_top"]}
     dropping = []
-    for qdisc in evidence.read_second_sample(_QUEUES, parse_tc_qdisc) or ():
+    for qdisc in evidence.read_second_sample(_QUEUES_COMMAND, parse_tc_qdisc) or ():
         before = first_sample.get((qdisc["link"], qdisc["kind"]))
-        deltas = counter_deltas(before, qdisc, ("sent", "dropped")) if before and qdisc["is_top"] else None
+        if not before or not qdisc["is_top"]:
+            continue
+        deltas = counter_deltas(before, qdisc, ("sent", "dropped"))
         if deltas and deltas["dropped"]:
             dropping.append(DroppingQueue(link=qdisc["link"], kind=qdisc["kind"], dropped=deltas["dropped"], passed=deltas["sent"] or 0))
     return dropping

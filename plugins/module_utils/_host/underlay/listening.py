@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Listening sockets on the host and in the BGP namespaces."""
+"""Parse the listening sockets of the host and of its BGP namespaces from ss or netstat."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 
-# The public patterns and endpoint() also serve the listings of connections.
+# The public patterns and endpoint() are also used to parse lists of established connections.
 # netstat's title in any language.
 TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
 # The name and PID of each process in users:(("java",pid=1801,fd=5)).
 USER = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
 # The indented second line that ss -i and -e print.
 DETAILS = re.compile(r"[ \t]+\S.*")
-_MAPPED = "::ffff:"
+_IPV4_MAPPED_PREFIX = "::ffff:"
 
 
 class Endpoint(NamedTuple):
@@ -32,7 +32,10 @@ class Endpoint(NamedTuple):
 
 
 def endpoint(text: str) -> Endpoint | None:
-    """Read ``0.0.0.0:2181``, ``*:*``, ``:::6688``, ``[::ffff:10.0.0.1]:22`` or ``127.0.0.53%lo:53``; None for anything else."""
+    """Parse a socket address as ss or netstat prints it, or return None if it has no valid port.
+
+    Examples are "0.0.0.0:2181", "*:*", ":::6688", "[::ffff:10.0.0.1]:22" and "127.0.0.53%lo:53".
+    """
     host, colon, printed_port = text.rpartition(":")
     port = maybe_integer(printed_port)
     is_valid_port = printed_port == "*" if port is None else 0 <= port <= 65535
@@ -40,8 +43,8 @@ def endpoint(text: str) -> Endpoint | None:
         return None
     address, _percent, link = host.strip("[]").partition("%")
     # A dual-stack socket of Java shows IPv4 peers as mapped addresses.
-    if address.lower().startswith(_MAPPED) and "." in address:
-        address = address[len(_MAPPED) :]
+    if address.lower().startswith(_IPV4_MAPPED_PREFIX) and "." in address:
+        address = address[len(_IPV4_MAPPED_PREFIX) :]
     return Endpoint(address, link or None, port)
 
 
@@ -67,9 +70,9 @@ _HEADING = re.compile(
     r"(?:Netid +|State +)+Recv-Q.*|Proto +Recv-Q.*|Active Internet connections.*|\((?:Not all|No info|servers|only).*|will not be shown.*"
     rf"|{TITLE}"
 )
-_SS = re.compile(r"(?:(tcp|udp|udpl|raw|sctp|dccp|mptcp)\s+)?(LISTEN|UNCONN)\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
+_SS_LISTENING = re.compile(r"(?:(tcp|udp|udpl|raw|sctp|dccp|mptcp)\s+)?(LISTEN|UNCONN)\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 # The state column is empty for UDP.
-_CONNECTED = re.compile(
+_SS_CONNECTED = re.compile(
     r"(?:(?:tcp|udp|udpl|sctp|dccp|mptcp)\s+)?(?:ESTAB|SYN-SENT|SYN-RECV|FIN-WAIT-[12]|TIME-WAIT|CLOSE-WAIT|LAST-ACK|CLOSING|CLOSED|UNKNOWN)"
     r"\s+[0-9]+\s+[0-9]+\s+(\S+)\s+\S+(?:\s+\S.*)?"
 )
@@ -78,11 +81,11 @@ _UNIX = re.compile(r"Active UNIX domain sockets .*|Proto +RefCnt +Flags .*|unix 
 _NETSTAT = re.compile(r"(tcp|udp|udplite|raw)(6)?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 _STATE = re.compile(r"[A-Z][A-Z0-9_]{2,11}")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.{0,64})")
-_SERVER_STATES = {"LISTEN", "7"}
+_LISTENING_STATES = {"LISTEN", "7"}
 
 
 class _Row(NamedTuple):
-    """A socket's line, from either tool."""
+    """One row of ss or netstat. `local` is the unparsed local address and port."""
 
     local: str
     is_listening: bool
@@ -92,12 +95,14 @@ class _Row(NamedTuple):
 
 
 def parse(text: str) -> Parsed[list[Socket]]:
-    """Listening sockets from `ss -tulpn` (iproute2 3.x to 6.x) or `netstat -tulpen`, with or without headings.
+    """Parse `ss -tulpn` (iproute2 3.x to 6.x) or `netstat -tulpen`, with or without headings.
 
-    udp   UNCONN 0      0            0.0.0.0:6677      0.0.0.0:*    users:(("java",pid=1801,fd=5))
-    tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      0          903393     1801/java
+    Example input:
+        udp   UNCONN 0      0            0.0.0.0:6677      0.0.0.0:*    users:(("java",pid=1801,fd=5))
+        tcp        0      0 0.0.0.0:2181            0.0.0.0:*               LISTEN      0          903393     1801/java
 
-    Returns the sockets in the tool's order. Connections that are listed too are left out.
+    Returns:
+        The listening sockets in the order printed. Any connections in the output are left out.
     """
     scan = Scan(text)
     sockets: list[Socket] = []
@@ -111,19 +116,24 @@ def parse(text: str) -> Parsed[list[Socket]]:
 
 
 def _read_line(sockets: list[Socket], line: Line) -> bool:
-    """Add the socket on a line if it is listening. Returns False if the line is not recognised."""
+    """Append the socket on a line to `sockets` if it is listening, and return whether the line was recognised.
+
+    Connections, Unix sockets and the indented details below a socket are recognised but ignored.
+    """
     stripped = line.text.strip()
-    row = _ss_row(stripped) or _netstat_row(stripped)
+    row = _parse_ss_row(stripped) or _parse_netstat_row(stripped)
     if row is not None and _add_socket(sockets, row):
         return True
-    is_detail = sockets and DETAILS.fullmatch(line.text)
-    return bool(is_detail or _UNIX.fullmatch(stripped))
+    if sockets and DETAILS.fullmatch(line.text):
+        return True
+    return _UNIX.fullmatch(stripped) is not None
 
 
-def _ss_row(line: str) -> _Row | None:
-    match = _SS.fullmatch(line)
+def _parse_ss_row(line: str) -> _Row | None:
+    """Parse a listening socket or a connection in the format of ss, or return None for any other line."""
+    match = _SS_LISTENING.fullmatch(line)
     if match is None:
-        connection = _CONNECTED.fullmatch(line)
+        connection = _SS_CONNECTED.fullmatch(line)
         return _Row(connection.group(1), is_listening=False) if connection else None
     protocol, state, local, _peer, users = match.groups("")
     if not protocol:
@@ -133,13 +143,17 @@ def _ss_row(line: str) -> _Row | None:
     return _Row(local, is_listening=True, protocol=protocol, owners=owners)
 
 
-def _netstat_row(line: str) -> _Row | None:
+def _parse_netstat_row(line: str) -> _Row | None:
+    """Parse a listening socket or a connection in the format of netstat, or return None for any other line.
+
+    The columns after the peer vary: they may start with a state, which UDP sockets can lack, and end with "PID/program".
+    """
     match = _NETSTAT.fullmatch(line)
     if match is None:
         return None
     protocol, ipv6_suffix, local, peer, rest = match.groups("")
     state = rest.split()[0] if rest else ""
-    has_connection_state = _STATE.fullmatch(state) and state not in _SERVER_STATES
+    has_connection_state = _STATE.fullmatch(state) and state not in _LISTENING_STATES
     is_connected_udp = protocol == "udp" and not peer.endswith(":*")
     if has_connection_state or is_connected_udp:
         return _Row(local, is_listening=False)
@@ -151,9 +165,10 @@ def _netstat_row(line: str) -> _Row | None:
 
 
 def _add_socket(sockets: list[Socket], row: _Row) -> bool:
-    """Add a row's socket if it is listening. Returns False if it lacks an address or a port."""
+    """Append a row's socket to `sockets` if it is listening, and return whether the row has a local address and port."""
     local = endpoint(row.local)
-    if local is None or local.port is None or not row.local.rpartition(":")[0]:
+    printed_address = row.local.rpartition(":")[0]
+    if local is None or local.port is None or not printed_address:
         return False
     if row.is_listening:
         family = row.family or _family(local.address)
@@ -164,12 +179,15 @@ def _add_socket(sockets: list[Socket], row: _Row) -> bool:
 
 
 def _family(address: str) -> str | None:
+    """Return "inet" or "inet6" for a socket's address, or None for "*", which may be either."""
     if address == "*":
         return None
     return "inet6" if ":" in address else "inet"
 
 
 class NamespaceSocket(Socket):
+    """A listening socket and its network namespace."""
+
     namespace: Annotated[str | None, "Its BGP namespace; null for the host's own namespace."]
 
 
@@ -178,7 +196,13 @@ _COMMAND = "underlay.sockets"
 
 @subsystem("sockets", [_COMMAND])
 def build(evidence: Evidence) -> list[NamespaceSocket]:
-    """The sockets of all namespaces. Each has a section, and that of the host's own has no name."""
+    """List the listening sockets of the host and of its BGP namespaces.
+
+    The output has one section per namespace. The unnamed section is the host's own namespace.
+
+    Raises:
+        Missing: No namespace has usable output.
+    """
     listings = evidence.sections(_COMMAND)
     evidence.note_error_line(_COMMAND)
     sockets: list[NamespaceSocket] = []

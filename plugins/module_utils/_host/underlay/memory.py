@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Memory usage, and swap usage per process."""
+"""Build the facts about the host's memory, and the swap usage of each process."""
 
 from __future__ import annotations
 
@@ -18,6 +18,8 @@ from .kernel_files import RESOURCES, read_resources
 
 
 class Swapped(TypedDict):
+    """A process with memory in swap."""
+
     pid: Annotated[int, "PID."]
     bytes: Annotated[int, "Swapped memory of the process, in bytes."]
     program: Annotated[str | None, "The program type, as in processes; null for other programs."]
@@ -47,7 +49,11 @@ _SERVICES = ("agent", "cluster", "tomcat", "zookeeper", "cassandra")
 
 @subsystem("memory", [RESOURCES, PROCESSES])
 def build(evidence: Evidence) -> Memory:
-    """The totals of /proc/meminfo, and the processes that are swapped out."""
+    """Build the memory facts from /proc/meminfo and the swap usage of each process.
+
+    Raises:
+        Missing: /proc/meminfo was not collected or cannot be parsed.
+    """
     text = read_resources(evidence).get("/proc/meminfo")
     if text is None:
         raise Missing(f"{RESOURCES} does not include /proc/meminfo")
@@ -60,13 +66,13 @@ def build(evidence: Evidence) -> Memory:
         available_ratio=share(available, memory.get("MemTotal")),
         swap_total_bytes=memory.get("SwapTotal"),
         swap_free_bytes=memory.get("SwapFree"),
-        services_swapped_bytes=None if swapped is None else _bytes_of_services(swapped),
+        services_swapped_bytes=None if swapped is None else _services_swapped_bytes(swapped),
         swapped=swapped,
     )
 
 
 def _available_bytes(memory: dict[str, int]) -> int | None:
-    """MemAvailable, or an estimate of it before Linux 3.14."""
+    """Return MemAvailable from the parsed /proc/meminfo, an estimate before Linux 3.14, or None if neither is possible."""
     if "MemAvailable" in memory:
         return memory["MemAvailable"]
     if "MemFree" not in memory or "Cached" not in memory:
@@ -74,12 +80,18 @@ def _available_bytes(memory: dict[str, int]) -> int | None:
     return memory["MemFree"] + memory["Cached"] + memory.get("Buffers", 0)
 
 
-def _bytes_of_services(swapped: list[Swapped]) -> int:
+def _services_swapped_bytes(swapped: list[Swapped]) -> int:
+    """Sum the swapped memory of MidoNet's agent and API, ZooKeeper and Cassandra."""
     return sum(process["bytes"] for process in swapped if process["program"] in _SERVICES)
 
 
 def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
-    """Processes with swapped memory, the largest first; an empty list when there is none."""
+    """List the processes with swapped memory, the largest first.
+
+    Returns:
+        The processes, or None if they are unknown: swap usage was not collected, or none was found on a host that hides other users'
+        processes.
+    """
     section = evidence.sections(RESOURCES).get("swapped")
     if section is None:
         return None
@@ -95,12 +107,11 @@ def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
 
 
 def parse_meminfo(text: str) -> Parsed[dict[str, int]]:
-    """/proc/meminfo.
+    """Parse /proc/meminfo into a mapping from the kernel's field names to values, converting sizes to bytes.
 
-    MemTotal:       24684084 kB
-    HugePages_Total:       0
-
-    Returns the values by the kernel's names, with sizes in bytes.
+    Example input:
+        MemTotal:       24684084 kB
+        HugePages_Total:       0
     """
     scan = Scan(text)
     memory: dict[str, int] = {}
@@ -114,25 +125,28 @@ def parse_meminfo(text: str) -> Parsed[dict[str, int]]:
 
 
 def parse_proc_status(text: str) -> Parsed[list[Swapped]]:
-    """/proc/PID/status of one or several processes, whole or some of its lines, with or without the file's name that `grep -H` adds.
+    """Parse the swap usage of processes from their /proc/PID/status files.
 
-    Name:   java
-    Pid:    1440
-    VmSwap:     2048 kB
-    /proc/1440/status:VmSwap:     2048 kB
+    The text may hold whole files or selected lines, with or without the path that `grep -H` adds:
 
-    Returns the processes that have a PID and a VmSwap line, in the order of the text. Kernel threads have no such line.
+        Name:   java
+        Pid:    1440
+        VmSwap:     2048 kB
+        /proc/1440/status:VmSwap:     2048 kB
+
+    Returns:
+        The processes that have a PID and a VmSwap line (kernel threads have none), in the order printed. `program` is left None.
     """
     scan = Scan(text)
     processes: list[Swapped] = []
     pid: int | None = None
-    understood = False
+    has_fields = False
     for line, stripped in scan.complete_lines():
         field = _STATUS_LINE.fullmatch(stripped)
         if field is None:
             scan.reject(line)
             continue
-        understood = True
+        has_fields = True
         pid_in_path, name, value = field.groups("")
         if pid_in_path or name == "Name":  # "Name" begins the next process
             pid = optional_int(pid_in_path)
@@ -140,4 +154,4 @@ def parse_proc_status(text: str) -> Parsed[list[Swapped]]:
             pid = maybe_integer(value.strip())
         if name == "VmSwap" and pid is not None and (size := _SIZE.fullmatch(value.strip())):
             processes.append(Swapped(pid=pid, bytes=int(size[1]) * _KIBIBYTE, program=None))
-    return scan.result(processes, understood)
+    return scan.result(processes, has_fields)

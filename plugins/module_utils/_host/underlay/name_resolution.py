@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Name resolution for the host itself and for the servers in its configuration."""
+"""Find out how a host resolves its own name and the names of the servers in its configuration."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ from ..parsing.sections import Section
 
 
 class Name(TypedDict):
+    """The result of looking up one host name."""
+
     name: Annotated[str, "The name."]
     own: Annotated[bool, "It is the host's own name."]
     resolves: Annotated[bool | None, "The name resolves on this host; null if the lookup timed out."]
@@ -28,35 +30,44 @@ _COMMAND = "underlay.names"
 
 @subsystem("names", [_COMMAND])
 def build(evidence: Evidence) -> list[Name]:
-    """One lookup per section; the first is that of the host's own name."""
+    """List the results of the host's name lookups.
+
+    The output has one section per name. The first is the host's own name.
+
+    Raises:
+        Missing: getent is missing, or the output has no complete lookup.
+    """
     # The exit code reflects the last name. 2 means that it does not resolve, which is a valid result.
     lookups = list(evidence.sections(_COMMAND).values())
     output = evidence.output(_COMMAND)
     if not lookups or output is None or output.exit_code == COMMAND_NOT_FOUND:
         raise Missing(f"{_COMMAND}: getent did not respond")
     if output.truncated:
-        # The output ends before the last answer, possibly in the middle of the name.
+        # The output ends before the last result, possibly in the middle of the name.
         lookups.pop()
     if not lookups:
         raise Missing(f"{_COMMAND}: cut off before the first result")
-    names = [_name(evidence, lookup, own=index == 0) for index, lookup in enumerate(lookups)]
+    names = [_lookup_result(evidence, lookup, is_own_hostname=index == 0) for index, lookup in enumerate(lookups)]
     if output.state == "timeout" and not output.truncated and not names[-1]["resolves"]:
+        # The last lookup was still running, so its result is unknown.
         names[-1]["resolves"] = None
     return names
 
 
-def _name(evidence: Evidence, lookup: Section, own: bool) -> Name:
+def _lookup_result(evidence: Evidence, lookup: Section, is_own_hostname: bool) -> Name:
+    """Build the result of one lookup from its section of getent output, whose title is the name that was looked up."""
     addresses = evidence.parse_section_if_any(_COMMAND, lookup, parse_getent_hosts) or []
-    return Name(name=lookup.name, own=own, resolves=bool(addresses), addresses=list(dict.fromkeys(addresses)))
+    return Name(name=lookup.name, own=is_own_hostname, resolves=bool(addresses), addresses=list(dict.fromkeys(addresses)))
 
 
 def parse_getent_hosts(text: str) -> Parsed[list[str]]:
-    """`getent hosts NAME …` and `getent ahosts NAME`: what a name resolves to here.
+    """Parse `getent hosts NAME …` or `getent ahosts NAME` into a list of addresses, in the order printed.
 
-    10.0.0.11       zk1.example.com zk1
-    127.0.0.1       STREAM localhost
+    Example input:
+        10.0.0.11       zk1.example.com zk1
+        127.0.0.1       STREAM localhost
 
-    Returns the addresses in the tool's order. A name that does not resolve prints nothing (and gives exit code 2).
+    For a name that does not resolve, getent prints nothing and exits with 2.
     """
     scan = Scan(text)
     addresses: list[str] = []

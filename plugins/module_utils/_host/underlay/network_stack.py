@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The network stack: reverse path filtering, error counters, carrier changes and the table of tracked connections."""
+"""Build the facts about the kernel's network stack: reverse path filtering, error counters, carrier changes and conntrack."""
 
 from __future__ import annotations
 
@@ -17,12 +17,16 @@ from .kernel_files import ACTIVITY, RESOURCES, read_activity, read_resources, re
 
 
 class ReversePathFilter(TypedDict):
+    """The rp_filter setting of one interface."""
+
     link: Annotated[str, "The interface."]
     own: Annotated[int | None, "Its own setting: 0 off, 1 strict, 2 loose."]
     effective: Annotated[int | None, "The effective setting, the higher of its own and the global one: 0 off, 1 strict, 2 loose."]
 
 
 class ProxyEntry(TypedDict):
+    """A proxy ARP entry for a single address."""
+
     address: Annotated[str, "The address that the host answers for."]
     link: Annotated[str | None, "The interface on which it answers; null for all."]
 
@@ -30,7 +34,7 @@ class ProxyEntry(TypedDict):
 class ProxyArp(TypedDict):
     """Where the host answers ARP requests for addresses that it routes elsewhere; null if unknown."""
 
-    links: Annotated[list[str], "The interfaces with proxy_arp on; all stands for every interface."]
+    links: Annotated[list[str], "The interfaces with proxy_arp on; all means every interface."]
     entries: Annotated[list[ProxyEntry] | None, "Proxy entries for single addresses; null if they could not be listed."]
 
 
@@ -56,18 +60,24 @@ class Delta(Counters):
 
 
 class Discard(TypedDict):
+    """A kernel counter of discarded packets that increased between the two samples."""
+
     counter: Annotated[str, "The kernel's name of the counter, as nstat prints it."]
     dropped: Annotated[int, "Its increase between the samples (count)."]
     passed: Annotated[int, "Packets of the same protocol and direction that were not discarded in that time (count)."]
 
 
 class CarrierChanges(TypedDict):
+    """The number of carrier changes of one interface."""
+
     link: Annotated[str, "The interface."]
     changes: Annotated[int | None, "Carrier changes since the interface was created (count)."]
     delta: Annotated[int | None, "Carrier changes between the two samples (count)."]
 
 
 class Sysctl(TypedDict):
+    """One network sysctl."""
+
     name: Annotated[str, "Its name, such as net.core.somaxconn."]
     value: Annotated[str, "Its value."]
 
@@ -115,7 +125,11 @@ _OUTGOING = re.compile(r"Out|Snd|Frag")
 
 @subsystem("stack", [RESOURCES, ACTIVITY])
 def build_stack(evidence: Evidence) -> Stack:
-    """The sysctls and the counters. Either is enough."""
+    """Build the network stack's facts from the sysctls and from two samples of the kernel's counters.
+
+    Raises:
+        Missing: Neither the sysctls nor the first sample of counters is available.
+    """
     resources = evidence.optional(lambda: read_resources(evidence)) or {}
     first_sample = evidence.optional(lambda: read_activity(evidence)) or {}
     if not resources and not first_sample:
@@ -123,14 +137,14 @@ def build_stack(evidence: Evidence) -> Stack:
     second_sample = read_second_activity(evidence) or {}
     before = _kernel_counters(evidence, first_sample)
     after = _kernel_counters(evidence, second_sample)
-    counters = _counters(before)
+    counters = _select_counters(before)
     return Stack(
         ip_forward=_forwards_packets(resources),
         reverse_path_filter=_reverse_path_filters(resources),
         proxy_arp=_proxy_arp(evidence, resources),
         sysctls=[_sysctl(path, text) for path, text in resources.items() if _is_other_sysctl(path)],
         counters=counters,
-        delta=_delta(counters, _counters(after), evidence.seconds_between(ACTIVITY)),
+        delta=_delta(counters, _select_counters(after), evidence.seconds_between(ACTIVITY)),
         discards=None if before is None or after is None else _discards(before, after),
         carrier_changes=_changes_by_link(first_sample, second_sample, _CARRIER_CHANGES_FILE),
         member_failures=_changes_by_link(first_sample, second_sample, _MEMBER_FAILURES_FILE),
@@ -138,40 +152,58 @@ def build_stack(evidence: Evidence) -> Stack:
 
 
 def _forwards_packets(files: dict[str, str]) -> bool | None:
+    """Return whether IPv4 forwarding is on, or None if unknown. `files` maps paths to their contents."""
     ip_forward = maybe_integer(files.get("/proc/sys/net/ipv4/ip_forward", "").strip())
     return None if ip_forward is None else ip_forward > 0
 
 
 def _is_other_sysctl(path: str) -> bool:
-    """Whether the file is a network sysctl that has no field of its own in Stack."""
+    """Return whether a path is a network sysctl other than the three that have dedicated fields in Stack."""
     return path.startswith(_SYSCTL_DIRECTORIES) and not path.endswith(("/rp_filter", "/proxy_arp", "/ip_forward"))
 
 
 def _sysctl(path: str, text: str) -> Sysctl:
+    """Convert a file under /proc/sys into a sysctl with a dotted name, such as net.core.somaxconn."""
     name = path[len("/proc/sys/") :].replace("/", ".")
     return Sysctl(name=name, value=" ".join(text.split()))
 
 
 def _numbers_by_link(files: dict[str, str], path_pattern: re.Pattern[str]) -> dict[str, int | None]:
-    """The number in each file whose path matches, by the interface that the pattern captures."""
-    return {match[1]: maybe_integer(text.strip()) for path, text in files.items() if (match := path_pattern.fullmatch(path))}
+    """Read a per-interface number, such as rp_filter, from the collected kernel files.
+
+    Args:
+        files: File contents by path.
+        path_pattern: Matches the paths to read, and captures the interface's name.
+
+    Returns:
+        The number for each interface name, or None where the file does not hold a number.
+    """
+    numbers = {}
+    for path, text in files.items():
+        if match := path_pattern.fullmatch(path):
+            numbers[match[1]] = maybe_integer(text.strip())
+    return numbers
 
 
 def _reverse_path_filters(files: dict[str, str]) -> list[ReversePathFilter] | None:
-    """The effective rp_filter of each interface: the higher of its own setting and the global one."""
+    """List each interface's rp_filter from `files` (contents by path), or return None if none was collected.
+
+    The kernel applies the higher of the interface's setting and the global one, "all". "default" is not an interface.
+    """
     settings = _numbers_by_link(files, _RP_FILTER_FILE)
     if not settings:
         return None
     global_setting = settings.pop("all", None)
     settings.pop("default", None)
     filters = []
-    for link, own in sorted(settings.items()):
-        effective = None if own is None or global_setting is None else max(own, global_setting)
-        filters.append(ReversePathFilter(link=link, own=own, effective=effective))
+    for link, link_setting in sorted(settings.items()):
+        effective = None if link_setting is None or global_setting is None else max(link_setting, global_setting)
+        filters.append(ReversePathFilter(link=link, own=link_setting, effective=effective))
     return filters
 
 
 def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
+    """Return the host's proxy ARP interfaces and entries, or None if the collected `files` (contents by path) are incomplete."""
     settings = _numbers_by_link(files, _PROXY_ARP_FILE)
     if settings.get("all") is None or evidence.ended_early(RESOURCES):
         return None
@@ -181,7 +213,7 @@ def _proxy_arp(evidence: Evidence, files: dict[str, str]) -> ProxyArp | None:
 
 
 def _proxy_entries(evidence: Evidence) -> list[ProxyEntry] | None:
-    """The proxy ARP entries; None if they could not be parsed. The collector omits their section if there are none."""
+    """List the proxy ARP entries, or return None if they cannot be parsed. The collector omits their section if there are none."""
     section = evidence.sections(RESOURCES).get("proxied")
     if section is None:
         return []
@@ -192,19 +224,22 @@ def _proxy_entries(evidence: Evidence) -> list[ProxyEntry] | None:
 
 
 def _kernel_counters(evidence: Evidence, files: dict[str, str]) -> dict[str, int] | None:
+    """Return all network counters in one sample's `files` by their nstat names, or None if they are missing or cannot be parsed."""
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
     if not text:
         return None
     return evidence.take_optional(ACTIVITY, parse_nstat(text))
 
 
-def _counters(values: dict[str, int] | None) -> Counters | None:
+def _select_counters(values: dict[str, int] | None) -> Counters | None:
+    """Pick the fields of Counters from all the kernel's counters, which are keyed by nstat name; return None without a sample."""
     if values is None:
         return None
     return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
 
 
 def _delta(before: Counters | None, after: Counters | None, seconds: float | None) -> Delta | None:
+    """Return each counter's increase between two samples, or None if a sample or the interval is unknown, or a counter was reset."""
     if before is None or after is None or seconds is None:
         return None
     deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
@@ -214,31 +249,42 @@ def _delta(before: Counters | None, after: Counters | None, seconds: float | Non
 
 
 def _discards(before: dict[str, int], after: dict[str, int]) -> list[Discard]:
-    delta = {name: count - before[name] for name, count in after.items() if count > before.get(name, count)}
-    if "UdpInErrors" in delta:
-        delta["UdpInErrors"] -= sum(delta.get(name, 0) for name in _UDP_ERROR_KINDS)
+    """List the counters of discarded packets that increased between two samples, which are keyed by nstat name."""
+    deltas = {name: count - before[name] for name, count in after.items() if name in before and count > before[name]}
+    if "UdpInErrors" in deltas:
+        # This total includes the more specific UDP errors, which must not be counted twice.
+        deltas["UdpInErrors"] -= sum(deltas.get(name, 0) for name in _UDP_ERROR_KINDS)
     return [
-        Discard(counter=name, dropped=dropped, passed=_passed(name, delta))
-        for name, dropped in sorted(delta.items())
+        Discard(counter=name, dropped=dropped, passed=_passed_packets(name, deltas))
+        for name, dropped in sorted(deltas.items())
         if dropped > 0 and _DISCARD_COUNTER.fullmatch(name)
     ]
 
 
-def _passed(counter: str, delta: dict[str, int]) -> int:
-    """How many packets of a discard counter's protocol and direction got through. `growth` has the deltas of the kernel's counters."""
+def _passed_packets(counter: str, deltas: dict[str, int]) -> int:
+    """Return how many packets got through in the same protocol and direction as a discard counter, for comparison with the drops.
+
+    Args:
+        counter: The nstat name of the discard counter, such as UdpRcvbufErrors. Any counter other than UDP's is compared with IP's total.
+        deltas: The increase of the kernel's counters between the samples, by nstat name.
+    """
     is_outgoing = _OUTGOING.search(counter) is not None
     if counter.startswith("Udp"):
-        return delta.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
+        return deltas.get("UdpOutDatagrams" if is_outgoing else "UdpInDatagrams", 0)
     if is_outgoing:
-        return delta.get("IpOutRequests", 0)
-    # Unlike the others, this total includes what was discarded later.
-    return max(0, delta.get("IpInReceives", 0) - delta[counter])
+        return deltas.get("IpOutRequests", 0)
+    # Unlike the other totals, IpInReceives includes the packets that were discarded later.
+    return max(0, deltas.get("IpInReceives", 0) - deltas[counter])
 
 
 def _changes_by_link(
     first_sample: dict[str, str], second_sample: dict[str, str], path_pattern: re.Pattern[str]
 ) -> list[CarrierChanges] | None:
-    """One counter per interface, in total and between the samples."""
+    """List a per-interface counter, such as carrier_changes, with its total and its increase between the samples.
+
+    The samples map paths to file contents. `path_pattern` selects the counter's files and captures the interface's name. The result is None
+    if the first sample has no such file.
+    """
     before = _numbers_by_link(first_sample, path_pattern)
     if not before:
         return None
@@ -247,6 +293,7 @@ def _changes_by_link(
 
 
 def _increase(before: int | None, after: int | None) -> int | None:
+    """Return a counter's increase, or None if a value is unknown or the counter was reset."""
     if before is None or after is None or after < before:
         return None
     return after - before
@@ -257,36 +304,41 @@ _COUNTER_ROW = re.compile(r"(?:/proc/net/[a-z0-9]{1,16}:)?([A-Za-z][A-Za-z0-9]{1
 
 
 class _Heading(NamedTuple):
-    """A line of /proc with the names of a group's counters. Their values follow on the next."""
+    """A line such as "TcpExt: SyncookiesSent …", which names the counters whose values follow on the next line."""
 
     line: Line
     names: list[str]
 
 
 def parse_nstat(text: str) -> Parsed[dict[str, int]]:
-    """Counters of the network stack: /proc/net/snmp and /proc/net/netstat, and /proc/net/xfrm_stat with one counter a line.
+    """Parse the network counters in /proc/net/snmp, /proc/net/netstat and /proc/net/xfrm_stat.
 
-    TcpExt: SyncookiesSent IPReversePathFilter
-    TcpExt: 0 9
-    XfrmInNoPols                0
+    The first two have a row of names and a row of values for each group. The last has one counter per line:
 
-    Counters by name, named as nstat names them: TcpExtIPReversePathFilter, IpInReceives, …
+        TcpExt: SyncookiesSent IPReversePathFilter
+        TcpExt: 0 9
+        XfrmInNoPols                0
+
+    A row of names without a matching row of values is reported as unparsed.
+
+    Returns:
+        The values by the names that nstat uses, such as TcpExtIPReversePathFilter and IpInReceives.
     """
     scan = Scan(text)
     counters: dict[str, int] = {}
-    headings: dict[str, _Heading] = {}  # by group, until their values have come
+    headings: dict[str, _Heading] = {}  # headings still waiting for their row of values, by group (TcpExt)
     for line, stripped in scan.complete_lines():
         if counter := _SINGLE_COUNTER.fullmatch(stripped):
             name, value = counter.groups()
             counters[name] = int(value)
         elif row := _COUNTER_ROW.fullmatch(stripped):
-            group, words = row.groups()
+            group, row_text = row.groups()
             heading = headings.pop(group, None)
             if heading is not None:
-                if _add_values(counters, group, heading.names, words):
+                if _add_values(counters, group, heading.names, row_text):
                     continue
                 scan.reject(heading.line)
-            headings[group] = _Heading(line, words.split())
+            headings[group] = _Heading(line, row_text.split())
         else:
             scan.reject(line)
     for heading in headings.values():
@@ -295,10 +347,10 @@ def parse_nstat(text: str) -> Parsed[dict[str, int]]:
     return scan.result(counters, understood=bool(counters))
 
 
-def _add_values(counters: dict[str, int], group: str, names: list[str], words: str) -> bool:
-    """Add a line of values. Returns False if it does not have a number for each name."""
+def _add_values(counters: dict[str, int], group: str, names: list[str], row_text: str) -> bool:
+    """Add a row of values to `counters` under `group` + name ("Ip" + "InReceives"), and return whether it has one number per name."""
     # Some are signed: TcpMaxConn is -1.
-    values = maybe_integers(words)
+    values = maybe_integers(row_text)
     if values is None or len(values) != len(names):
         return False
     counters.update({group + name: value for name, value in zip(names, values)})
@@ -323,7 +375,12 @@ _NETFILTER_DIRECTORY = "/proc/sys/net/netfilter/"
 
 @subsystem("conntrack", [RESOURCES])
 def build_conntrack(evidence: Evidence) -> Conntrack:
-    """The table's size and limit, from the netfilter sysctls."""
+    """Read the usage and capacity of the conntrack table from the netfilter sysctls.
+
+    Raises:
+        NotApplicable: The host does not track connections.
+        Missing: The sysctls were not collected or cannot be parsed.
+    """
     files = read_resources(evidence)
     text = "".join(f"{path}:{value}" for path, value in files.items() if path.startswith(_NETFILTER_DIRECTORY))
     if not text:
@@ -332,15 +389,15 @@ def build_conntrack(evidence: Evidence) -> Conntrack:
 
 
 def parse_conntrack(text: str) -> Parsed[Conntrack]:
-    """How full the table of tracked connections is: the kernel's settings, /proc/net/stat/nf_conntrack, `conntrack -C` and `-S`.
+    """Parse the usage and capacity of the conntrack table.
 
-    net.netfilter.nf_conntrack_count = 0
-    /proc/sys/net/netfilter/nf_conntrack_max:262144
-    entries  clashres found new invalid ignore delete chainlength insert insert_failed drop early_drop …
-    0000002a  00000000 00000000 …
-    cpu=0   found=12 invalid=3 insert=0 insert_failed=0 drop=0 early_drop=0 error=0 search_restart=0
+    The text may mix sysctls, /proc/net/stat/nf_conntrack, `conntrack -C` (a bare number) and `conntrack -S` (which is ignored):
 
-    Any of the forms, alone or together.
+        net.netfilter.nf_conntrack_count = 0
+        /proc/sys/net/netfilter/nf_conntrack_max:262144
+        entries  clashres found new invalid ignore delete chainlength insert insert_failed drop early_drop …
+        0000002a  00000000 00000000 …
+        cpu=0   found=12 invalid=3 insert=0 insert_failed=0 drop=0 early_drop=0 error=0 search_restart=0
     """
     scan = Scan(text)
     table = blank(Conntrack)
@@ -365,6 +422,7 @@ def parse_conntrack(text: str) -> Parsed[Conntrack]:
 
 
 def _apply_conntrack_setting(table: Conntrack, name: str, value: str) -> None:
+    """Store the sysctl nf_conntrack_NAME in `table` if it is the entry count or the limit."""
     if name == "count":
         table["count"] = int(value)
     elif name == "max":

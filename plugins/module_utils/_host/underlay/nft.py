@@ -1,16 +1,18 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`nft list ruleset`: chains and rules of nftables in the terms of iptables.
+"""Parse `nft list ruleset` into the chain and rule format that is also used for iptables.
 
-table inet firewall {
-        chain input {
-                type filter hook input priority filter; policy drop;
-                ct state established,related accept
-                iifname "eth1" udp dport 6677 counter packets 7 bytes 420 accept
-        }
-}
+Example input:
+    table inet firewall {
+            chain input {
+                    type filter hook input priority filter; policy drop;
+                    ct state established,related accept
+                    iifname "eth1" udp dport 6677 counter packets 7 bytes 420 accept
+            }
+    }
 
-Chains are named "family table chain". Named sets are inlined, and verdict maps are expanded to one rule per entry.
+Chains are named "family table chain". Named sets are inlined, and verdict maps are expanded to one rule per entry. A condition that cannot
+be evaluated from the listing is called undecidable, and has the field None.
 """
 
 from __future__ import annotations
@@ -25,7 +27,7 @@ from .packet_filter import Chain, Match, Rule, match, new_rule
 
 
 class Ruleset(TypedDict):
-    """Tables as "family name", chains and rules in the tool's order."""
+    """The tables (named "family name"), chains and rules of nftables, in the order printed."""
 
     tables: list[str]
     chains: list[Chain]
@@ -39,7 +41,7 @@ class _Element(NamedTuple):
     value: list[str]  # the words of a map's value, such as a verdict
 
 
-_MAX_LENGTH = 65536
+_MAX_LINE_LENGTH = 65536
 _MAX_ELEMENTS = 5000
 _VERDICTS = {"accept": "ACCEPT", "drop": "DROP", "return": "RETURN", "queue": "QUEUE", "reject": "REJECT", "synproxy": "SYNPROXY"}
 _PRIORITIES = {"raw": -300, "mangle": -150, "dstnat": -100, "filter": 0, "security": 50, "srcnat": 100}
@@ -52,7 +54,7 @@ _TOKEN = re.compile(r'"[^"]*"|\*{3}REDACTED\([\w=,]+\)\*{3}|[{},:()|&]|[^\s{},":
 _QUOTED = re.compile(r'"[^"]*"')
 _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 # iptables extensions that nft cannot translate: matches in lower case, targets in upper case.
-_UNKNOWN_TO_NFT = re.compile(r"# xt_(\w+)")
+_UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
 
 # Match fields, named as in packet_filter.py. Any other field makes a rule undecidable.
 _FIELDS = {
@@ -78,44 +80,45 @@ _FIELDS = {
     "fib daddr type": "destination_type",
     "fib saddr type": "source_type",
 }
-_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
+_PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
-    [*_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
+    [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
 )
-_META = frozenset("iif oif iifname oifname iiftype oiftype mark skuid skgid pkttype cpu iifgroup oifgroup cgroup nftrace l4proto".split())
+_META_KEYS = frozenset("iif oif iifname oifname iiftype oiftype mark skuid skgid pkttype cpu iifgroup oifgroup cgroup nftrace l4proto".split())
 _INEQUALITIES = ("<", "<=", ">", ">=")
 _HIGHEST_PORT = 65535
-# Statements that neither match nor decide, and those that match on something that is not in the rules.
+# Statements that neither test the packet nor accept or drop it.
 _ACTIONS = frozenset("log masquerade snat dup fwd tproxy set update add delete mangle offload last flow continue".split())
+# Statements that depend on state which the listing does not show, such as a rate limit.
 _UNDECIDABLE = frozenset("limit quota numgen jhash symhash socket osf ipsec exthdr tunnel meter #".split())
-_ENDS = frozenset([*_VERDICTS, "jump", "goto", "counter", "vmap", "dnat", "redirect", "notrack", "xt"])
-_STATEMENTS = _ACTIONS | _UNDECIDABLE | (_ENDS - {"vmap"})  # everything that does not start with a field
-_BEGINNINGS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META | _ENDS | {"fib"}
+_ARGUMENT_TERMINATORS = frozenset([*_VERDICTS, "jump", "goto", "counter", "vmap", "dnat", "redirect", "notrack", "xt"])
+_STATEMENTS = _ACTIONS | _UNDECIDABLE | (_ARGUMENT_TERMINATORS - {"vmap"})  # everything that does not start with a field
+_RULE_START_WORDS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META_KEYS | _ARGUMENT_TERMINATORS | {"fib"}
 
 
 def parse(text: str) -> Parsed[Ruleset]:
-    """The whole rule set."""
+    """Parse `nft list ruleset` into tables, chains and rules. An empty rule set is valid."""
     scan = Scan(text)
     reader = _RulesetReader()
     for line in lines(text):
         stripped = line.text.strip()
-        if not line.terminated or len(stripped) > _MAX_LENGTH or not reader.read(stripped):
+        if not line.terminated or len(stripped) > _MAX_LINE_LENGTH or not reader.read(stripped):
             scan.reject(line)
     return scan.result(reader.ruleset, understood=bool(reader.ruleset["tables"]) or not scan.unparsed)
 
 
 class _RulesetReader:
-    """Reads a rule set line by line."""
+    """A line-by-line parser that tracks the open table, chain or set, and collects the result in `ruleset`."""
 
     def __init__(self) -> None:
         self.ruleset = Ruleset(tables=[], chains=[], rules=[])
         self._table = ""
         self._chain: Chain | None = None
         self._sets: dict[str, list[_Element]] = {}
-        self._object_lines: list[str] = []  # of a set, map or other object that has not ended
+        self._object_lines: list[str] = []  # the lines so far of an unfinished set, map or other object
 
     def read(self, line: str) -> bool:
-        """Read a stripped line. Returns False if it is not understood."""
+        """Parse a stripped line according to the enclosing block (set, chain or table), and return whether it was recognised."""
         if self._object_lines:
             self._read_in_object(line)
             return True
@@ -131,12 +134,14 @@ class _RulesetReader:
         return self._start_table(line)
 
     def _close_block(self) -> None:
+        """Handle a closing brace: end the current chain, or the table if no chain is open."""
         if self._chain:
             self._chain = None
         else:
             self._table = ""
 
     def _start_table(self, line: str) -> bool:
+        """Open the table declared by a line such as "table inet firewall {", and return False for any other line."""
         head = _TABLE.match(line)
         if head is None:
             return False
@@ -147,6 +152,10 @@ class _RulesetReader:
         return True
 
     def _read_in_table(self, line: str) -> bool:
+        """Parse a line directly inside a table, and return whether it was recognised.
+
+        The line may open a chain or another object such as a set, or give the table's flags or comment, which are ignored.
+        """
         if "{" not in line:
             return line.startswith(("flags", "comment"))
         head = _OBJECT.match(line)
@@ -159,7 +168,7 @@ class _RulesetReader:
         return True
 
     def _read_in_object(self, line: str) -> None:
-        """Collect a line of a set, map or other object. At the closing brace, store the elements if it is a set or map."""
+        """Buffer a line of a set, map or other object. Once its braces are balanced, store the elements of a set or map by its name."""
         self._object_lines.append(line)
         if not line.endswith("}"):
             return
@@ -169,11 +178,15 @@ class _RulesetReader:
         self._object_lines = []
         head = _OBJECT.match(text)
         if head is not None and head["kind"] in ("set", "map"):
-            listed = _ELEMENTS.search(text)
-            tokens = _TOKEN.findall(listed.group(1)) if listed else []
-            self._sets[head["name"]] = _elements(tokens)
+            element_list = _ELEMENTS.search(text)
+            tokens = _TOKEN.findall(element_list.group(1)) if element_list else []
+            self._sets[head["name"]] = _parse_elements(tokens)
 
     def _read_in_chain(self, chain: Chain, line: str) -> bool:
+        """Parse a chain's setting or rule, and return whether the line was recognised.
+
+        A rule that starts with an unknown word is reported as unrecognised, but is still added, because it may affect packets.
+        """
         if _read_chain_setting(chain, line):
             return True
         rules = _RuleReader(line, chain["name"], self._sets).rules()
@@ -182,21 +195,27 @@ class _RulesetReader:
 
 
 def _begins_like_a_rule(line: str) -> bool:
+    """Return whether a line starts with a known nft keyword, or with a raw payload expression such as "@th,16,16"."""
     first_word = line.split(None, 1)[0]
-    return first_word in _BEGINNINGS or first_word.startswith("@")
+    return first_word in _RULE_START_WORDS or first_word.startswith("@")
 
 
 def _has_open_brace(text: str) -> bool:
+    """Return whether the text has an unclosed brace outside quoted strings."""
     unquoted = _QUOTED.sub("", text)
     return unquoted.count("{") > unquoted.count("}")
 
 
 def _read_chain_setting(chain: Chain, line: str) -> bool:
-    """Read a line that describes the chain itself. Returns False for any other line."""
+    """Apply a line such as "type filter hook input priority filter; policy drop;" to `chain`.
+
+    Returns:
+        True if the line is the chain's hook, policy or comment, and False for any other line, such as a rule.
+    """
     if base_chain := _HOOK.match(line):
         hook, devices, priority, policy = base_chain.groups("")
         chain["hook"] = hook
-        chain["priority"] = _priority(priority)
+        chain["priority"] = _parse_priority(priority)
         chain["links"] = re.findall(r"[\w.@-]+", devices)
         chain["policy"] = _VERDICTS.get(policy or "accept")
     elif line.startswith("policy "):  # releases before 0.9 print it on a line of its own
@@ -206,17 +225,21 @@ def _read_chain_setting(chain: Chain, line: str) -> bool:
     return True
 
 
-def _priority(text: str) -> int | None:
-    """Read "filter - 1" or "-300"."""
-    name, adjustment = [*text.replace("+ ", "").replace("- ", "-").split(), ""][:2]
+def _parse_priority(text: str) -> int | None:
+    """Convert a chain priority such as "filter - 1" or "-300" to a number, or return None if its name is unknown."""
+    words = text.replace("+ ", "").replace("- ", "-").split()
+    name, adjustment = [*words, ""][:2]  # the adjustment is optional
     base = _PRIORITIES.get(name, maybe_integer(name))
     if base is None:
         return None
     return base + (maybe_integer(adjustment) or 0)
 
 
-def _elements(tokens: list[str]) -> list[_Element]:
-    """The elements between braces: "10.0.0.1 . 22 timeout 1h : accept"."""
+def _parse_elements(tokens: list[str]) -> list[_Element]:
+    """Parse the comma-separated elements of a set or map from the tokens between its braces.
+
+    An element is "KEY [OPTIONS] [: VALUE]", such as "10.0.0.1 . 22 timeout 1h : accept". The options are dropped.
+    """
     elements: list[_Element] = []
     key: list[str] = []
     value: list[str] | None = None
@@ -240,7 +263,7 @@ def _elements(tokens: list[str]) -> list[_Element]:
 
 
 def _port_range(operator: str, bound: int) -> str:
-    """The ports that satisfy an inequality: "0-1023" for "< 1024"."""
+    """Return the range of ports that satisfies an inequality, such as "0-1023" for "< 1024"."""
     if operator == "<":
         return f"0-{bound - 1}"
     if operator == "<=":
@@ -250,67 +273,82 @@ def _port_range(operator: str, bound: int) -> str:
 
 
 class _RuleReader:
-    """Reads the words of one rule from left to right."""
+    """A parser that consumes the tokens of one nft rule from left to right."""
 
     def __init__(self, line: str, chain: str, sets: dict[str, list[_Element]]) -> None:
-        self._base = new_rule(chain, line)  # what all rules of this line have in common
+        """Split the rule on `line` into tokens. `sets` holds the table's named sets and maps, which the rule may refer to."""
+        self._base = new_rule(chain, line)  # the fields shared by all rules that this line expands to
         self._sets = sets
         # A rule may end with a comment and then a handle.
         without_comments = _COMMENT.sub("", _COMMENT.sub("", line).rstrip())
-        self._tokens: list[str] = _TOKEN.findall(_UNKNOWN_TO_NFT.sub(r'xt "\1"', without_comments))
+        self._tokens: list[str] = _TOKEN.findall(_UNTRANSLATED_EXTENSION.sub(r'xt "\1"', without_comments))
         self._index = 0
         self._matches: list[Match] = []
-        self._rewrites: list[Rule] = []  # statements that change the packet and go on
+        self._rewrites: list[Rule] = []  # statements that change the packet without ending the rule
 
     def rules(self) -> list[Rule]:
-        """The rule, preceded by its packet rewrites, with one rule for each entry of a verdict map."""
+        """Convert the nft rule into iptables-style rules, each of which has a single target.
+
+        Statements that change the packet (mark, notrack) come first, followed by the verdict, or by one rule per entry of a verdict map. A
+        line with neither becomes one rule without a target.
+        """
         while self._peek():
             verdicts = self._read_statement()
             if verdicts is not None:
                 return self._rewrites + verdicts
-        return self._rewrites or [self._rule(None)]
+        return self._rewrites or [self._build_rule(None)]
 
     def _peek(self) -> str:
+        """Return the next token without consuming it, or "" at the end of the rule."""
         return self._tokens[self._index] if self._index < len(self._tokens) else ""
 
     def _next(self) -> str:
+        """Consume and return the next token, or "" at the end of the rule."""
         token = self._peek()
         self._index += 1
         return token
 
-    def _accept(self, *tokens: str) -> bool:
-        """Consume the next token if it is one of these."""
+    def _consume_if(self, *tokens: str) -> bool:
+        """Consume the next token if it is one of `tokens`, and return whether it was."""
         if self._peek() not in tokens:
             return False
         self._index += 1
         return True
 
-    def _rule(self, target: str | None, goto: bool = False, option: str | None = None, also: Match | None = None) -> Rule:
-        """A rule with the matches and counters that have been read so far."""
-        matches = [*self._matches, also] if also else list(self._matches)
+    def _build_rule(self, target: str | None, goto: bool = False, option: str | None = None, extra_match: Match | None = None) -> Rule:
+        """Build a rule with this target from the conditions and counters parsed so far.
+
+        `option` is the target's argument, such as a mark. `extra_match` is a condition for this rule only, such as a verdict map's key.
+        """
+        matches = [*self._matches, extra_match] if extra_match else list(self._matches)
         return {**self._base, "target": target, "goto": goto, "option": option, "matches": matches}
 
-    def _jump(self, keyword: str, chain: str, also: Match | None = None) -> Rule:
+    def _build_jump(self, keyword: str, chain: str, extra_match: Match | None = None) -> Rule:
+        """Build a rule whose target is another chain of the same table. `keyword` is "jump" or "goto"."""
         table = self._base["chain"].rsplit(" ", 1)[0]
-        return self._rule(f"{table} {chain}", goto=keyword == "goto", also=also)
+        return self._build_rule(f"{table} {chain}", goto=keyword == "goto", extra_match=extra_match)
 
     def _read_statement(self) -> list[Rule] | None:
-        """Read one match or statement. Returns the resulting rules if it ends the rule, otherwise None."""
+        """Consume one match or statement.
+
+        Returns:
+            The resulting rules if the statement ends the rule, as a verdict, jump or DNAT does, or None if parsing should continue.
+        """
         token = self._peek()
         if token not in _STATEMENTS:
             return self._read_field_statement()
         self._index += 1
         if token in _VERDICTS:
-            return [self._rule(_VERDICTS[token])]
+            return [self._build_rule(_VERDICTS[token])]
         if token in ("jump", "goto"):
-            return [self._jump(token, self._next())]
+            return [self._build_jump(token, self._next())]
         if token in ("dnat", "redirect"):
             destination = "".join(self._tokens[self._index :]).rpartition("to")[2]
-            return [self._rule(token.upper(), option=destination)]
+            return [self._build_rule(token.upper(), option=destination)]
         if token == "xt":
             return self._read_extension()
         if token == "notrack":
-            self._rewrites.append(self._rule("NOTRACK"))
+            self._rewrites.append(self._build_rule("NOTRACK"))
         elif token == "counter":
             self._read_counter()
         else:
@@ -318,48 +356,63 @@ class _RuleReader:
         return None
 
     def _read_field_statement(self) -> list[Rule] | None:
-        """Read a field, and the verdict map, assignment or comparison that follows it."""
+        """Consume a field and its verdict map ("ct state vmap …"), assignment ("meta mark set 1") or comparison ("udp dport 6677").
+
+        Only assignments to the mark are recorded.
+
+        Returns:
+            The rules of a verdict map, or None if parsing should continue.
+        """
         field = self._read_concatenation()
-        if self._accept("vmap"):
+        if self._consume_if("vmap"):
             return self._read_verdict_map(field)
-        if not self._accept("set"):
+        if not self._consume_if("set"):
             self._read_comparison(field)
         elif field == "mark":
             self._rewrites.append(self._read_mark())
         return None
 
     def _read_extension(self) -> list[Rule] | None:
-        """Read an iptables target or match that nft cannot translate. Such a match is undecidable."""
-        self._accept("match", "target")
+        """Consume the rest of "xt match NAME" or "xt target NAME", an iptables extension that nft cannot translate.
+
+        Returns:
+            The finished rule for a target, whose name is in upper case. None for a match, which is added as a condition that cannot be
+            evaluated, unless it is only a comment.
+        """
+        self._consume_if("match", "target")
         name = self._next().strip('"')
         if name.isupper():
-            return [self._rule(name)]
+            return [self._build_rule(name)]
         if name != "comment":
             self._matches.append(match(None, [name]))
         return None
 
     def _read_counter(self) -> None:
+        """Consume the rest of "counter packets 7 bytes 420" and store the numbers, or skip the rest of "counter name NAME"."""
         words = self._tokens[self._index : self._index + 4]
         if len(words) == 4 and words[::2] == ["packets", "bytes"]:
             self._base["packets"] = maybe_integer(words[1])
             self._base["bytes"] = maybe_integer(words[3])
             self._index += 4
-        elif self._accept("name"):
+        elif self._consume_if("name"):
             self._index += 1
 
     def _skip_statement(self, keyword: str) -> None:
-        """Skip a statement that is neither a match nor a verdict, or that matches on state outside the rules."""
+        """Skip the arguments of a statement that is not modelled, such as "log" or "limit".
+
+        If the statement depends on run-time state, as a rate limit or quota does, add a condition that cannot be evaluated.
+        """
         arguments = self._skip_arguments()
-        # "add @set { ip saddr limit rate 1/second }" goes on only below the limit.
+        # "add @set { ip saddr limit rate 1/second }" matches only below the limit.
         if keyword in _UNDECIDABLE or "limit" in arguments or "over" in arguments:
             self._matches.append(match(None, [keyword]))
 
     def _skip_arguments(self) -> list[str]:
-        """Skip to the next verdict or counter, ignoring anything in braces. Returns the skipped tokens."""
+        """Consume and return the tokens up to the next verdict, counter or similar statement that is not inside braces."""
         skipped = []
         depth = 0
         while self._peek():
-            if depth == 0 and self._peek() in _ENDS:
+            if depth == 0 and self._peek() in _ARGUMENT_TERMINATORS:
                 break
             token = self._next()
             depth = max(0, depth + _DEPTH_CHANGE.get(token, 0))
@@ -367,28 +420,31 @@ class _RuleReader:
         return skipped
 
     def _read_concatenation(self) -> str | None:
-        """The field to match, or several joined by dots; None if any is unknown."""
+        """Consume one or more fields, such as "ip saddr . tcp dport", and return their names ("source . port"); None if any is unknown."""
         fields = [self._read_field()]
-        while self._accept("."):
+        while self._consume_if("."):
             fields.append(self._read_field())
         return None if None in fields else " . ".join(filter(None, fields))
 
     def _read_field(self) -> str | None:
-        """The field's name; None if unknown. A field that implies a protocol adds a match for it."""
+        """Consume a field such as "ip saddr", and return its name in Match ("source"), or None if it is not supported.
+
+        A field that implies a protocol, as "tcp dport" and "ip6 saddr" do, also adds a condition for that protocol.
+        """
         prefix = self._next()
         if prefix == "fib":
             return self._read_route_lookup()
-        if prefix in _META:
+        if prefix in _META_KEYS:
             return _FIELDS.get(f"meta {prefix}")
         if prefix not in _FIELD_PREFIXES:
             return None
         name = self._next()
         if name in ("original", "reply"):  # ct original ip saddr
-            self._accept("ip")
+            self._consume_if("ip")
             self._index += 1
             return None
-        if prefix in _WITH_PORTS and name in ("dport", "sport"):
-            if prefix != "th":
+        if prefix in _PROTOCOLS_WITH_PORTS and name in ("dport", "sport"):
+            if prefix != "th":  # "th" is the transport header of any protocol
                 self._matches.append(match("protocol", [prefix]))
             return "port" if name == "dport" else "source_port"
         if prefix in ("ip6", "icmpv6"):
@@ -396,7 +452,10 @@ class _RuleReader:
         return _FIELDS.get(f"{prefix} {name}")
 
     def _read_route_lookup(self) -> str | None:
-        """Read the rest of "fib saddr . iif oif" or "fib daddr type"."""
+        """Consume the rest of a "fib" expression, and return its field name in Match, or None if it is not supported.
+
+        "fib saddr . iif oif" looks up the route back to the sender, so it is a reverse path test. "fib daddr type" gives an address type.
+        """
         words = ["fib"]
         while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
             words.append(self._next())
@@ -405,11 +464,14 @@ class _RuleReader:
         return _FIELDS.get(" ".join(words))
 
     def _read_comparison(self, field: str | None) -> None:
-        """Read the operator and values after a field."""
-        mask = self._read_bits() if self._accept("&", "and") else ""
+        """Consume the optional mask, optional operator and values after a field, and add them to the rule as a condition.
+
+        Masked values are stored as "VALUE/MASK", and an inequality as a port range. `field` is None if the field is not supported.
+        """
+        mask = self._read_bits() if self._consume_if("&", "and") else ""
         operator = self._next() if self._peek() in ("==", "!=", "!", *_INEQUALITIES) else "=="
         values = self._read_values()
-        if self._accept("/"):  # tcp flags syn / fin,syn,rst,ack
+        if self._consume_if("/"):  # tcp flags syn / fin,syn,rst,ack
             mask = self._read_bits()
         if mask:
             values = [f"{','.join(values)}/{mask}"]
@@ -418,70 +480,81 @@ class _RuleReader:
         self._matches.append(match(field, values, negated=operator.startswith("!")))
 
     def _read_bits(self) -> str:
-        """Read "(fin | syn)", "fin,syn" or "0x4000"."""
+        """Consume a bit mask such as "(fin | syn)", "fin,syn" or "0x4000", and return its parts joined by commas."""
         words = [self._next()]
         if words[0] == "(":
             while self._peek() and words[-1] != ")":
                 words.append(self._next())
-        while self._accept(",", "|"):
+        while self._consume_if(",", "|"):
             words.append(self._next())
         return ",".join(word for word in words if word not in "(),|")
 
     def _read_values(self) -> list[str]:
-        """Read a value, a list of values, an anonymous set or a named one."""
+        """Consume and return the values to compare with: "22", "established,related", a set "{ 22, 80 }" or a named set "@ports"."""
         if self._peek() == "{":
             return [element.key for element in self._read_anonymous_set()]
         if self._peek().startswith("@"):
             return self._named_set_values(self._next()[1:])
         values = [self._read_value()]
-        while self._accept(",", "|"):
+        while self._consume_if(",", "|"):
             values.append(self._read_value())
         return values
 
     def _named_set_values(self, name: str) -> list[str]:
-        """The values of a named set: ["none"] if it is empty, and [] if it is unknown or too large, which makes the match undecidable."""
+        """Return the values of a named set.
+
+        An unknown or oversized set gives [], which marks the condition as impossible to evaluate. An empty set therefore gives the
+        placeholder ["none"] instead.
+        """
         elements = self._sets.get(name)
         if elements is None or len(elements) > _MAX_ELEMENTS:
             return []
         return [element.key for element in elements] or ["none"]
 
     def _read_value(self) -> str:
+        """Consume one value, which may be a concatenation such as "10.0.0.1 . 22", and return it without quotes."""
         parts = [self._next().strip('"')]
-        while self._accept("."):
+        while self._consume_if("."):
             parts.append(self._next().strip('"'))
         return " . ".join(parts)
 
     def _read_anonymous_set(self) -> list[_Element]:
+        """Consume an inline set or map from its "{" to the matching "}", and return its elements."""
         start = self._index + 1
         depth = 0
         while self._peek():
             depth += _DEPTH_CHANGE.get(self._next(), 0)
             if depth == 0:
                 break
-        return _elements(self._tokens[start : self._index - 1])
+        return _parse_elements(self._tokens[start : self._index - 1])
 
     def _read_mark(self) -> Rule:
-        """Read the rest of "meta mark set 0x1". The mark is only known if it is a single number."""
+        """Consume the value in "meta mark set 0x1" and return a MARK rule, whose option is None unless the value is a plain number."""
         words = self._tokens[self._index : self._index + 2]
         self._skip_arguments()
-        is_single_word = len(words) == 1 or (len(words) == 2 and words[1] in _ENDS)
+        is_single_word = len(words) == 1 or (len(words) == 2 and words[1] in _ARGUMENT_TERMINATORS)
         is_number = is_single_word and words[0][0].isdigit()
-        return self._rule("MARK", option=words[0] if is_number else None)
+        return self._build_rule("MARK", option=words[0] if is_number else None)
 
     def _read_verdict_map(self, field: str | None) -> list[Rule]:
-        """One rule per entry of a verdict map, or one per possible verdict if the entries are unknown."""
+        """Expand the inline or named map after "vmap" into one rule per entry, which compares `field` with the entry's key.
+
+        If the map is unknown, too large or redacted, either verdict is possible. The result is then an ACCEPT and a DROP rule, each with a
+        condition that cannot be evaluated.
+        """
         entries = self._read_anonymous_set() if self._peek() == "{" else self._sets.get(self._peek()[1:])
         if entries is None or len(entries) > _MAX_ELEMENTS or any(map(_is_redacted, entries)):
-            return [self._rule(target, also=match(None, ["vmap"])) for target in ("ACCEPT", "DROP")]
+            return [self._build_rule(target, extra_match=match(None, ["vmap"])) for target in ("ACCEPT", "DROP")]
         rules = []
         for key, verdict in entries:
             condition = None if key == "*" else match(field, [key])
-            if len(verdict) > 1:
-                rules.append(self._jump(verdict[0], verdict[-1], also=condition))
+            if len(verdict) > 1:  # "jump CHAIN" or "goto CHAIN"
+                rules.append(self._build_jump(verdict[0], verdict[-1], extra_match=condition))
             elif verdict:
-                rules.append(self._rule(_VERDICTS.get(verdict[0]), also=condition))
+                rules.append(self._build_rule(_VERDICTS.get(verdict[0]), extra_match=condition))
         return rules
 
 
 def _is_redacted(entry: _Element) -> bool:
+    """Return whether the redaction of secrets has masked part of a map entry's value."""
     return any("***" in word for word in entry.value)

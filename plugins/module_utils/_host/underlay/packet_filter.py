@@ -21,8 +21,8 @@ class Match(TypedDict):
     ]
     one_of: Annotated[
         list[str],
-        "The values, networks or ranges to match; eth+ stands for all names that begin with eth, "
-        "VALUE/MASK for some bits of a mark or of TCP's flags.",
+        "The values, networks or ranges to match; eth+ matches all names that begin with eth, "
+        "and VALUE/MASK matches some bits of a mark or of TCP's flags.",
     ]
     negated: Annotated[bool, "The match is negated."]
 
@@ -53,7 +53,10 @@ class Chain(TypedDict):
 
 
 def match(field: str | None, values: list[str], negated: bool = False) -> Match:
-    """A condition, with protocols by name. A redacted value may or may not match, so its field is None."""
+    """Create a firewall rule's condition, converting protocol numbers to names and interface wildcards to the form "eth+".
+
+    The field None marks a condition that cannot be evaluated. It is also set if `values` is empty or has been redacted ("***").
+    """
     if not values or "***" in " ".join(values):
         field = None
     elif field == "protocol":
@@ -64,10 +67,10 @@ def match(field: str | None, values: list[str], negated: bool = False) -> Match:
 
 
 def _interface_pattern(name: str) -> str:
-    """nftables writes eth* where iptables writes eth+."""
+    """Convert an nftables interface wildcard (eth*) to the iptables form (eth+)."""
     return name[:-1] + "+" if name.endswith("*") else name
 
 
 def new_rule(chain: str, text: str) -> Rule:
-    """A rule that matches all packets and does nothing."""
+    """Create a rule without conditions or a target, for a parser to fill in. `text` is the rule as printed."""
     return Rule(chain=chain, target=None, goto=False, option=None, matches=[], packets=None, bytes=None, text=text[:_MAX_RULE_LENGTH])

@@ -1,6 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`ping -n -q`, of iputils old and new and of busybox, as one answer or as the sections that `probe` prints.
+"""Parse `ping -n -q` of busybox and of old and new iputils.
+
+The text is a single run, or one section per peer as the collector's shell function `probe` prints them:
 
 ### 10.21.0.16
 PING 10.21.0.16 (10.21.0.16) 1472(1500) bytes of data.
@@ -48,7 +50,7 @@ _HEAD = re.compile(
 )
 _SUMMARY = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) (?:packets )?received\b(?:, \+?([0-9]{1,9}) duplicates)?.*")
 _RTT = re.compile(r"(?:rtt|round-trip) min/avg/max(?:/mdev|/stddev)? = [0-9.]{1,16}/([0-9]{1,9}(?:\.[0-9]{1,6})?)/.*")
-_EXIT = re.compile(r"rc=[0-9]{1,3}")
+_EXIT_CODE_LINE = re.compile(r"rc=[0-9]{1,3}")
 _MTU = re.compile(r"mtu ?= ?([0-9]{1,6})")
 # Error messages and their meanings. The first match wins.
 _ERRORS: tuple[tuple[re.Pattern[str], PingError], ...] = (
@@ -63,19 +65,19 @@ _ERRORS: tuple[tuple[re.Pattern[str], PingError], ...] = (
         "failed",
     ),
 )
-_RANK = {"frag_needed": 0, "message_too_long": 1, "unreachable": 2, "failed": 3}
-_ROUTINE = re.compile(r"[0-9]{1,6} bytes from \S+ (?:icmp_)?seq=[0-9]+ ttl=.*|--- .* ping statistics ---")
-_OTHER = re.compile(
+_ERROR_PRECEDENCE = {"frag_needed": 0, "message_too_long": 1, "unreachable": 2, "failed": 3}
+_REPLY_OR_HEADING = re.compile(r"[0-9]{1,6} bytes from \S+ (?:icmp_)?seq=[0-9]+ ttl=.*|--- .* ping statistics ---")
+_IGNORED_LINE = re.compile(
     r"[0-9]{1,6} bytes from .*|From .* icmp_seq=.*|.*\bicmp_seq=[0-9]+.*|Warning: .*|WARNING: .*"
     r"|\S+ is alive!.*|pipe [0-9]{1,9}|PATTERN: 0x[0-9a-f]{1,40}"
 )
-_MAX_LENGTH = 400
+_MAX_LINE_LENGTH = 400
 
 
 def parse(text: str) -> Parsed[list[PingRun]]:
-    """Every section of a command's output, by peer.
+    """Parse output with one "### PEER" section per ping into a list of results.
 
-    Sections with a two-word name hold another program's output for that peer, and are skipped.
+    Sections named "PEER PROGRAM" hold follow-up probes and are skipped. Output without a section for any peer is parsed as a single run.
     """
     if not text.strip():
         return Parsed(EMPTY, [])
@@ -98,21 +100,22 @@ def parse(text: str) -> Parsed[list[PingRun]]:
 
 
 def _parse_without_sections(text: str) -> Parsed[list[PingRun]]:
+    """Parse plain ping output into a list with one result, or an empty list if the output is not understood."""
     parsed = parse_one(text)
     pings = [parsed.data] if parsed.state in (OK, PARTIAL) else []
     return Parsed(parsed.state, pings, parsed.unparsed, parsed.error)
 
 
 def parse_one(text: str) -> Parsed[PingRun]:
-    """Parse one run of ping. `peer` is the target as ping printed it."""
+    """Parse one run of ping, which may end with the collector's "rc=N" line. The result's `peer` is the target as ping printed it."""
     scan = Scan(text)
     ping = blank(PingRun)
     understood = False
     has_exit_code = False
     for line, stripped in scan.complete_lines():
-        if _EXIT.fullmatch(stripped):
+        if _EXIT_CODE_LINE.fullmatch(stripped):
             has_exit_code = True
-        elif _read_line(ping, stripped[:_MAX_LENGTH]):
+        elif _read_line(ping, stripped[:_MAX_LINE_LENGTH]):
             understood = True
         else:
             scan.reject(line)
@@ -125,8 +128,8 @@ def parse_one(text: str) -> Parsed[PingRun]:
 
 
 def _read_line(ping: PingRun, line: str) -> bool:
-    """Read one line of output into `ping`. Returns False if the line is not recognised."""
-    if _ROUTINE.fullmatch(line):
+    """Store the values from one line of output in `ping`, and return whether the line was recognised."""
+    if _REPLY_OR_HEADING.fullmatch(line):
         return True
     if head := _HEAD.fullmatch(line):
         peer, payload_bytes = head.groups()
@@ -137,21 +140,29 @@ def _read_line(ping: PingRun, line: str) -> bool:
     elif rtt := _RTT.fullmatch(line):
         ping["rtt_avg_ms"] = float(rtt.group(1))
     else:
-        return _read_error(ping, line) or _OTHER.fullmatch(line) is not None
+        return _read_error(ping, line) or _IGNORED_LINE.fullmatch(line) is not None
     return True
 
 
+def _classify_error(line: str) -> PingError | None:
+    """Return the kind of error that a line of ping reports, or None if it is not an error message."""
+    for pattern, error in _ERRORS:
+        if pattern.fullmatch(line):
+            return error
+    return None
+
+
 def _read_error(ping: PingRun, line: str) -> bool:
-    """Store the error and any path MTU that a line reports. Returns False if the line is not an error message."""
-    error = next((name for pattern, name in _ERRORS if pattern.fullmatch(line)), None)
+    """Update `ping` with the most informative error and the smallest path MTU so far, and return whether the line is an error."""
+    error = _classify_error(line)
     if error is None:
         return False
     # The kernel caches a router's error, so later packets fail locally. Prefer the router's error.
-    if ping["error"] is None or _RANK[error] < _RANK[ping["error"]]:
+    if ping["error"] is None or _ERROR_PRECEDENCE[error] < _ERROR_PRECEDENCE[ping["error"]]:
         ping["error"] = error
-    reported = _MTU.search(line)
+    reported_mtu = _MTU.search(line)
     # 0 means that the router reported no next-hop MTU.
-    mtu = int(reported.group(1)) if reported else 0
+    mtu = int(reported_mtu.group(1)) if reported_mtu else 0
     if mtu > 0:
         ping["path_mtu"] = min(mtu, ping["path_mtu"] or mtu)
     return True

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Results of probing the tunnel peers, and the ZooKeeper, Cassandra and API servers, in round 2."""
+"""Parse the round 2 probes (ping, arping, tracepath) of tunnel peers and of the ZooKeeper, Cassandra and API servers."""
 
 from __future__ import annotations
 
@@ -18,10 +18,14 @@ from .ping import PingRun
 
 
 class Ping(PingRun):
+    """The result of small pings to one tunnel peer."""
+
     answered_again: Annotated[bool, "It got no reply, but another ping to the same peer did, perhaps over another path."]
 
 
 class ArpingRun(TypedDict):
+    """One run of arping."""
+
     link: Annotated[str | None, "The interface."]
     sent: Annotated[int | None, "Requests sent (count)."]
     received: Annotated[int | None, "Answers (count)."]
@@ -29,10 +33,14 @@ class ArpingRun(TypedDict):
 
 
 class Arping(ArpingRun):
+    """The result of ARP probes of one tunnel peer."""
+
     peer: Annotated[str, "The peer's address."]
 
 
 class Trace(TypedDict):
+    """One run of tracepath."""
+
     path_mtu_bytes: Annotated[int | None, "The path MTU reported by routers, in bytes."]
     reached: Annotated[bool, "The probe reached the peer."]
     hops: Annotated[list[str | None], "The address of each hop; null for hops that did not reply."]
@@ -40,6 +48,8 @@ class Trace(TypedDict):
 
 
 class Path(Trace):
+    """The traced path to one tunnel peer."""
+
     peer: Annotated[str, "The peer's address."]
 
 
@@ -53,7 +63,7 @@ class Probes(TypedDict):
 
 
 class ServerPing(TypedDict):
-    """Packets to one server."""
+    """The result of pinging one server."""
 
     peer: Annotated[str | None, "The server's address."]
     full_size_bytes: Annotated[int | None, "Size of the full-size packets, IP header included, in bytes."]
@@ -65,35 +75,48 @@ class ServerPing(TypedDict):
 
 T = TypeVar("T")
 
-_SMALL = "underlay.ping"
-_FULL_SIZE = "underlay.ping_full_size"
+_SMALL_PING = "underlay.ping"
+_FULL_SIZE_PING = "underlay.ping_full_size"
 
 
-_SERVERS = "underlay.ping_servers"
+_SERVER_PING = "underlay.ping_servers"
 PING_HEADERS = 28  # bytes of an IPv4 echo request that are not payload
 # The trailer that the collector appends to a program's output.
 _EXIT_CODE_LINE = re.compile(r"^rc=[0-9]{1,3}\n?\Z", re.MULTILINE)
 
 
-@subsystem("probes", [_SMALL, _FULL_SIZE], groups=["compute", "gateway"])
+@subsystem("probes", [_SMALL_PING, _FULL_SIZE_PING], groups=["compute", "gateway"])
 def build_probes(evidence: Evidence) -> Probes:
-    """Pings of both sizes, and the probes that follow up on the peers that did not answer them."""
-    small = evidence.read_optional(_SMALL, ping.parse, round_number=2, accept=None)
-    full_size = evidence.read_optional(_FULL_SIZE, ping.parse, round_number=2, accept=None)
+    """Build the results of the small and full-size pings to the tunnel peers, and of the follow-up probes.
+
+    If small pings get no reply, the host pings the peer again and probes it with ARP if it is local. If full-size pings get no reply, the
+    host runs tracepath.
+
+    Raises:
+        Missing: Neither ping command gave usable output.
+    """
+    small = evidence.read_optional(_SMALL_PING, ping.parse, round_number=2, accept=None)
+    full_size = evidence.read_optional(_FULL_SIZE_PING, ping.parse, round_number=2, accept=None)
     if small is None and full_size is None:
         raise Missing(evidence.describe_gaps())
-    retries = _follow_ups(evidence, _SMALL, "again", ping.parse_one)
+    retries = _parse_follow_ups(evidence, _SMALL_PING, "again", ping.parse_one)
     answered_again = {peer for peer, retry in retries if retry["received"]}
     return Probes(
         ping=convert_each(lambda probe: Ping(**probe, answered_again=probe["peer"] in answered_again), small),
         ping_full_size=full_size,
         arping=None if small is None else _arpings(evidence),
-        paths=None if full_size is None else _paths(evidence),
+        paths=None if full_size is None else _traced_paths(evidence),
     )
 
 
-def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser[T]) -> list[tuple[str, T]]:
-    """(peer, data) for each section "PEER PROGRAM" of a ping command."""
+def _parse_follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser[T]) -> list[tuple[str, T]]:
+    """Parse the follow-up probes that a ping command ran for peers that did not reply.
+
+    Each probe prints a section named "PEER PROGRAM". `program` selects the kind: "again" (another ping), "arping" or "tracepath".
+
+    Returns:
+        (peer address, result of `parse`) for each section that could be parsed.
+    """
     text = evidence.stdout(command_id, round_number=2)
     if program not in text:
         return []
@@ -110,10 +133,12 @@ def _follow_ups(evidence: Evidence, command_id: str, program: str, parse: Parser
 
 
 def _arpings(evidence: Evidence) -> list[Arping]:
-    return [_arping(peer, probes) for peer, probes in _follow_ups(evidence, _SMALL, "arping", parse_arping)]
+    """List the ARP probes of the peers that did not answer small pings."""
+    return [_merge_arping_runs(peer, probes) for peer, probes in _parse_follow_ups(evidence, _SMALL_PING, "arping", parse_arping)]
 
 
-def _arping(peer: str, probes: list[ArpingRun]) -> Arping:
+def _merge_arping_runs(peer: str, probes: list[ArpingRun]) -> Arping:
+    """Merge one peer's arping runs: take the first interface named, add up the counts, and list the distinct MAC addresses."""
     return Arping(
         peer=peer,
         link=next((probe["link"] for probe in probes if probe["link"]), None),
@@ -123,18 +148,26 @@ def _arping(peer: str, probes: list[ArpingRun]) -> Arping:
     )
 
 
-def _paths(evidence: Evidence) -> list[Path]:
-    return [Path(peer=peer, **trace) for peer, trace in _follow_ups(evidence, _FULL_SIZE, "tracepath", parse_tracepath)]
+def _traced_paths(evidence: Evidence) -> list[Path]:
+    """List the tracepath results for the peers that did not answer full-size pings."""
+    return [Path(peer=peer, **trace) for peer, trace in _parse_follow_ups(evidence, _FULL_SIZE_PING, "tracepath", parse_tracepath)]
 
 
-@subsystem("server_pings", [_SERVERS])
+@subsystem("server_pings", [_SERVER_PING])
 def build_server_pings(evidence: Evidence) -> list[ServerPing]:
-    """The full-size pings to each server, and the small ones that follow if those all fail."""
-    if evidence.output(_SERVERS, round_number=2) is None:
+    """List the results of pinging the ZooKeeper, Cassandra and API servers.
+
+    Full-size pings are sent first. If they all fail, small pings follow, in a section named "ADDRESS small".
+
+    Raises:
+        NotApplicable: This host pinged no servers.
+        Missing: The command gave no usable output.
+    """
+    if evidence.output(_SERVER_PING, round_number=2) is None:
         raise NotApplicable("this host did not ping any servers")
-    full_size_pings = {probe["peer"]: probe for probe in evidence.read(_SERVERS, ping.parse, round_number=2, accept=None)}
+    full_size_pings = {probe["peer"]: probe for probe in evidence.read(_SERVER_PING, ping.parse, round_number=2, accept=None)}
     small_pings = {}
-    for section in sections(evidence.stdout(_SERVERS, round_number=2)):
+    for section in sections(evidence.stdout(_SERVER_PING, round_number=2)):
         if section.name.endswith(" small"):
             address = section.name.partition(" ")[0]
             small_pings[address] = ping.parse_one(section.text).data
@@ -142,6 +175,10 @@ def build_server_pings(evidence: Evidence) -> list[ServerPing]:
 
 
 def _server_ping(full_size: PingRun, small: PingRun | None) -> ServerPing:
+    """Combine the full-size pings to a server with the small ones, which are only sent if no full-size ping is answered.
+
+    The error "failed" means that ping could not run, so the number of full-size replies is then unknown.
+    """
     payload = full_size["payload_bytes"]
     last_attempt = small or full_size
     return ServerPing(
@@ -167,14 +204,14 @@ _NOTES_HABETS = re.compile(r"Timeout|---.*---|rtt min/avg/max.*|")
 
 
 def parse_arping(text: str) -> Parsed[list[ArpingRun]]:
-    """`arping -c N -I IF ADDRESS`, also with -D for duplicate detection. Supports the iputils, busybox and Habets versions.
+    """Parse `arping -c N -I IF ADDRESS` into a list of runs, in the order printed.
 
-    ARPING 10.20.0.12 from 10.20.0.17 eth1
-    Unicast reply from 10.20.0.12 [02:21:00:00:00:0D]  0.620ms
-    Sent 2 probes (1 broadcast(s))
-    Received 3 response(s)
+    The iputils, busybox and Habets versions are supported, also with -D for duplicate address detection:
 
-    Returns the runs in the order of the text.
+        ARPING 10.20.0.12 from 10.20.0.17 eth1
+        Unicast reply from 10.20.0.12 [02:21:00:00:00:0D]  0.620ms
+        Sent 2 probes (1 broadcast(s))
+        Received 3 response(s)
     """
     scan = Scan(text)
     probes: list[ArpingRun] = []
@@ -191,7 +228,10 @@ def parse_arping(text: str) -> Parsed[list[ArpingRun]]:
 
 
 def _read_arping_line(probe: ArpingRun, line: str) -> bool:
-    """Read a reply or a total. Returns False if the line is not recognised."""
+    """Store a reply's MAC address or the packet totals in `probe`, and return whether the line was recognised.
+
+    The HABETS patterns are for Thomas Habets' arping, whose output differs from that of iputils and busybox.
+    """
     if reply := _REPLY.fullmatch(line) or _REPLY_HABETS.fullmatch(line):
         probe["macs"].append(reply["mac"].lower())
     elif sent := _SENT.fullmatch(line):
@@ -210,17 +250,18 @@ _HOP_MEASUREMENT = re.compile(r"\s(?:[0-9]{1,7}\.[0-9]{1,6}ms|(?:pmtu|asymm)\s+[
 _PATH_MTU = re.compile(r"(?:Resume|Too many hops): pmtu ([0-9]{1,6})(?: hops [0-9]{1,3})?(?: back [0-9]{1,3})?")
 _HOP_ERRORS = {"!H": "host_unreachable", "!N": "network_unreachable", "!A": "prohibited", "!P": "protocol_unreachable"}
 # The words of "(This broken router returned corrupted payload)" after the first.
-_REMARK = ("broken", "router", "returned", "corrupted", "payload)", "!")
-_HOP_WORDS = frozenset(("reached", *_HOP_ERRORS, *_REMARK))
+_BROKEN_ROUTER_REMARK = ("broken", "router", "returned", "corrupted", "payload)", "!")
+_HOP_WORDS = frozenset(("reached", *_HOP_ERRORS, *_BROKEN_ROUTER_REMARK))
 
 
 def parse_tracepath(text: str) -> Parsed[Trace]:
-    """`tracepath -n ADDRESS`: the hops to an address and the path MTU.
+    """Parse `tracepath -n ADDRESS` into the hops and the path MTU.
 
-    1?: [LOCALHOST]                      pmtu 1500
-    1:  10.20.0.18                                            5.494ms
-    2:  10.21.0.16                                            0.937ms reached
-        Resume: pmtu 1500 hops 2 back 2
+    Example input:
+        1?: [LOCALHOST]                      pmtu 1500
+        1:  10.20.0.18                                            5.494ms
+        2:  10.21.0.16                                            0.937ms reached
+            Resume: pmtu 1500 hops 2 back 2
 
     A hop that answered several probes is listed several times.
     """
@@ -236,7 +277,11 @@ def parse_tracepath(text: str) -> Parsed[Trace]:
 
 
 def _add_hop(trace: Trace, responder: str, details: str) -> bool:
-    """Add the answer to one probe, or the lack of one. Returns False if a word of its details is not known."""
+    """Add one numbered line of tracepath to `trace`, and return whether all its words were recognised.
+
+    `responder` is the first word after the hop number, normally an address. `details` is the rest of the line, such as "0.937ms reached" or
+    "3.1ms !H". The messages "no reply" and "send failed" are therefore split across both arguments.
+    """
     words = _HOP_MEASUREMENT.sub("", details).split()
     if [responder, *words] == ["no", "reply"]:
         trace["hops"].append(None)

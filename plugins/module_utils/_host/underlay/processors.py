@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""CPU usage between the two samples."""
+"""Compute CPU usage from two samples of /proc/stat."""
 
 from __future__ import annotations
 
@@ -42,21 +42,25 @@ class Stat(TypedDict):
     """One sample of /proc/stat."""
 
     processors: Processors
-    ticks: dict[str, int]  # of all processors together, by mode; old kernels lack some modes
-    softirq_ticks: list[int]  # of each processor
+    ticks: dict[str, int]  # summed over all CPUs, by mode; old kernels lack some modes
+    softirq_ticks: list[int]  # one value per CPU
 
 
-# Guests are counted in user and nice already.
+# The columns `guest` and `guest_nice` are left out, because user and nice already include them.
 _CPU_MODES = ("user", "nice", "system", "idle", "iowait", "irq", "softirq", "steal")
-_SOFTIRQ = _CPU_MODES.index("softirq")
+_SOFTIRQ_COLUMN = _CPU_MODES.index("softirq")
 _CPU = re.compile(r"cpu([0-9]{0,6})((?: {1,2}[0-9]{1,20})+)")
 _FIELDS = {"btime": "boot_epoch_s", "procs_running": "running", "procs_blocked": "blocked"}
-_OTHERS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
+_IGNORED_FIELDS = ("intr", "ctxt", "processes", "softirq", "page", "swap")
 
 
 @subsystem("processors", [ACTIVITY])
 def build(evidence: Evidence) -> Processors:
-    """/proc/stat at the first sample, and its growth until the second."""
+    """Build the CPU facts from the first sample of /proc/stat, with the usage between the two samples as `delta`.
+
+    Raises:
+        Missing: The first sample lacks /proc/stat, or the file cannot be parsed in either sample.
+    """
     first = _read_stat(evidence, read_activity(evidence))
     if first is None:
         raise Missing(f"{ACTIVITY} does not include /proc/stat")
@@ -65,6 +69,7 @@ def build(evidence: Evidence) -> Processors:
 
 
 def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
+    """Parse /proc/stat from `files` (contents by path). Return None if it is absent, and raise Missing if it cannot be parsed."""
     text = files.get("/proc/stat")
     if text is None:
         return None
@@ -72,7 +77,10 @@ def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
 
 
 def _delta(first: Stat, second: Stat | None, seconds: float | None) -> Delta | None:
-    """CPU time shares. None without a second sample, or if the counters stood still or went backwards."""
+    """Compute the share of CPU time spent in each mode between two samples that are `seconds` apart.
+
+    The result is None without a second sample or its time, or if the counters stood still or went backwards.
+    """
     if second is None or seconds is None:
         return None
     before, after = first["ticks"], second["ticks"]
@@ -95,7 +103,10 @@ def _delta(first: Stat, second: Stat | None, seconds: float | None) -> Delta | N
 
 
 def _busiest_softirq_ratio(first: Stat, second: Stat, total_ticks: int) -> float | None:
-    """The largest share that a single processor spent in soft interrupts; None if the number of processors changed."""
+    """Return the largest share of its time that any one CPU spent in soft interrupts between two samples (0 to 1).
+
+    `total_ticks` is the elapsed time summed over all CPUs. The result is None without per-CPU counters, or if the number of CPUs changed.
+    """
     ticks_by_processor = [new - old for old, new in zip(first["softirq_ticks"], second["softirq_ticks"])]
     if not ticks_by_processor or first["processors"]["count"] != second["processors"]["count"]:
         return None
@@ -104,12 +115,13 @@ def _busiest_softirq_ratio(first: Stat, second: Stat, total_ticks: int) -> float
 
 
 def parse_proc_stat(text: str) -> Parsed[Stat]:
-    """/proc/stat: CPU time since boot, in ticks (usually 10 ms).
+    """Parse all or some lines of /proc/stat.
 
-    cpu  426223 76 85118 464734 5592 0 1367 793 0 0
-    btime 1795358555
+    Example input:
+        cpu  426223 76 85118 464734 5592 0 1367 793 0 0
+        btime 1795358555
 
-    The text may be the whole file, or some of its lines.
+    CPU times are in ticks (usually 10 ms) since boot. The line "cpu" is the total, and "cpu0" and so on are the individual CPUs.
     """
     scan = Scan(text)
     stat = Stat(processors=blank(Processors), ticks={}, softirq_ticks=[])
@@ -118,20 +130,21 @@ def parse_proc_stat(text: str) -> Parsed[Stat]:
         name, _space, value = stripped.partition(" ")
         if cpu := _CPU.fullmatch(stripped):
             understood = True
-            number, ticks = cpu.groups()
-            if number:
+            cpu_number, ticks = cpu.groups()
+            if cpu_number:
                 _add_processor(stat, ticks.split())
             else:
                 stat["ticks"].update(zip(_CPU_MODES, map(int, ticks.split())))
         elif name in _FIELDS and maybe_integer(value) is not None:
             understood = True
             stat["processors"][_FIELDS[name]] = int(value)  # type: ignore[literal-required]
-        elif name not in _OTHERS or not value[:1].isdigit():
+        elif name not in _IGNORED_FIELDS or not value[:1].isdigit():
             scan.reject(line)
     return scan.result(stat, understood)
 
 
 def _add_processor(stat: Stat, ticks: list[str]) -> None:
+    """Count the CPU of a "cpuN" line, and store its softirq time if the kernel prints that column."""
     stat["processors"]["count"] = (stat["processors"]["count"] or 0) + 1
-    if len(ticks) > _SOFTIRQ:
-        stat["softirq_ticks"].append(int(ticks[_SOFTIRQ]))
+    if len(ticks) > _SOFTIRQ_COLUMN:
+        stat["softirq_ticks"].append(int(ticks[_SOFTIRQ_COLUMN]))

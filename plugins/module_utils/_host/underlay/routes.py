@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The main IPv4 routing table."""
+"""Parse routing tables from ip or netstat, and build the facts about the main IPv4 table."""
 
 from __future__ import annotations
 
@@ -27,14 +27,16 @@ class _NextHop(TypedDict):
 
 
 class Route(_NextHop):
+    """One next hop of a route."""
+
     metric: Annotated[int, "The route's priority: the smallest wins; 0 when none is set."]
 
 
 class ListedRoute(_NextHop):
-    """A route as a tool prints it; a route over several next hops is one entry for each of them."""
+    """A route as ip or netstat prints it. A multipath route has one entry per next hop."""
 
-    metric: int | None  # None: none printed, which for IPv4 means 0
-    table: str | None  # None: not printed, which is the table that was asked for
+    metric: int | None  # None if not printed, which for IPv4 means 0
+    table: str | None  # None if not printed: the route is then in the table that was listed
     dead: bool
 
 
@@ -47,10 +49,15 @@ _NETSTAT_HEADING = re.compile(r"^(?:Kernel IP routing table|Destination +Gateway
 
 @subsystem("routes", [_COMMAND])
 def build(evidence: Evidence) -> list[Route]:
-    """One route per next hop, from either ip or netstat. An empty table is a valid result."""
-    # Once the rules are requested, the exit code is theirs, and old kernels may not support rules.
+    """List the main routing table, which may be empty, with one entry per next hop.
+
+    Raises:
+        Missing: Neither ip nor netstat gave usable output.
+    """
+    # If the script went on to `ip rule`, the exit code is unrelated to the main table: old kernels may not support rules.
     accept = None if _RULES_HEADER.search(evidence.stdout(_COMMAND)) else (0,)
     text = evidence.text(_COMMAND, accept=accept)
+    # The main table comes first, in the unnamed section.
     table = next((section for section in sections(text) if not section.name), Section("", 1, ""))
     parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else parse_ip_route
     routes = evidence.take(_COMMAND, placed(parse(table.text), table))
@@ -58,16 +65,17 @@ def build(evidence: Evidence) -> list[Route]:
 
 
 def usable_routes(routes: list[ListedRoute]) -> list[Route]:
-    """Drop dead next hops from routes that have alternatives."""
-    alive = {(route["destination"], route["metric"]) for route in routes if not route["dead"]}
+    """Convert parsed routes to facts, leaving out the dead next hops of multipath routes that still have a live one."""
+    live_routes = {(route["destination"], route["metric"]) for route in routes if not route["dead"]}
 
     def is_bypassed(route: ListedRoute) -> bool:
-        return route["multipath"] and route["dead"] and (route["destination"], route["metric"]) in alive
+        """Return whether this is a dead next hop of a multipath route that still has a live one."""
+        return route["multipath"] and route["dead"] and (route["destination"], route["metric"]) in live_routes
 
-    return [_route(route) for route in routes if not is_bypassed(route)]
+    return [_to_route_fact(route) for route in routes if not is_bypassed(route)]
 
 
-def _route(route: ListedRoute) -> Route:
+def _to_route_fact(route: ListedRoute) -> Route:
     return Route(
         destination=route["destination"],
         type=route["type"],
@@ -96,16 +104,18 @@ _DETAILS = ("nh_info", "cache")
 
 
 def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
-    """`ip -4 route show`: routes, as iproute2 3.x to 6.x and busybox print them.
+    """Parse `ip -4 route show` (iproute2 3.x to 6.x, and busybox).
 
-    default via 10.0.0.1 dev eth0 proto static metric 100
-    10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.4 linkdown
-    blackhole 10.9.0.0/16
-    10.8.0.0/16 proto static
-        nexthop via 10.0.0.2 dev eth0 weight 1
-        nexthop via 10.0.0.3 dev eth1 weight 1 dead linkdown
+    Example input:
+        default via 10.0.0.1 dev eth0 proto static metric 100
+        10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.4 linkdown
+        blackhole 10.9.0.0/16
+        10.8.0.0/16 proto static
+            nexthop via 10.0.0.2 dev eth0 weight 1
+            nexthop via 10.0.0.3 dev eth1 weight 1 dead linkdown
 
-    Returns the routes in the tool's order.
+    Returns:
+        One route per next hop, in the order printed. A route with an unknown word is kept, but its line is reported as unparsed.
     """
     scan = Scan(text)
     table = _Table()
@@ -122,14 +132,14 @@ def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
 
 
 class _ParsedRoute(NamedTuple):
-    """The route on a line, or None if the line is invalid, and the first word that is not known."""
+    """The result of parsing one line: its route (None if the line is invalid) and the first unknown word, if any."""
 
     route: ListedRoute | None
     unknown_word: str | None = None
 
 
 class _Table:
-    """Collects routes, and expands those whose next hops follow on lines of their own."""
+    """The routes parsed so far, with each multipath route expanded to one entry per "nexthop" line."""
 
     def __init__(self) -> None:
         self.routes: list[ListedRoute] = []
@@ -137,7 +147,7 @@ class _Table:
         self._has_next_hops = False
 
     def add(self, words: list[str]) -> _ParsedRoute:
-        """Add the route or next hop on one line."""
+        """Parse the words of a route or "nexthop" line, add the route to the table if it is valid, and return the parse result."""
         if words[0] == "nexthop":
             return self._add_next_hop(words[1:])
         parsed = _read_route(words)
@@ -148,12 +158,13 @@ class _Table:
         return parsed
 
     def _add_next_hop(self, words: list[str]) -> _ParsedRoute:
+        """Add a copy of the preceding route with the attributes of a "nexthop" line, and return the parse result."""
         if self._parent is None:
             return _ParsedRoute(None)
         parsed = _read_attributes({**self._parent, "multipath": True}, words)
         if parsed.route is not None:
             if not self._has_next_hops:
-                # The route's own line has no gateway and no interface: its next hops stand for it.
+                # The route's own line has no gateway and no interface, so its next hops replace it.
                 self.routes.pop()
             self.routes.append(parsed.route)
         self._has_next_hops = True
@@ -161,10 +172,11 @@ class _Table:
 
 
 def _read_route(words: list[str]) -> _ParsedRoute:
+    """Parse the words "[TYPE] DESTINATION ATTRIBUTES…" of an `ip route` line. The result has no route if they are invalid."""
     route_type = "unicast"
     if words[0] in _TYPES:
         route_type, *words = words
-    destination = _destination(words[0]) if words else None
+    destination = _parse_destination(words[0]) if words else None
     if destination is None:
         return _ParsedRoute(None)
     return _read_attributes(_new_route(destination, route_type), words[1:])
@@ -174,8 +186,8 @@ def _new_route(destination: str, route_type: str) -> ListedRoute:
     return {**blank(ListedRoute), "destination": destination, "type": route_type, "linkdown": False, "dead": False, "multipath": False}
 
 
-def _destination(word: str) -> str | None:
-    """default, or prefix/length: a bare address is a single host."""
+def _parse_destination(word: str) -> str | None:
+    """Normalise a destination to "default" or "PREFIX/LENGTH", or return None if it is invalid. A bare address is a host route."""
     if word in ("default", "all", "0.0.0.0/0", "::/0"):
         return "default"
     match = _PREFIX.fullmatch(word)
@@ -188,7 +200,12 @@ def _destination(word: str) -> str | None:
 
 
 def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
-    """Fill in a route from words like "via 10.0.0.1 dev eth0 metric 100"."""
+    """Fill in a route from words such as "via 10.0.0.1 dev eth0 metric 100".
+
+    Returns:
+        The route and the first unknown word, if any. If an unknown word comes before any attribute, the line is probably not a route at
+        all, and the result has no route.
+    """
     values: dict[str, str] = {}
     unknown_word: str | None = None
     index = 0
@@ -219,16 +236,17 @@ def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
 
 
 def _skip_encapsulation(words: list[str], index: int) -> int:
-    """The index of the next word that describes the route again. The encapsulation has its own source and destination."""
+    """Return the index after the arguments of a route's "encap", whose source and destination must not be taken for the route's."""
     while index < len(words) and words[index] not in ("via", "dev", "nhid"):
         index += 1
     return index
 
 
 def _skip_qualifier(keyword: str, words: list[str], index: int) -> int:
-    """The index of a keyword's value.
+    """Return the index of a route keyword's value, given the `index` of the word after the keyword.
 
-    A gateway of the other family reads "via inet6 fe80::1", and a metric that the kernel may not change "mtu lock 1300".
+    A qualifier may come first: "via inet6 fe80::1" for a gateway of the other address family, or "mtu lock 1300" for a metric that the
+    kernel may not change.
     """
     qualifiers = ("inet", "inet6") if keyword == "via" else ("lock",)
     is_qualified = words[index] in qualifiers and index + 1 < len(words)
@@ -238,20 +256,19 @@ def _skip_qualifier(keyword: str, words: list[str], index: int) -> int:
 # Column names are localised, but their positions are fixed.
 _NETSTAT_TITLE = re.compile(r"(?=[^0-9]{0,80}\bIP(?:v[46])?\b)[^.:/]{5,80}")
 _NETSTAT_FLAGS = re.compile(r"[A-Za-z!]{1,12}|-")
-_IPV4 = ("Destination", "Gateway", "Genmask", "Flags")
-_COLUMNS_4 = 8
-_COLUMNS_6 = 7
+_IPV4_FIRST_COLUMNS = ("Destination", "Gateway", "Genmask", "Flags")
+_IPV4_COLUMN_COUNT = 8
+_IPV6_COLUMN_COUNT = 7
 
 
 def parse_netstat_routes(text: str) -> Parsed[list[ListedRoute]]:
-    """`netstat -nr` and `route -n`: the kernel's routing table in the old tools' form, IPv4 and IPv6.
+    """Parse the IPv4 and IPv6 routes of `netstat -nr` or `route -n`, in the order printed.
 
-    Kernel IP routing table
-    Destination     Gateway         Genmask         Flags   MSS Window  irtt Iface
-    0.0.0.0         10.20.0.18      0.0.0.0         UG        0 0          0 eth1
-    10.99.0.0       -               255.255.255.0   !     0      -        0 -
-
-    Returns the routes in the tool's order.
+    Example input:
+        Kernel IP routing table
+        Destination     Gateway         Genmask         Flags   MSS Window  irtt Iface
+        0.0.0.0         10.20.0.18      0.0.0.0         UG        0 0          0 eth1
+        10.99.0.0       -               255.255.255.0   !     0      -        0 -
     """
     scan = Scan(text)
     routes: list[ListedRoute] = []
@@ -270,23 +287,29 @@ def parse_netstat_routes(text: str) -> Parsed[list[ListedRoute]]:
 
 
 def _column_names(words: list[str]) -> list[str] | None:
-    """The English names of the columns if the line is a heading."""
+    """Return the column names if the words are a heading of netstat or route, and otherwise None.
+
+    A localised IPv4 heading is recognised by the untranslated "Genmask", and the columns that are used get their English names. The fifth
+    column is MSS in netstat and Metric in route.
+    """
     if words[0] == "Destination" and ("Iface" in words or words[-1] == "If"):
         return ["Iface" if word == "If" else word for word in words]
-    if len(words) == _COLUMNS_4 and words[2] == "Genmask":
-        fifth = "MSS" if "MSS" in words else "Metric"
-        return [*_IPV4, fifth, *words[5:7], "Iface"]
+    if len(words) == _IPV4_COLUMN_COUNT and words[2] == "Genmask":
+        fifth_column = "MSS" if "MSS" in words else "Metric"
+        return [*_IPV4_FIRST_COLUMNS, fifth_column, *words[5:7], "Iface"]
     return None
 
 
 def _read_netstat_row(words: list[str], heading: list[str]) -> ListedRoute | None:
+    """Parse a row as IPv4 or IPv6 according to its table's heading, or return None if it is invalid or precedes any heading."""
     if not heading:
         return None
     return _ipv4_route(words, heading) if "Genmask" in heading else _ipv6_route(words)
 
 
 def _ipv4_route(words: list[str], heading: list[str]) -> ListedRoute | None:
-    if len(words) != len(heading) or len(words) < _COLUMNS_4:
+    """Parse an IPv4 row of netstat or route, or return None if it is invalid. `heading` has the column names."""
+    if len(words) != len(heading) or len(words) < _IPV4_COLUMN_COUNT:
         return None
     address, gateway, netmask, flags = words[:4]
     if not _NETSTAT_FLAGS.fullmatch(flags):
@@ -303,7 +326,8 @@ def _ipv4_route(words: list[str], heading: list[str]) -> ListedRoute | None:
 
 
 def _ipv6_route(words: list[str]) -> ListedRoute | None:
-    if len(words) != _COLUMNS_6:
+    """Parse an IPv6 row of netstat or route, or return None if it is invalid."""
+    if len(words) != _IPV6_COLUMN_COUNT:
         return None
     destination, gateway, flags, printed_metric, _references, _uses, link = words
     if not _NETSTAT_FLAGS.fullmatch(flags):
@@ -314,7 +338,7 @@ def _ipv6_route(words: list[str]) -> ListedRoute | None:
         return None
     metric = maybe_integer(printed_metric)
     if metric is not None and metric < 0:
-        # A metric of -1 is that of the kernel's own "no route" at the end.
+        # The kernel's final "no route" entry has the metric -1.
         metric = None
     return _netstat_route(network, gateway, flags, metric, link)
 
@@ -322,11 +346,12 @@ def _ipv6_route(words: list[str]) -> ListedRoute | None:
 def _netstat_route(
     network: ipaddress.IPv4Network | ipaddress.IPv6Network, gateway: str, flags: str, metric: int | None, link: str
 ) -> ListedRoute:
+    """Build a route from the columns of netstat or route, where the flag "G" means a gateway and "!" a reject route."""
     # These tools don't distinguish between blackhole, unreachable and prohibit routes.
-    rejects = "!" in flags or link in ("*", "-")
+    is_reject_route = "!" in flags or link in ("*", "-")
     has_gateway = "G" in flags and gateway not in ("*", "-", "0.0.0.0", "::")
-    route = _new_route("default" if network.prefixlen == 0 else str(network), "unreachable" if rejects else "unicast")
+    route = _new_route("default" if network.prefixlen == 0 else str(network), "unreachable" if is_reject_route else "unicast")
     route["gateway"] = gateway if has_gateway else None
-    route["link"] = None if rejects else link
+    route["link"] = None if is_reject_route else link
     route["metric"] = metric
     return route

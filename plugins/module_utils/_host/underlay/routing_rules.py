@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""IPv4 policy routing rules. With non-default rules, the main table alone does not determine the route."""
+"""Parse the IPv4 policy routing rules. With non-default rules, the main table alone does not determine a packet's route."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .routes import Route, parse_ip_route, usable_routes
 
 
 class Rule(TypedDict):
-    """One rule. None means any."""
+    """One policy routing rule. A selector that is None matches any packet."""
 
     priority: Annotated[int, "Its priority; the lowest is evaluated first."]
     inverted: Annotated[bool, "The match is inverted."]
@@ -31,6 +31,8 @@ class Rule(TypedDict):
 
 
 class RoutingRule(Rule):
+    """A policy routing rule with the routes of its table."""
+
     usual: Annotated[bool, "It is one of the three default rules."]
     routes: Annotated[list[Route] | None, "Routes in its table; null for the default tables or if not reported."]
 
@@ -38,13 +40,13 @@ class RoutingRule(Rule):
 _COMMAND = "underlay.ip_route"
 
 
-# Priority and table.
+# The (priority, table) of the kernel's default rules.
 _DEFAULT_RULES = ((0, "local"), (32766, "main"), (32767, "default"))
 _SELECTORS = ("inverted", "source", "destination", "in_link", "out_link", "mark", "other")
 _PRIORITY = re.compile(r"([0-9]{1,10}):")
 _ACTIONS = ("blackhole", "unreachable", "prohibit", "nop")
 _FIELDS = {"from": "source", "to": "destination", "iif": "in_link", "dev": "in_link", "oif": "out_link", "fwmark": "mark"}
-_OTHERS = frozenset(
+_OTHER_KEYWORDS = frozenset(
     "tos dsfield dscp flowlabel uidrange ipproto sport dport suppress_prefixlength suppress_ifgroup protocol proto"
     " tun_id realms map-to".split()
 )
@@ -52,18 +54,18 @@ _FLAGS = ("l3mdev", "[detached]", "masquerade")
 
 
 def parse_ip_rule(text: str) -> Parsed[list[Rule]]:
-    """Policy routing rules from `ip rule show`.
+    """Parse `ip rule show` into a list of rules in the order printed, which is by priority.
 
-    0:      from all lookup local
-    1000:   from 10.20.0.15 fwmark 0x10/0xff iif eth1 lookup 100
-    32766:  from all lookup main
-
-    Returns the rules in the tool's order, which is that of their priority.
+    Example input:
+        0:      from all lookup local
+        1000:   from 10.20.0.15 fwmark 0x10/0xff iif eth1 lookup 100
+        32766:  from all lookup main
     """
-    return each_line(text, _rule)
+    return each_line(text, _parse_rule)
 
 
-def _rule(line: str) -> Rule | None:
+def _parse_rule(line: str) -> Rule | None:
+    """Parse a line such as "1000: from 10.20.0.15 lookup 100", or return None if it has an unknown word, no priority or no action."""
     words = iter(line.split())
     priority = _PRIORITY.fullmatch(next(words))
     if priority is None:
@@ -85,7 +87,7 @@ def _rule(line: str) -> Rule | None:
 
 
 def _set_option(rule: Rule, keyword: str, value: str | None) -> bool:
-    """Apply a keyword that takes a value. Returns False if the keyword is not known or the value is missing."""
+    """Store an `ip rule` option such as "iif eth1" in `rule`, and return False if the keyword is unknown or has no value."""
     if value is None:
         return False
     if keyword in _FIELDS:
@@ -96,7 +98,7 @@ def _set_option(rule: Rule, keyword: str, value: str | None) -> bool:
     elif keyword == "goto":
         rule["action"] = "goto"
         rule["other"].append(f"goto {value}")
-    elif keyword in _OTHERS:
+    elif keyword in _OTHER_KEYWORDS:
         rule["other"].append(f"{keyword} {value}")
     else:
         return False
@@ -105,7 +107,11 @@ def _set_option(rule: Rule, keyword: str, value: str | None) -> bool:
 
 @subsystem("routing_rules", [_COMMAND])
 def build(evidence: Evidence) -> list[RoutingRule]:
-    """The rules, each with the routes of the table that it looks up."""
+    """List the policy routing rules, each with the routes of the table that it looks up.
+
+    Raises:
+        Missing: The output has no usable list of rules.
+    """
     listings = evidence.sections(_COMMAND)
     rules = evidence.parse_section_if_any(_COMMAND, listings.get("rules"), parse_ip_rule)
     if rules is None:
@@ -113,17 +119,17 @@ def build(evidence: Evidence) -> list[RoutingRule]:
     routing_rules = []
     for rule in rules:
         table = listings.get(f"table {rule['table']}")
-        routing_rules.append(RoutingRule(**rule, usual=_is_default(rule), routes=_routes(evidence, table)))
+        routing_rules.append(RoutingRule(**rule, usual=_is_default(rule), routes=_table_routes(evidence, table)))
     return routing_rules
 
 
-def _routes(evidence: Evidence, table: Section | None) -> list[Route] | None:
-    """The routes of a table; None if it was not listed or not understood."""
+def _table_routes(evidence: Evidence, table: Section | None) -> list[Route] | None:
+    """Parse the output section of one routing table, or return None if it is absent or not understood."""
     routes = evidence.parse_section(_COMMAND, table, parse_ip_route)
     return None if routes is None else usable_routes(routes)
 
 
 def _is_default(rule: Rule) -> bool:
-    """Whether this is one of the three default rules."""
+    """Return whether the rule is one of the kernel's three defaults, which look up the local, main and default tables."""
     matches_all_packets = not any(map(rule.get, _SELECTORS))
     return matches_all_packets and rule["action"] == "lookup" and (rule["priority"], rule["table"]) in _DEFAULT_RULES

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""SELinux and AppArmor: their modes and recent denials."""
+"""Parse the status of SELinux and AppArmor, and their recent denials."""
 
 from __future__ import annotations
 
@@ -33,6 +33,8 @@ class Apparmor(TypedDict):
 
 
 class Denial(TypedDict):
+    """An operation that SELinux or AppArmor denied, and how often."""
+
     system: Annotated[str, "selinux or apparmor."]
     enforced: Annotated[bool | None, "False if it was only logged; null on old kernels."]
     command: Annotated[str | None, "The process's name, limited to 15 characters by the kernel."]
@@ -53,27 +55,31 @@ class Security(TypedDict):
     denials: Annotated[list[Denial], "Denials in the logs that were read, most frequent first."]
 
 
-_STATUS = "underlay.security"
+_STATUS_COMMAND = "underlay.security"
 _KERNEL_LOG = "underlay.kernel_log"
 
 
 # Denials that agree in these fields are occurrences of the same one.
-_identity = itemgetter("system", "enforced", "command", "action", "subject", "object", "object_class")
+_denial_key = itemgetter("system", "enforced", "command", "action", "subject", "object", "object_class")
 
 
-@subsystem("security", [_STATUS, _KERNEL_LOG])
+@subsystem("security", [_STATUS_COMMAND, _KERNEL_LOG])
 def build(evidence: Evidence) -> Security:
-    """The status of both systems, with the denials from the audit log and the kernel log."""
-    listings = evidence.sections(_STATUS)
-    selinux_status = evidence.parse_section_if_any(_STATUS, listings.get("selinux"), parse_selinux)
-    apparmor_status = evidence.parse_section_if_any(_STATUS, listings.get("apparmor"), parse_apparmor)
+    """Build the status of SELinux and AppArmor, with the denials from the audit log and the kernel log.
+
+    Raises:
+        Missing: The status of both systems is unavailable.
+    """
+    listings = evidence.sections(_STATUS_COMMAND)
+    selinux_status = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("selinux"), parse_selinux)
+    apparmor_status = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("apparmor"), parse_apparmor)
     if selinux_status is None and apparmor_status is None:
-        raise Missing(f"{_STATUS} mentions neither SELinux nor AppArmor")
+        raise Missing(f"{_STATUS_COMMAND} mentions neither SELinux nor AppArmor")
     # An unreadable log may contain denials.
-    evidence.note_error_line(_STATUS)
+    evidence.note_error_line(_STATUS_COMMAND)
     evidence.note_error_line(_KERNEL_LOG)
-    audited = evidence.parse_section_if_any(_STATUS, listings.get("audit"), parse_access_denials) or []
-    denials = _group(audited + _denials_in_kernel_log(evidence), _host_time_s(listings.get("")))
+    audit_log_denials = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("audit"), parse_access_denials) or []
+    denials = _group_denials(audit_log_denials + _denials_in_kernel_log(evidence), _host_time_s(listings.get("")))
     if apparmor_status:
         apparmor_status["enforced"].sort()
         apparmor_status["complaining"].sort()
@@ -81,7 +87,7 @@ def build(evidence: Evidence) -> Security:
 
 
 def _host_time_s(preamble: Section | None) -> int | None:
-    """The host's time, which the command prints in its first line."""
+    """Return the host's time in epoch seconds from the first line of the command's output, or None if it is missing."""
     if preamble is None:
         return None
     now = logtime.now(preamble.text.split("\n", 1)[0])
@@ -89,7 +95,7 @@ def _host_time_s(preamble: Section | None) -> int | None:
 
 
 def _denials_in_kernel_log(evidence: Evidence) -> list[Denial]:
-    """Denials go to the kernel log if auditd is not running."""
+    """List the denials in the kernel log, which receives them if auditd is not running."""
     text = evidence.text_optional(_KERNEL_LOG, accept=None)
     if text is None:
         return []
@@ -97,16 +103,17 @@ def _denials_in_kernel_log(evidence: Evidence) -> list[Denial]:
     return parse_access_denials("".join(lines)).data
 
 
-def _group(occurrences: list[Denial], now: float | None) -> list[Denial]:
-    """Group identical denials, most frequent first."""
+def _group_denials(occurrences: list[Denial], now: float | None) -> list[Denial]:
+    """Merge identical denials and list them, most frequent first. `now` is the host's time in epoch seconds."""
     groups: dict[tuple[Any, ...], list[Denial]] = {}
     for occurrence in occurrences:
-        groups.setdefault(_identity(occurrence), []).append(occurrence)
-    denials = [_sum_up(group, now) for group in groups.values()]
+        groups.setdefault(_denial_key(occurrence), []).append(occurrence)
+    denials = [_merge_occurrences(group, now) for group in groups.values()]
     return sorted(denials, key=lambda denial: (-denial["count"], str(denial)))
 
 
-def _sum_up(occurrences: list[Denial], now: float | None) -> Denial:
+def _merge_occurrences(occurrences: list[Denial], now: float | None) -> Denial:
+    """Merge the occurrences of one denial into an entry with their count, and the time and age of the latest."""
     times = [occurrence["last_epoch_s"] for occurrence in occurrences if occurrence["last_epoch_s"] is not None]
     last_time = max(times, default=None)
     return {**occurrences[0], "count": len(occurrences), "last_epoch_s": last_time, "age_s": age_s(last_time, now)}
@@ -114,16 +121,17 @@ def _sum_up(occurrences: list[Denial], now: float | None) -> Denial:
 
 _MODES: dict[str, SelinuxMode] = {mode: mode for mode in get_args(SelinuxMode)}
 _SESTATUS_FIELD = re.compile(r"([A-Z][A-Za-z0-9_ /]{1,50}):\s+(\S.*)")
-# With -b; none of them is about the programs that matter here.
+# The booleans of `sestatus -b`. None of them concerns the programs that are checked.
 _BOOLEAN = re.compile(r"Policy booleans:|[a-z0-9_]{1,80} +(?:on|off)")
 _SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
 
 
 def parse_selinux(text: str) -> Parsed[Selinux]:
-    """The SELinux mode, from `sestatus`, `getenforce` or /sys/fs/selinux/enforce (read with `grep .`).
+    """Parse the SELinux mode from `getenforce` (one word), /sys/fs/selinux/enforce (0 or 1, read with `grep .`) or `sestatus`.
 
-    SELinux status:                 enabled
-    Current mode:                   enforcing
+    Example input:
+        SELinux status:                 enabled
+        Current mode:                   enforcing
     """
     scan = Scan(text)
     status = blank(Selinux)
@@ -145,6 +153,7 @@ def parse_selinux(text: str) -> Parsed[Selinux]:
 
 
 def _update_mode(status: Selinux, name: str, value: str) -> None:
+    """Set the SELinux mode if this field of `sestatus` determines it. `value` must be in lower case."""
     if name == "SELinux status" and value == "disabled":
         status["mode"] = "disabled"
     elif name == "Current mode" and value in _MODES:
@@ -155,12 +164,12 @@ _PROFILE = re.compile(r"(\S.{0,400}) \((enforce|complain|kill|unconfined|prompt|
 
 
 def parse_apparmor(text: str) -> Parsed[Apparmor]:
-    """AppArmor's state: /sys/module/apparmor/parameters/enabled, followed by /sys/kernel/security/apparmor/profiles.
+    """Parse whether AppArmor is enabled, and its profiles in the kernel's order.
 
-    Y
-    /usr/sbin/ntpd (enforce)
+    The text is /sys/module/apparmor/parameters/enabled followed by /sys/kernel/security/apparmor/profiles:
 
-    Returns whether AppArmor is enabled, and its profiles in the kernel's order.
+        Y
+        /usr/sbin/ntpd (enforce)
     """
     scan = Scan(text)
     status = Apparmor(enabled=None, enforced=[], complaining=[])
@@ -179,29 +188,30 @@ def parse_apparmor(text: str) -> Parsed[Apparmor]:
     return scan.result(status, understood=status["enabled"] is not None)
 
 
-_EVENT = re.compile(r"audit\(([0-9]{1,12}(?:\.[0-9]{1,6})?):[0-9]{1,12}\)")
+_AUDIT_EVENT_ID = re.compile(r"audit\(([0-9]{1,12}(?:\.[0-9]{1,6})?):[0-9]{1,12}\)")
 _AVC = re.compile(r"avc: {1,2}denied {1,2}\{ ([^{}]{1,300}) \} for ")
 _APPARMOR = re.compile(r'apparmor="(DENIED|ALLOWED|AUDIT|STATUS|ERROR|HINT|KILLED)"')
 _AUDIT_FIELD = re.compile(r'\b([a-z_]{1,20})=("[^"]{0,4096}"|[^\s"]{1,4096})')
 _HEX = re.compile(r"(?:[0-9A-F]{2}){2,128}")
-# Other records of the same log, and the frame of ausearch.
+# Other audit records, and the separators and notices that ausearch adds.
 _OTHER_RECORD = re.compile(r"type=[A-Z0-9_]+(?:\[[0-9]+\])? msg=.*|node=\S+ type=.*|----|time->.*|<no matches>")
-_MAX_LENGTH = 8192
+_MAX_RECORD_LENGTH = 8192
 
 
 def parse_access_denials(text: str) -> Parsed[list[Denial]]:
-    """SELinux and AppArmor denials from audit.log, the kernel log or ausearch.
+    """Parse SELinux and AppArmor denials from audit.log, the kernel log or ausearch.
 
     type=AVC msg=audit(1437613933.123:456): avc:  denied  { read } for  pid=1440 comm="java" name="x" scontext=… tclass=file permissive=0
     audit: type=1400 audit(1437613933.123:456): apparmor="DENIED" operation="open" profile="libvirt-…" name="/x" pid=9 comm="qemu"
 
-    Returns one denial for each occurrence, in log order and without an age. Other lines are skipped.
+    Returns:
+        One denial per occurrence, in log order and with `age_s` left None. Other audit records are skipped.
     """
     scan = Scan(text)
     denials: list[Denial] = []
     has_other_records = False
     for line, stripped in scan.complete_lines():
-        denial = _denial(stripped)
+        denial = _parse_denial(stripped)
         if denial is not None:
             denials.append(denial)
         elif _is_other_record(stripped):
@@ -212,22 +222,25 @@ def parse_access_denials(text: str) -> Parsed[list[Denial]]:
 
 
 def _is_other_record(record: str) -> bool:
+    """Return whether a line that was not parsed as a denial is still valid audit output, and can be skipped silently."""
     if _OTHER_RECORD.fullmatch(record) or _APPARMOR.search(record):
         return True
-    return _EVENT.search(record) is not None and "avc:" not in record
+    return _AUDIT_EVENT_ID.search(record) is not None and "avc:" not in record
 
 
-def _denial(record: str) -> Denial | None:
-    if len(record) > _MAX_LENGTH:
+def _parse_denial(record: str) -> Denial | None:
+    """Parse an audit line as an SELinux or AppArmor denial, or return None if it is neither or is too long."""
+    if len(record) > _MAX_RECORD_LENGTH:
         return None
     return _selinux_denial(record) or _apparmor_denial(record)
 
 
 def _selinux_denial(record: str) -> Denial | None:
+    """Parse an audit line with "avc: denied { read } for …", or return None for any other line."""
     avc = _AVC.search(record)
     if avc is None:
         return None
-    fields = _fields(record[avc.end() :])
+    fields = _parse_audit_fields(record[avc.end() :])
     permissive = fields.get("permissive")
     return Denial(
         system="selinux",
@@ -244,10 +257,14 @@ def _selinux_denial(record: str) -> Denial | None:
 
 
 def _apparmor_denial(record: str) -> Denial | None:
+    """Parse an audit line about a violation of an AppArmor profile, or return None for any other line.
+
+    ALLOWED marks a violation that was only logged, because the profile is in complain mode.
+    """
     verdict = _APPARMOR.search(record)
     if verdict is None or verdict.group(1) not in ("DENIED", "ALLOWED", "KILLED"):
         return None
-    fields = _fields(record[verdict.end() :])
+    fields = _parse_audit_fields(record[verdict.end() :])
     return Denial(
         system="apparmor",
         enforced=verdict.group(1) != "ALLOWED",
@@ -263,12 +280,16 @@ def _apparmor_denial(record: str) -> Denial | None:
 
 
 def _epoch_s(record: str) -> float | None:
-    event = _EVENT.search(record)
+    """Return the epoch time in an audit line's "audit(1437613933.123:456)", or None if there is none."""
+    event = _AUDIT_EVENT_ID.search(record)
     return float(event.group(1)) if event else None
 
 
-def _fields(text: str) -> dict[str, str]:
-    """name=value and name="value"; the kernel writes a value with blanks or quotes in it as hexadecimal digits."""
+def _parse_audit_fields(text: str) -> dict[str, str]:
+    """Parse the name=value and name="value" pairs of an audit line, keeping the first value of each name.
+
+    The kernel hex-encodes a string that contains spaces or quotes, so unquoted names and paths are decoded.
+    """
     fields: dict[str, str] = {}
     for name, value in _AUDIT_FIELD.findall(text):
         if value.startswith('"'):

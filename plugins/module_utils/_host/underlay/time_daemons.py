@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The status of chronyd, ntpd, ntpd-rs and systemd-timesyncd, as their clients print it."""
+"""Parse the status of chronyd, ntpd, ntpd-rs and systemd-timesyncd from their command-line clients."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ Daemon = Literal["chrony", "ntpd", "ntpd-rs", "openntpd", "timesyncd"]
 
 
 class SyncStatus(TypedDict):
-    """What a time daemon reports about the clock."""
+    """The clock's synchronisation status according to a time daemon."""
 
     daemon: Annotated[Daemon | None, "The time daemon that responded; null if none did or it could not be identified."]
     synced: Annotated[
@@ -29,7 +29,7 @@ class SyncStatus(TypedDict):
 
 
 class ListedSource(TypedDict):
-    """A source as its daemon lists it."""
+    """A time source as its daemon lists it."""
 
     name: Annotated[str, "The source's address or name."]
     daemon_state: Annotated[str, "Its state in the daemon's terms, such as chronyd's combined, or ntpq's tally code +."]
@@ -56,18 +56,19 @@ _TRACKING_FIELDS = (
 _REFERENCE = re.compile(r"([0-9A-Fa-f]{8}|[0-9.]{7,15})\s*(?:\(([^()]*)\))?")
 _SYSTEM_TIME = re.compile(r"([0-9]{1,15}(?:\.[0-9]{1,15})?) seconds (fast|slow) of NTP time")
 _DECIMAL = re.compile(r"[+-]?[0-9]{1,15}(?:\.[0-9]{1,15})?")
-# 7F7F0101 is the host's own clock ("local stratum"), zero is nothing at all.
+# Reference IDs without a real source: 7F7F0101 is the host's own clock ("local stratum"), and zero means none.
 _NO_SOURCE = ("00000000", "7F7F0101", "0.0.0.0", "127.127.1.1")
 _TRACKING_COLUMNS = 14
 
 
 def parse_chronyc(text: str) -> Parsed[SyncStatus]:
-    """`chronyc -n tracking`: the source that chronyd follows and how far off the clock is; also in the form of -c.
+    """Parse chronyd's selected source and clock offset from `chronyc -n tracking`, or from its CSV form (-c).
 
-    Reference ID    : 0A140011 (10.20.0.17)
-    Stratum         : 4
-    System time     : 0.000002229 seconds fast of NTP time
-    Leap status     : Normal
+    Example input:
+        Reference ID    : 0A140011 (10.20.0.17)
+        Stratum         : 4
+        System time     : 0.000002229 seconds fast of NTP time
+        Leap status     : Normal
     """
     scan = Scan(text)
     fields: dict[str, str] = {}
@@ -79,7 +80,7 @@ def parse_chronyc(text: str) -> Parsed[SyncStatus]:
             fields = _tracking_from_csv(stripped)
         else:
             scan.reject(line)
-    reference_id, source = _reference(fields.get("Reference ID", ""))
+    reference_id, source = _parse_reference(fields.get("Reference ID", ""))
     tracking = SyncStatus(
         daemon="chrony",
         source=source,
@@ -91,7 +92,7 @@ def parse_chronyc(text: str) -> Parsed[SyncStatus]:
 
 
 def _tracking_from_csv(line: str) -> dict[str, str]:
-    """Convert CSV output to the human-readable fields. Its offset has the opposite sign: positive means slow."""
+    """Convert the CSV line of `chronyc -c tracking` to the fields of the normal output. A positive CSV offset means a slow clock."""
     reference_id, source, stratum, _reference_time, offset, *_statistics, leap_status = line.split(",")
     fields = {"Reference ID": f"{reference_id} ({source})", "Stratum": stratum, "Leap status": leap_status}
     if _DECIMAL.fullmatch(offset):
@@ -100,8 +101,11 @@ def _tracking_from_csv(line: str) -> dict[str, str]:
     return fields
 
 
-def _reference(text: str) -> tuple[str | None, str | None]:
-    """The reference ID and the source's name."""
+def _parse_reference(text: str) -> tuple[str | None, str | None]:
+    """Split chronyc's "0A140011 (10.20.0.17)" into (reference ID, source name).
+
+    The name is None if it is missing or chronyd follows no external source. Both are None if the text is invalid.
+    """
     match = _REFERENCE.fullmatch(text)
     if match is None:
         return None, None
@@ -112,6 +116,7 @@ def _reference(text: str) -> tuple[str | None, str | None]:
 
 
 def _offset_s(system_time: str) -> float | None:
+    """Convert chronyc's "0.5 seconds slow of NTP time" to seconds, positive if the host is ahead, or return None for other text."""
     match = _SYSTEM_TIME.fullmatch(system_time)
     if match is None:
         return None
@@ -121,6 +126,7 @@ def _offset_s(system_time: str) -> float | None:
 
 
 def _is_synced(reference_id: str | None, leap_status: str | None) -> bool | None:
+    """Return whether chronyd is synchronised to an external source, or None if a field of `chronyc tracking` that decides it is missing."""
     if reference_id in _NO_SOURCE:
         return False
     if leap_status is None:
@@ -131,9 +137,9 @@ def _is_synced(reference_id: str | None, leap_status: str | None) -> bool | None
 
 
 _CHRONY_STATES = {"*": "selected", "+": "combined", "-": "not_combined", "x": "falseticker", "~": "variable", "?": "unreachable"}
-# From ten seconds on with a tenth, then in minutes, hours, days and years.
+# chronyc prints one decimal place from ten seconds upwards, and longer durations in minutes, hours, days or years.
 _DURATION = r"[0-9]{1,9}(?:[num]?s|\.[0-9]s|[mhdy])"
-# Of the two offsets, the first has been corrected since, and the second is what was measured.
+# A row has two offsets. The first is adjusted for later clock corrections; the one in brackets is the measured value.
 _SOURCE_ROW = re.compile(
     r"[\^=#](?P<state>[*+\-x~?]) (?P<name>\S{1,64})\s+(?P<stratum>[0-9]{1,3})\s+-?[0-9]{1,2}\s+(?P<reach>[0-7]{1,3})"
     rf"\s+(?P<age>[0-9]{{1,6}}[mhdy]?|-)\s+[+-]{_DURATION}\[\s*(?P<offset>[+-]?{_DURATION})\]\s*\+/-\s*{_DURATION}"
@@ -147,19 +153,18 @@ _SOURCES_HEADING = re.compile(
     # The legend printed by -v.
     r"| *\.-- Source mode .*| / \.-? Source state .*|\| / +'.*|\|\|.*"
 )
-_UNITS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "": 1, "m": 60, "h": 3600, "d": 86400, "y": 31557600}
-_NEVER = ("-", str(2**32 - 1))  # the age of a source that has never answered, in the table and in CSV
+_SECONDS_PER_UNIT = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "": 1, "m": 60, "h": 3600, "d": 86400, "y": 31557600}
+_NEVER_ANSWERED = ("-", str(2**32 - 1))  # the age of a source that has never answered, in the table and in CSV
 _LAST_EIGHT_POLLS = 0xFF
 
 
 def parse_chronyc_sources(text: str) -> Parsed[list[ListedSource]]:
-    """`chronyc -n sources`: the sources of chronyd; also in the form of -c, and with the legend of -v.
+    """Parse `chronyc -n sources`, also as CSV (-c) or with the legend (-v), into a list of sources in the order printed.
 
-    MS Name/IP address         Stratum Poll Reach LastRx Last sample
-    ===============================================================================
-    ^* 10.20.0.17                    3   0   377     0   +336ns[+2148ns] +/-   11us
-
-    Returns the sources in the tool's order.
+    Example input:
+        MS Name/IP address         Stratum Poll Reach LastRx Last sample
+        ===============================================================================
+        ^* 10.20.0.17                    3   0   377     0   +336ns[+2148ns] +/-   11us
     """
     scan = Scan(text)
     sources: list[ListedSource] = []
@@ -176,43 +181,48 @@ def parse_chronyc_sources(text: str) -> Parsed[list[ListedSource]]:
 
 
 def _chrony_source(row: re.Match[str]) -> ListedSource:
+    """Build a source from a row of `chronyc sources`.
+
+    `reach` is an octal bit mask of the last eight polls. Stratum 0, and the offset of a source that has never answered, are placeholders
+    and become None.
+    """
     reach = int(row["reach"], 8)
-    has_answered = reach > 0 or row["age"] not in _NEVER
+    has_answered = reach > 0 or row["age"] not in _NEVER_ANSWERED
     return ListedSource(
         name=row["name"],
         daemon_state=_CHRONY_STATES[row["state"]],
         stratum=int(row["stratum"]) or None,
         reach=reach & _LAST_EIGHT_POLLS,
-        offset_s=_seconds(row["offset"]) if has_answered else None,
+        offset_s=_parse_duration_s(row["offset"]) if has_answered else None,
     )
 
 
-def _seconds(duration: str) -> float:
+def _parse_duration_s(duration: str) -> float:
+    """Convert a duration of chronyc, such as "+2148ns", "3m" or a bare number of seconds, to seconds."""
     number = duration.rstrip("numshdy")
-    return round(float(number) * _UNITS[duration[len(number) :]], 12)
+    return round(float(number) * _SECONDS_PER_UNIT[duration[len(number) :]], 12)
 
 
 # ntpq's first column: * selected, o selected by pulse per second, + candidate, x falseticker, blank not used, …
-_TALLY = " x.-#+*o"
+_TALLY_CODES = " x.-#+*o"
 _OCTAL = re.compile(r"[0-7]{1,4}")
-# ntpsec shows how many cookies of NTS are left.
+# The "t" column is a letter, or in ntpsec the number of NTS cookies left.
 _PEER_KIND = re.compile(r"[a-zA-Z0-9-]")
 _NTPQ_COLUMNS = 9  # after the source's name
 
 
 def parse_ntpq(text: str) -> Parsed[list[ListedSource]]:
-    """`ntpq -pn`: the sources of ntpd.
+    """Parse `ntpq -pn` into a list of ntpd's sources, in the order printed.
 
-         remote           refid      st t when poll reach   delay   offset  jitter
-    ==============================================================================
-    *10.0.0.1        203.0.113.9      2 u   33   64  377    0.412   -1.201   0.084
-
-    Returns the sources in the tool's order.
+    Example input:
+             remote           refid      st t when poll reach   delay   offset  jitter
+        ==============================================================================
+        *10.0.0.1        203.0.113.9      2 u   33   64  377    0.412   -1.201   0.084
     """
     scan = Scan(text)
     peers: list[ListedSource] = []
     has_heading = False
-    wrapped_name = ""  # a long address that stood on a line of its own
+    wrapped_name = ""  # a long address on a line of its own, whose row continues on the next line
     for line, stripped in nonblank(text):
         if stripped.startswith("remote ") or not stripped.strip("="):
             has_heading = True
@@ -232,8 +242,12 @@ def parse_ntpq(text: str) -> Parsed[list[ListedSource]]:
 
 
 def _ntpd_source(line: str) -> ListedSource | None:
-    # A name may begin with a letter that is also a tally code; names of -n never do.
-    if line[0] not in _TALLY:
+    """Parse a row of `ntpq -pn`, or return None if it is invalid.
+
+    The first character is the tally code, such as "*" for the selected source or a blank for an unused one.
+    """
+    # A host name could start with a letter that is also a tally code, but the addresses that -n prints never do.
+    if line[0] not in _TALLY_CODES:
         line = " " + line
     words = line[1:].split()
     if len(words) < _NTPQ_COLUMNS + 1:
@@ -249,7 +263,7 @@ def _ntpd_source(line: str) -> ListedSource | None:
 
 
 class NtpdRsStatus(TypedDict):
-    """The stratum of ntpd-rs, and its sources. It combines them, and does not report which ones it uses."""
+    """The stratum and sources of ntpd-rs, which combines its sources and does not report which ones it uses."""
 
     stratum: int | None
     sources: list[ListedSource]
@@ -273,25 +287,30 @@ def parse_ntp_ctl(text: str) -> Parsed[NtpdRsStatus]:
     The statistics of the daemon's own clients, which follow under "Servers:", are skipped.
     """
     scan = Scan(text)
-    own_fields: dict[str, str] = {}
-    listed: list[tuple[str, dict[str, str]]] = []
-    fields = own_fields
+    daemon_fields: dict[str, str] = {}
+    fields_of_sources: list[tuple[str, dict[str, str]]] = []
+    fields = daemon_fields
     for line, stripped in scan.complete_lines():
         if stripped == "Servers:":
             break
         if source := _NTP_CTL_SOURCE.fullmatch(stripped):
             fields = {}
-            listed.append((source[1], fields))
+            fields_of_sources.append((source[1], fields))
         elif field := _NTP_CTL_FIELD.fullmatch(stripped):
             fields[field[1]] = field[2]
         else:
             scan.reject(line)
-    sources = [_ntpd_rs_source(name, source_fields) for name, source_fields in listed]
-    status = NtpdRsStatus(stratum=maybe_integer(own_fields.get("Stratum", "")), sources=sources)
+    sources = [_ntpd_rs_source(name, source_fields) for name, source_fields in fields_of_sources]
+    status = NtpdRsStatus(stratum=maybe_integer(daemon_fields.get("Stratum", "")), sources=sources)
     return scan.result(status, understood=status["stratum"] is not None)
 
 
 def _ntpd_rs_source(name: str, fields: dict[str, str]) -> ListedSource:
+    """Build a source from its fields in `ntp-ctl status`.
+
+    ntpd-rs reports a number of missing polls instead of NTP's `reach`, the bit mask of the last eight polls, so the mask is derived from
+    that number. A source that missed all eight is unreachable.
+    """
     source = ListedSource(name=name, daemon_state="combined", stratum=None, reach=None, offset_s=None)
     missing_polls = maybe_integer(fields.get("Missing polls", ""))
     if missing_polls is None or missing_polls < 0:
@@ -308,8 +327,8 @@ def _ntpd_rs_source(name: str, fields: dict[str, str]) -> ListedSource:
 class SystemdStatus(TypedDict):
     """systemd's view of the clock. Missing fields are None."""
 
-    synchronized: bool | None  # the kernel says that some daemon disciplines the clock
-    ntp_enabled: bool | None  # systemd is to run a time daemon
+    synchronized: bool | None  # the kernel reports that a daemon disciplines the clock
+    ntp_enabled: bool | None  # systemd is configured to run a time daemon
     timesyncd_active: bool | None
 
 
@@ -317,21 +336,21 @@ _SYNCHRONIZED = ("System clock synchronized", "NTP synchronized")
 _ENABLED = ("NTP service", "NTP enabled", "Network time on")
 _TIMESYNCD = "systemd-timesyncd.service active"
 _ZONE = ("Time zone", "Timezone")
-_OTHER = ("Local time", "Universal time", "RTC time", "RTC in local TZ", "DST active", "Last DST change", "Next DST change", "Warning")
-_SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_OTHER))
+_IGNORED_FIELDS = ("Local time", "Universal time", "RTC time", "RTC in local TZ", "DST active", "Last DST change", "Next DST change", "Warning")
+_SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_IGNORED_FIELDS))
 _SYSTEMD_FIELD = re.compile(r"([A-Za-z][A-Za-z. -]{1,40}): ?(.*)")
 _DST_CHANGE = re.compile(r"[A-Z][a-z]{2} [0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8} \S{1,10}")
-_YES = {"yes": True, "active": True, "no": False, "inactive": False}
+_BOOLEAN_WORDS = {"yes": True, "active": True, "no": False, "inactive": False}
 
 
 def parse_timedatectl(text: str) -> Parsed[SystemdStatus]:
-    """`timedatectl status`: whether the kernel's clock is disciplined. Words differ by systemd's version.
+    """Parse `timedatectl status` to find whether the clock is synchronised and NTP is enabled.
 
-           Time zone: Asia/Tokyo (JST, +0900)            older: Timezone: Asia/Tokyo (JST, +0900)
-    System clock synchronized: yes                       older: NTP synchronized: yes
-                  NTP service: active                    older: NTP enabled: yes, Network time on: yes
+    The labels depend on the version of systemd:
 
-    Returns the fields that matter; the rest is skipped.
+               Time zone: Asia/Tokyo (JST, +0900)            older: Timezone: Asia/Tokyo (JST, +0900)
+        System clock synchronized: yes                       older: NTP synchronized: yes
+                      NTP service: active                    older: NTP enabled: yes, Network time on: yes
     """
     scan = Scan(text)
     fields: dict[str, str] = {}
@@ -341,18 +360,18 @@ def parse_timedatectl(text: str) -> Parsed[SystemdStatus]:
         if field is not None and field.group(1) in _SYSTEMD_FIELDS:
             current_field, value = field.groups()
             fields.setdefault(current_field, value.strip())
-        elif not _continues(current_field, line):
+        elif not _is_continuation(current_field, line):
             scan.reject(line)
     status = SystemdStatus(
-        synchronized=_YES.get(_first_value(fields, _SYNCHRONIZED)),
-        ntp_enabled=_YES.get(_first_value(fields, _ENABLED)),
-        timesyncd_active=_YES.get(fields.get(_TIMESYNCD, "")),
+        synchronized=_BOOLEAN_WORDS.get(_first_value(fields, _SYNCHRONIZED)),
+        ntp_enabled=_BOOLEAN_WORDS.get(_first_value(fields, _ENABLED)),
+        timesyncd_active=_BOOLEAN_WORDS.get(fields.get(_TIMESYNCD, "")),
     )
     return scan.result(status, understood=bool(fields))
 
 
-def _continues(field: str, line: Line) -> bool:
-    """Whether a line continues the field above it. Only warnings and DST changes span several lines."""
+def _is_continuation(field: str, line: Line) -> bool:
+    """Return whether a line of timedatectl continues the field above it. Only warnings and DST changes span several lines."""
     if not line.text[0].isspace():
         return False
     if "DST" in field:
@@ -361,4 +380,8 @@ def _continues(field: str, line: Line) -> bool:
 
 
 def _first_value(fields: dict[str, str], names: tuple[str, ...]) -> str:
-    return next((fields[name] for name in names if name in fields), "")
+    """Return the value for the first of `names` that is in `fields`, or "" if there is none."""
+    for name in names:
+        if name in fields:
+            return fields[name]
+    return ""

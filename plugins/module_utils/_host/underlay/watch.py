@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a watch saw on one host: for each thing that it sampled, when that was bad."""
+"""Turn the samples of a watch into periods of failure.
+
+During a watch, a host samples its paths, links, processes and connections once a second. It prints each run of consecutive equal samples as
+one line.
+"""
 
 from __future__ import annotations
 
@@ -29,36 +33,38 @@ class SampleRun(NamedTuple):
 
 
 def parse(text: str) -> Parsed[list[SampleRun]]:
-    """Read the output of underlay.watch and connectivity.watch: when it started, then one line for each run of equal samples.
+    """Parse the output of underlay.watch or connectivity.watch: the start time, then one line per run of equal samples.
 
+    Example input:
         start 1798269300.123456789
         ping 10.20.0.12 0 703 7 up
         ping 10.20.0.12 703 1006 3 lost
         links - 0 2010 20  eth0=1/2 eth1=1/4
 
-    The fields of a run are the kind, the name, from when and until when in hundredths of a second since the start, the number of samples,
-    and the value.
+    The columns are the kind, the name, the run's start and end in hundredths of a second since the start time, the number of samples, and
+    the value.
 
-    Returns the runs, in the order in which they ended.
+    Returns:
+        The runs in the order in which they ended, with their times in epoch seconds.
     """
     scan = Scan(text)
     runs: list[SampleRun] = []
-    started: float | None = None
+    started_s: float | None = None
     for line, stripped in scan.complete_lines(reject_truncated=False):
         header = _START.fullmatch(stripped)
         run = _RUN.fullmatch(stripped)
         if header:
-            started = float(header.group(1))
-        elif run and started is not None:
+            started_s = float(header.group(1))
+        elif run and started_s is not None:
             kind, name, start, end, samples, value = run.groups("")
-            runs.append(SampleRun(kind, name, started + int(start) / 100, started + int(end) / 100, int(samples), value))
+            runs.append(SampleRun(kind, name, started_s + int(start) / 100, started_s + int(end) / 100, int(samples), value))
         else:
             scan.reject(line)
-    return scan.result(runs, understood=started is not None)
+    return scan.result(runs, understood=started_s is not None)
 
 
 class BadEpisode(TypedDict):
-    """A time in which something was bad without a break."""
+    """An uninterrupted period of failure."""
 
     start_s: Annotated[float, "When it began, in seconds since 1970 by the controller's clock."]
     end_s: Annotated[float, "When it ended, likewise."]
@@ -67,19 +73,19 @@ class BadEpisode(TypedDict):
 
 
 class Series(TypedDict):
-    """One thing that was sampled once a second."""
+    """The history of one path, link, process or connection that was sampled once a second."""
 
     kind: Annotated[str, "What it is: path, tunnel, full_size, link, process, zookeeper, quorum, session or bgp."]
     name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
     start_s: Annotated[float, "When sampling began, in seconds since 1970 by the controller's clock."]
     end_s: Annotated[float, "When it ended, likewise."]
     samples: Annotated[int, "Samples that gave a result (count)."]
-    bad_samples: Annotated[int, "Those that were bad (count)."]
+    bad_samples: Annotated[int, "Samples that showed a failure (count)."]
     episodes: Annotated[list[BadEpisode], "When it was bad."]
 
 
-# A reading is a run whose value is a state: "up", "unknown", or what was wrong.
-_SeriesStates = Iterator[Tuple[str, str, Sequence[SampleRun]]]  # kind, name and readings of each series
+# A span is a SampleRun whose value is a state: "up", "unknown", or a failure such as "down".
+_SeriesStates = Iterator[Tuple[str, str, Sequence[SampleRun]]]  # (kind, name, spans) for each series
 
 COMMAND = "underlay.watch"
 TUNNEL_COMMAND = "connectivity.watch"
@@ -87,7 +93,14 @@ TUNNEL_COMMAND = "connectivity.watch"
 
 @subsystem("watch", [COMMAND, TUNNEL_COMMAND])
 def build(evidence: Evidence) -> list[Series]:
-    """The series of all calls of the watch. Each call is a round of its own."""
+    """Build a time series with the periods of failure for each path, link, process and connection that the host watched.
+
+    The sampling commands may be called repeatedly. Each call is stored as a separate round, and all rounds are joined here.
+
+    Raises:
+        NotApplicable: The host was not watched.
+        Missing: No call produced any samples.
+    """
     calls = [(command_id, round_number) for command_id in (COMMAND, TUNNEL_COMMAND) for round_number in evidence.rounds_of(command_id)]
     if not calls:
         raise NotApplicable("this host was not watched")
@@ -100,69 +113,100 @@ def build(evidence: Evidence) -> list[Series]:
 
     skew_s = (evidence.host.get("clock") or {}).get("skew_s") or 0
     all_series: list[Series] = []
-    for (kind, name), its_runs in sorted(runs.items()):
-        all_series += [_series(*states, skew_s) for states in _EVALUATORS[kind](name, its_runs)]
+    for (kind, name), target_runs in sorted(runs.items()):
+        # One kind of sample can produce several series, such as one per interface.
+        for series_kind, series_name, spans in _EVALUATORS[kind](name, target_runs):
+            all_series.append(_build_series(series_kind, series_name, spans, skew_s))
     return all_series
 
 
 def _evaluate_path(address: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+    """Yield the pings to one address as a series ("path", address, runs). Their values are already states, such as "up" or "lost"."""
     yield "path", address, runs
 
 
-def _as_sampled(name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _pass_through(name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+    """Yield runs of samples unchanged as one series (kind, name, runs), because their values are already states such as "up"."""
     yield runs[0].kind, name, runs
 
 
 def _evaluate_zookeeper(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
-    """Two series: "zookeeper" is bad while the server is silent, "quorum" while it answers without serving (it lost its peers)."""
+    """Split a ZooKeeper server's samples into two series (kind, name, runs), one for each kind of failure.
+
+    "zookeeper" fails while the server does not respond ("silent"). "quorum" fails while it responds but is not serving, because it has lost
+    its peers. Each series treats the other's failure as "up".
+    """
     yield "zookeeper", "", [run._replace(value="up" if run.value == "not_serving" else run.value) for run in runs]
     yield "quorum", "", [run._replace(value="up" if run.value == "silent" else run.value) for run in runs]
 
 
 def _evaluate_links(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
-    """One series per interface, from words LINK=CARRIER/CARRIER_CHANGES. A changed count reveals a flap between two samples."""
+    """Yield a series ("link", interface, up and down spans) for each watched interface.
+
+    A sample such as "eth0=1/2 eth1=0/5" gives each interface's carrier (1 or 0) and its count of carrier changes. If the count changes
+    between two samples that both have a carrier, the link flapped in between.
+    """
     spans: dict[str, list[SampleRun]] = {}
     last_value: dict[str, str] = {}
     for run in runs:
-        for link, value in _pairs(run):
+        for link, value in _name_value_pairs(run):
             has_carrier = value.startswith("1/")
-            earlier = last_value.get(link, value)
-            flapped_unseen = has_carrier and earlier.startswith("1/") and earlier != value
-            spans.setdefault(link, []).extend(_state_spans(run, has_carrier, flapped_unseen))
+            previous_value = last_value.get(link, value)
+            flapped_between_samples = has_carrier and previous_value.startswith("1/") and previous_value != value
+            spans.setdefault(link, []).extend(_state_spans(run, has_carrier, flapped_between_samples))
             last_value[link] = value
     for link in sorted(spans):
         yield "link", link, spans[link]
 
 
 def _evaluate_sessions(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
-    """One series for the connection to ZooKeeper. It is up while any connection lasts, so short-lived clients do not disturb it."""
+    """Yield one series ("session", "", up and down spans) for the host's connections to ZooKeeper.
+
+    The series is up as long as any connection persists, so short-lived clients do not affect it.
+    """
     yield "session", "", _connection_spans(runs, None)
 
 
 def _evaluate_bgp(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
-    """One series per BGP peer with a connection that was seen in two samples. Attempts that a peer rejects are shorter."""
-    sightings: dict[tuple[str, str], int] = {}
+    """Yield a series ("bgp", peer address, up and down spans) for each BGP peer that had a lasting connection.
+
+    A sample lists TCP connections as "ADDRESS=PORT". A connection must appear in at least two samples, which excludes the brief attempts
+    that a peer rejects.
+    """
+    sample_counts: dict[tuple[str, str], int] = {}
     for run in runs:
-        for connection in _pairs(run):
-            sightings[connection] = sightings.get(connection, 0) + run.samples
-    for peer in sorted({address for (address, _port), samples in sightings.items() if samples > 1}):
+        for connection in _name_value_pairs(run):
+            sample_counts[connection] = sample_counts.get(connection, 0) + run.samples
+    connected_peers = {address for (address, _port), samples in sample_counts.items() if samples > 1}
+    for peer in sorted(connected_peers):
         yield "bgp", peer, _connection_spans(runs, peer)
 
 
 def _connection_spans(runs: Sequence[SampleRun], peer: str | None) -> list[SampleRun]:
-    """Readings that are down without a connection, or when all connections were replaced. peer: the remote address, or None for any."""
+    """Convert samples of TCP connections into "up" and "down" spans.
+
+    The state is down while there is no connection. If all connections were replaced between two samples, it was briefly down in between.
+
+    Args:
+        runs: Runs of equal samples in time order, whose values list connections as "ADDRESS=PORT".
+        peer: The remote address to consider, or None for all.
+    """
     spans: list[SampleRun] = []
-    earlier: frozenset[tuple[str, str]] = frozenset()
+    previous_connections: frozenset[tuple[str, str]] = frozenset()
     for run in runs:
-        connections = frozenset(pair for pair in _pairs(run) if peer in (None, pair[0]))
-        was_replaced = bool(earlier) and earlier.isdisjoint(connections)
+        connections = frozenset((address, port) for address, port in _name_value_pairs(run) if peer is None or address == peer)
+        was_replaced = bool(previous_connections) and previous_connections.isdisjoint(connections)
         spans += _state_spans(run, bool(connections), was_replaced)
-        earlier = connections
+        previous_connections = connections
     return spans
 
 
 def _state_spans(run: SampleRun, is_up: bool, was_interrupted: bool) -> list[SampleRun]:
-    """A run as readings. An interruption that began and ended since the last sample counts as one bad sample without a duration."""
+    """Return a run of equal samples as spans with the value "up" or "down".
+
+    `was_interrupted` means that an outage began and ended just before the run, between two samples. It is recorded as one extra "down"
+    sample without a duration.
+    """
     if not is_up:
         return [run._replace(value="down")]
     if was_interrupted:
@@ -170,7 +214,8 @@ def _state_spans(run: SampleRun, is_up: bool, was_interrupted: bool) -> list[Sam
     return [run._replace(value="up")]
 
 
-def _pairs(run: SampleRun) -> Iterator[tuple[str, str]]:
+def _name_value_pairs(run: SampleRun) -> Iterator[tuple[str, str]]:
+    """Yield (name, value) for each word of a sampled value such as "eth0=1/2 eth1=1/4"."""
     for word in run.value.split():
         name, _equals, value = word.rpartition("=")
         yield name, value
@@ -179,21 +224,25 @@ def _pairs(run: SampleRun) -> Iterator[tuple[str, str]]:
 _EVALUATORS = {
     "ping": _evaluate_path,
     "links": _evaluate_links,
-    "process": _as_sampled,
-    "tunnel": _as_sampled,
-    "full_size": _as_sampled,
+    "process": _pass_through,
+    "tunnel": _pass_through,
+    "full_size": _pass_through,
     "zookeeper": _evaluate_zookeeper,
     "sessions": _evaluate_sessions,
     "bgp": _evaluate_bgp,
 }
 
 
-def _series(kind: str, name: str, spans: Sequence[SampleRun], skew_s: float) -> Series:
-    """Merge consecutive bad readings into episodes, and convert times to the controller's clock."""
-    known = [span for span in spans if span.value != "unknown"]
+def _build_series(kind: str, name: str, spans: Sequence[SampleRun], skew_s: float) -> Series:
+    """Summarise the history of one watched object, merging consecutive failed spans into episodes.
+
+    `spans` is in time order. Each has the value "up", "unknown" (ignored) or the name of a failure. `skew_s` is how far the host's clock is
+    ahead of the controller's, and is subtracted from all times.
+    """
+    known_spans = [span for span in spans if span.value != "unknown"]
     episodes: list[BadEpisode] = []
     was_bad = False
-    for span in known:
+    for span in known_spans:
         is_bad = span.value != "up"
         if is_bad and not was_bad:
             episodes.append(BadEpisode(start_s=round(span.start - skew_s, 2), end_s=0, samples=0, state=span.value))
@@ -206,7 +255,7 @@ def _series(kind: str, name: str, spans: Sequence[SampleRun], skew_s: float) -> 
         name=name,
         start_s=round(spans[0].start - skew_s, 2),
         end_s=round(spans[-1].end - skew_s, 2),
-        samples=sum(span.samples for span in known),
+        samples=sum(span.samples for span in known_spans),
         bad_samples=sum(episode["samples"] for episode in episodes),
         episodes=episodes,
     )

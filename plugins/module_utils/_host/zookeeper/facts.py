@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A ZooKeeper server's configuration and status."""
+"""Build the facts about a ZooKeeper server from its configuration, its log and its replies to the four-letter words."""
 
 from __future__ import annotations
 
@@ -19,6 +19,8 @@ from .zookeeper_tree import Node
 
 
 class Client(TypedDict):
+    """The sessions from one client address."""
+
     address: Annotated[str, "The client address."]
     connections: Annotated[int, "Connections with a session (count)."]
     queued: Annotated[int, "Outstanding requests (count)."]
@@ -85,30 +87,38 @@ _SERVING_MODES = ("leader", "follower", "observer", "standalone")
 
 @subsystem("zookeeper", [_CONFIG, _RUOK, _SRVR, _MNTR, _ISRO, _CONS, _CONF, _REQUEST, _PEERS, _TREE, _LOG], groups=["zookeeper"])
 def build(evidence: Evidence) -> Zookeeper:
-    """The server's configuration and its replies to the four-letter words."""
+    """Build a ZooKeeper server's facts from its configuration, process, log and replies to the four-letter words.
+
+    ruok, srvr, mntr and isro each report part of the status, and any of them may fail. srvr is sent again in round 2 as a second sample.
+
+    Raises:
+        Missing: Nothing at all is known about the server.
+    """
     running = daemons.is_running(evidence, "zookeeper")
-    config = _config(evidence)
+    config = _read_config(evidence)
     failures = _commands_without_response(evidence, running, config)
-    ruok = _reply(evidence, _RUOK, four_letter_words.parse_ruok)
-    srvr = _reply(evidence, _SRVR, four_letter_words.parse_srvr)
-    mntr = _reply(evidence, _MNTR, four_letter_words.parse_mntr)
-    isro = _reply(evidence, _ISRO, four_letter_words.parse_isro)
+    ruok = _read_reply(evidence, _RUOK, four_letter_words.parse_ruok)
+    srvr = _read_reply(evidence, _SRVR, four_letter_words.parse_srvr)
+    mntr = _read_reply(evidence, _MNTR, four_letter_words.parse_mntr)
+    isro = _read_reply(evidence, _ISRO, four_letter_words.parse_isro)
     replies = [reply for reply in (isro, srvr, mntr) if reply]
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
-    no_response = None if replies or ruok else failures.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
-    status = _merged(replies)
+    no_response_reason = None if replies or ruok else failures.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
+    status = _merge_replies(replies)
     if ruok or status["mode"]:
-        # A server that answers is running, whatever its process is called.
+        # A server that responds is running, whatever its process is called.
         running = True
     tls_only = _is_tls_only(config, running, has_replied=bool(ruok or replies))
     if tls_only:
-        failures, no_response = {}, None
+        # The plain-text queries were bound to fail, so they show nothing about the server's health.
+        failures = {}
+        no_response_reason = None
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be queried")
     status["serving"] = _is_serving(status["mode"], replies, failures)
     log = log_summary.build(evidence, _LOG)
 
     connections = evidence.read_if_present(_CONS, four_letter_words.parse_zookeeper_cons) or []
-    timed_ms = evidence.read_if_present(_REQUEST, latency.parse_timed_request)
+    timed_request_ms = evidence.read_if_present(_REQUEST, latency.parse_timed_request)
     server = Zookeeper(
         **status,
         running=running,
@@ -116,24 +126,24 @@ def build(evidence: Evidence) -> Zookeeper:
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
         ruok=ruok or failures.get(_RUOK),
-        probe_failure=daemons.describe_no_response(no_response, running),
+        probe_failure=daemons.describe_no_response(no_response_reason, running),
         later_mode=second_status["mode"] if second_status else None,
         clients=_clients(connections),
-        current_latency_ms=latency.estimate(timed_ms, connections, srvr, second_status),
+        current_latency_ms=latency.estimate(timed_request_ms, connections, srvr, second_status),
         limits=evidence.read_if_present(_CONF, four_letter_words.parse_conf),
         autopurge=purge.effect_of(config["purge_interval"], status["version"]) if config else None,
         outstanding_again=second_status["outstanding"] if second_status else None,
         samples=_samples(srvr, second_status, evidence.seconds_between(_SRVR)),
         peers=daemons.read_connections(evidence, _PEERS),
-        tree=_tree(evidence),
+        tree=_read_tree(evidence),
         log=log,
     )
     evidence.require_any(server, "nothing was collected about ZooKeeper", besides="latency_ms")
     return server
 
 
-def _config(evidence: Evidence) -> Config | None:
-    """The settings in zoo.cfg, and the number in the myid file."""
+def _read_config(evidence: Evidence) -> Config | None:
+    """Parse zoo.cfg and the myid file, or return None if zoo.cfg could not be read. Missing parts are noted as gaps in the facts."""
     text = evidence.text_optional(_CONFIG, accept=(0, 1))
     if text is None:
         return None
@@ -148,7 +158,7 @@ def _config(evidence: Evidence) -> Config | None:
         evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
         return None
     if truncated and my_id_file is None:
-        # The server lines may have been truncated.
+        # The output ended inside zoo.cfg, which comes before myid, so the list of servers may be incomplete.
         config["servers"] = None
         return config
     if config["servers"] is None:
@@ -159,38 +169,50 @@ def _config(evidence: Evidence) -> Config | None:
 
 
 def _is_tls_only(config: Config | None, running: bool | None, has_replied: bool) -> bool | None:
+    """Return whether the server could not be queried because it accepts only TLS, or None if its configuration is unknown.
+
+    A server that is known to be stopped does not count. `has_replied` is whether it replied to any four-letter word.
+    """
     if config is None:
         return None
     secure_port = config["secure_client_port"]
     has_plain_port = config["client_port"] not in (None, secure_port)
-    # A server that answers was started with another configuration.
-    return bool(secure_port) and not has_plain_port and running is not False and not has_replied
+    if not secure_port or has_plain_port:
+        return False
+    # A server that replied in plain text was started with a different configuration.
+    return running is not False and not has_replied
 
 
 def _requires_authentication(evidence: Evidence, config: Config | None, log: log_summary.Log | None) -> bool | None:
-    """Whether clients must authenticate, according to the command line, recent refusals in the log, or zoo.cfg.
+    """Return whether clients must authenticate, according to the command line, recent refusals in the log, or zoo.cfg.
 
-    No four-letter word shows this, and the server grants a session before it refuses the first request.
+    No four-letter word shows this, and the server grants a session before it refuses the first request. The result is None if only zoo.cfg
+    could decide it, and that was not read.
     """
     processes = [process for process in daemons.read_processes(evidence) or () if identify_program(process["command"]) == "zookeeper"]
     arguments = {argument for process in processes for argument in process["command"].split()}
     if any(f"-Dzookeeper.{switch}=true" in arguments for switch in zoo_cfg.AUTHENTICATION_SWITCHES):
         return True
     # Ignore refusals from before the last restart, which may have turned authentication off.
-    within_s = min([_RECENT_S, *(process["age_s"] for process in processes if process["age_s"] is not None)])
+    process_ages_s = [process["age_s"] for process in processes if process["age_s"] is not None]
+    within_s = min([_RECENT_S, *process_ages_s])
     if log and _has_refused_a_client(log, within_s):
         return True
     return config["requires_authentication"] if config else None
 
 
 def _has_refused_a_client(log: log_summary.Log, within_s: int) -> bool:
+    """Return whether ZooKeeper logged the refusal of an unauthenticated client in the last `within_s` seconds."""
     ages_s = (group["age_s"] for group in log["messages"] if group["signature"] == "zookeeper_authentication_required")
     return any(age_s is not None and age_s < within_s for age_s in ages_s)
 
 
 def _commands_without_response(evidence: Evidence, running: bool | None, config: Config | None) -> dict[str, daemons.NoResponse]:
-    """Why status commands got no answer. Leaves out refusals if the server may be listening on another address."""
-    # Once the listen queue of a hung server is full, connecting takes as long as each command may.
+    """Return the reason ("refused", "timeout" or "silent") for each status command that got no response, by command ID.
+
+    Refused connections are left out if the server may be listening on an address other than the one that was tried.
+    """
+    # Once the listen queue of a hung server is full, every command times out while connecting.
     if running and all(evidence.timed_out(command_id) and not evidence.stdout(command_id) for command_id in _STATUS_COMMANDS):
         return dict.fromkeys(_STATUS_COMMANDS, "timeout")
     failures: dict[str, daemons.NoResponse] = {}
@@ -206,24 +228,33 @@ def _commands_without_response(evidence: Evidence, running: bool | None, config:
     return {command_id: reason for command_id, reason in failures.items() if reason != "refused"}
 
 
-def _reply(evidence: Evidence, command_id: str, parse: Parser[T]) -> T | None:
-    """The reply to a four-letter word. Getting no answer is a fact about the server, not a gap."""
+def _read_reply(evidence: Evidence, command_id: str, parse: Parser[T]) -> T | None:
+    """Parse the reply to a four-letter word, or return None if there is no usable reply.
+
+    A server's failure to respond is itself a result, so it does not mark the facts as incomplete.
+    """
     if daemons.no_response_reason(evidence, command_id) is not None:
         return None
     return evidence.read_optional(command_id, parse, accept=(0, 1))
 
 
-def _merged(replies: list[Status]) -> Status:
-    """Each field from the first reply that has it."""
+def _merge_replies(replies: list[Status]) -> Status:
+    """Merge the replies to several four-letter words, taking each field from the first reply that has it."""
     status: Status = {**blank(Status), "latency_ms": blank(Latency)}
     for reply in reversed(replies):
-        known: Any = {field: value for field, value in reply.items() if value is not None}
-        status.update(known)
+        known_fields: Any = {field: value for field, value in reply.items() if value is not None}
+        status.update(known_fields)
     return status
 
 
 def _is_serving(mode: str | None, replies: list[Status], failures: Mapping[str, daemons.NoResponse]) -> bool | None:
-    """Whether the server accepts reads and writes, in a quorum or standalone."""
+    """Return whether the server accepts reads and writes, in a quorum or standalone, or None if that is unknown.
+
+    Args:
+        mode: The role that the server reported, such as "leader", if any.
+        replies: The replies to isro, srvr and mntr that were received.
+        failures: The reason for each status command that got no response, by command ID.
+    """
     # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
     if mode == "read-only" or any(reply["serving"] is False for reply in replies):
         return False
@@ -237,6 +268,7 @@ def _is_serving(mode: str | None, replies: list[Status], failures: Mapping[str, 
 
 
 def _samples(first: Status | None, second: Status | None, seconds: float | None) -> list[Sample] | None:
+    """Return the zxid, node count and queue length of two srvr replies taken `seconds` apart, or None if any value is missing."""
     if first is None or second is None or seconds is None:
         return None
     samples = []
@@ -248,17 +280,21 @@ def _samples(first: Status | None, second: Status | None, seconds: float | None)
 
 
 def _clients(connections: list[Connection]) -> list[Client] | None:
-    """Connections by client address, excluding four-letter-word queries such as ours."""
+    """Summarise the connections by client address, leaving out those without a session, such as four-letter-word queries.
+
+    A real reply to cons includes our own connection, so an empty list means that the clients are unknown, and gives None.
+    """
     if not connections:
         return None
     by_address: dict[str, list[Connection]] = {}
     for connection in connections:
         if connection["session"] is not None:
             by_address.setdefault(connection["address"], []).append(connection)
-    return [_client(address, by_address[address]) for address in sorted(by_address)]
+    return [_summarise_client(address, by_address[address]) for address in sorted(by_address)]
 
 
-def _client(address: str, connections: list[Connection]) -> Client:
+def _summarise_client(address: str, connections: list[Connection]) -> Client:
+    """Count the connections and queued requests from one address, and find their highest latency (at least 0, or None if unknown)."""
     latencies = [connection["latency_max_ms"] for connection in connections if connection["latency_max_ms"] is not None]
     return Client(
         address=address,
@@ -268,8 +304,11 @@ def _client(address: str, connections: list[Connection]) -> Client:
     )
 
 
-def _tree(evidence: Evidence) -> list[Node] | None:
-    """The nodes under which MidoNet may store its data. None, without a gap, if not collected."""
+def _read_tree(evidence: Evidence) -> list[Node] | None:
+    """List the ZooKeeper nodes under which MidoNet may store its data, or return None if the listing is unavailable.
+
+    The command is optional, so its absence does not mark the facts as incomplete. A node that the server could not look up does.
+    """
     if not evidence.was_collected(_TREE):
         return None
     nodes = evidence.read_optional(_TREE, zookeeper_tree.parse)

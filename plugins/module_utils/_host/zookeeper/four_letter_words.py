@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read ZooKeeper's answers to its four-letter words, 3.3 to 3.9.
+"""Parse the replies of ZooKeeper 3.3 to 3.9 to its four-letter words (status commands such as ruok and srvr).
 
-A server without a quorum answers ruok with "imok" and other commands with a fixed message. A server with a whitelist refuses commands by
-name. A hung or overloaded one accepts the connection and stays silent. These are results, not errors.
+A server without a quorum replies to ruok with "imok", and to other commands with a fixed message. A server with a whitelist refuses
+commands by name. A hung or overloaded server accepts the connection and sends nothing. These are all results, not errors.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Latency(TypedDict):
 
 
 class Status(TypedDict):
-    """The state of a server. The answers to srvr, mntr and isro each fill a part of it."""
+    """The state of a server. The replies to srvr, mntr and isro each fill a part of it."""
 
     serving: Annotated[bool | None, "It accepts reads and writes. False if it is down, unresponsive or read-only."]
     mode: Annotated[Mode | None, "Its role in the ensemble."]
@@ -70,21 +70,21 @@ class Connection(TypedDict):
 
 _NOT_SERVING = re.compile(r"This ZooKeeper instance is not currently serving requests\.?")
 _NOT_ALLOWED = re.compile(r"\w+ is not executed because it is not in the whitelist\.?")
-_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
+_CLIENT_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
 
 _VERSION = re.compile(r"Zookeeper version: ([^,]*?)(?:, built on (.*))?", re.IGNORECASE)
 # A distributor's build that did not expand its own variable: 3.8.0-${mvngit.commit.id}
-_UNEXPANDED = re.compile(r"-?\$\{[^}]{0,200}\}.*")
+_UNEXPANDED_VARIABLE = re.compile(r"-?\$\{[^}]{0,200}\}.*")
 _LATENCY = re.compile(r"Latency min/avg/max: *(-?[0-9.]{1,20})/(-?[0-9.E-]{1,20})/(-?[0-9.]{1,20})")
 _ZXID = re.compile(r"0x[0-9a-fA-F]{1,16}")
-# The clients that stat lists, and other lines that add nothing.
+# The clients that stat lists, and other lines that are not needed.
 _OTHER_SRVR = re.compile(
     r"Clients:|/?\S{1,80}?\[[0-9]{1,9}\]\(.*\)|Sent:\s*-?[0-9]{1,20}"
     r"|Proposal sizes last/min/max: -?[0-9]+/-?[0-9]+/-?[0-9]+|READ-ONLY mode; serving only read-only clients"
 )
 _CONNECTION = re.compile(r"\s?/?(\S{0,80}?):[0-9]{1,5}\[[0-9a-f]{1,9}\]\(([^()]{0,600})\)")
 _MODES: dict[str, Mode] = {mode: mode for mode in get_args(Mode)}
-# The fields of Status, by their names in the answers.
+# The fields of Status, by their labels in the replies.
 _SRVR_COUNTS = {"Connections": "connections", "Outstanding": "outstanding", "Node count": "nodes", "Received": "received"}
 _MNTR_COUNTS = {
     "zk_outstanding_requests": "outstanding",
@@ -97,8 +97,13 @@ _MNTR_COUNTS = {
 }
 
 
-def _refusal(text: str) -> Status | None:
-    """The status that a refusal implies: not serving, or all None if the word is not whitelisted. None if the text is no refusal."""
+def _parse_refusal(text: str) -> Status | None:
+    """Recognise the fixed messages with which ZooKeeper declines a four-letter word.
+
+    Returns:
+        A status with `serving` False for "not currently serving requests", a status with all fields None for "not in the whitelist", or
+        None for any other text.
+    """
     message = strip_ansi(text).strip()
     if _NOT_SERVING.fullmatch(message):
         return {**blank(Status), "serving": False}
@@ -106,7 +111,7 @@ def _refusal(text: str) -> Status | None:
 
 
 def parse_ruok(text: str) -> Parsed[Ruok | None]:
-    """The answer to ruok: imok, not_allowed, or silent if the connection was closed without a word."""
+    """Parse the reply to ruok as "imok", "not_allowed" (not whitelisted) or "silent" (empty). Any other text gives None as data."""
     reply = strip_ansi(text).strip()
     response: Ruok | None = None
     if reply == "imok":
@@ -119,9 +124,9 @@ def parse_ruok(text: str) -> Parsed[Ruok | None]:
 
 
 def parse_isro(text: str) -> Parsed[Status]:
-    """The answer to isro, which fills serving and read_only: "rw", "ro", or "null" from a server without a quorum."""
+    """Parse the reply to isro into `serving` and `read_only`. The reply is "rw", "ro", or "null" from a server without a quorum."""
     reply = strip_ansi(text).strip()
-    status = _refusal(reply)
+    status = _parse_refusal(reply)
     if reply in ("ro", "rw"):
         status = {**blank(Status), "serving": True, "read_only": reply == "ro"}
     elif reply == "null":
@@ -130,43 +135,50 @@ def parse_isro(text: str) -> Parsed[Status]:
 
 
 def _one_word_result(text: str, data: T, understood: bool) -> Parsed[T]:
-    """The parse result for a one-word reply. One that was not understood becomes a tool error or unread lines."""
+    """Wrap the `data` parsed from a one-word reply (ruok or isro) in a parse result.
+
+    If the reply `text` was not understood, report the error message of nc or the shell in it, or else report its lines as unparsed.
+    """
     scan = Scan(text)
     if not understood:
         for line, stripped in nonblank(text):
-            if _ERROR.match(line.text):
+            if _CLIENT_ERROR.match(line.text):
                 return outcome(text, data, False, [], stripped[:MAX_ERROR_LENGTH])
             scan.reject(line)
     return scan.result(data, understood)
 
 
 def parse_srvr(text: str) -> Parsed[Status]:
-    """The answer to srvr, or to stat, which also lists the clients. A server that answers is serving, unless it says otherwise."""
+    """Parse the reply to srvr, or to stat, which also lists the clients.
+
+    A server that reports its status is serving, unless it says otherwise. A serving server always prints its mode, so a reply without one
+    is incomplete. A last line without a newline may be truncated, and is only used if it is the version.
+    """
     scan = Scan(text)
-    if refusal := _refusal(text):
+    if refusal := _parse_refusal(text):
         return scan.result(refusal, understood=True)
     status = blank(Status)
-    refuses = False
+    is_not_serving = False
     understood = False
     for line, stripped in nonblank(text):
         if _NOT_SERVING.fullmatch(stripped):
-            refuses = True
+            is_not_serving = True
         elif not line.terminated and not stripped.startswith("Zookeeper version"):
             scan.truncated = True
         elif _read_srvr_line(stripped, status):
             understood = True
-        elif _ERROR.match(stripped):
+        elif _CLIENT_ERROR.match(stripped):
             scan.note_error(stripped)
         else:
             scan.reject(line)
     if understood:
-        status["serving"] = not refuses
-    lacks_mode = not refuses and status["mode"] is None
+        status["serving"] = not is_not_serving
+    lacks_mode = not is_not_serving and status["mode"] is None
     return scan.result(status, understood, incomplete=lacks_mode)
 
 
 def _read_srvr_line(line: str, status: Status) -> bool:
-    """Read one line of srvr into `status`. Returns False if the line is not recognised."""
+    """Store a line of srvr, such as "Mode: leader", in `status`, and return whether it was recognised."""
     label, _colon, value = line.partition(":")
     value = value.strip()
     if label in _SRVR_COUNTS and maybe_integer(value) is not None:
@@ -177,7 +189,7 @@ def _read_srvr_line(line: str, status: Status) -> bool:
     elif label == "Zxid" and _ZXID.fullmatch(value):
         status["zxid"] = value
     elif latency := _LATENCY.fullmatch(line):
-        minimum, mean, maximum = map(_number, latency.groups())
+        minimum, mean, maximum = map(_parse_number, latency.groups())
         status["latency_ms"] = Latency(min=minimum, avg=mean, max=maximum)
     elif version := _VERSION.fullmatch(line):
         status["version"] = clean_version(version.group(1))
@@ -187,14 +199,17 @@ def _read_srvr_line(line: str, status: Status) -> bool:
 
 
 def clean_version(text: str) -> str | None:
-    """``3.4.5-1392090`` or ``3.4.5--1`` to ``3.4.5``, also when the build left a variable in it; None when there is no number."""
-    text = _UNEXPANDED.sub("", text)
+    """Extract "3.4.5" from a version such as "3.4.5-1392090" or "3.4.5--1", or return None if there is no version number.
+
+    An unexpanded build variable, as in "3.8.0-${mvngit.commit.id}", is dropped too.
+    """
+    text = _UNEXPANDED_VARIABLE.sub("", text)
     number = re.match(r"\s*([0-9]{1,4}(?:\.[0-9]{1,4}){1,3})", text)
     return number.group(1) if number else None
 
 
-def _number(text: str) -> float | None:
-    """A number of milliseconds: an int where the server printed one (before 3.6 all are)."""
+def _parse_number(text: str) -> float | None:
+    """Parse an integer as int and a decimal as float, or return None for other text. Before 3.6, all latencies are integers."""
     integer = maybe_integer(text)
     if integer is not None:
         return integer
@@ -202,16 +217,19 @@ def _number(text: str) -> float | None:
 
 
 def parse_mntr(text: str) -> Parsed[Status]:
-    """The answer to mntr. Each line has a name that starts with "zk_", a tab and a value."""
+    """Parse the reply to mntr, in which each line has a name that starts with "zk_", a tab and a value.
+
+    Any valid line is taken to mean that the server is serving, because a server that is not sends a fixed message instead.
+    """
     scan = Scan(text)
-    if refusal := _refusal(text):
+    if refusal := _parse_refusal(text):
         return scan.result(refusal, understood=True)
     status = blank(Status)
     for line, stripped in scan.complete_lines(reject_truncated=False):
         name, tab, value = line.text.partition("\t")
         if tab and name.startswith("zk_") and _read_mntr_value(name, value.strip(), status):
             status["serving"] = True
-        elif _ERROR.match(line.text):
+        elif _CLIENT_ERROR.match(line.text):
             scan.note_error(stripped)
         else:
             scan.reject(line)
@@ -219,23 +237,29 @@ def parse_mntr(text: str) -> Parsed[Status]:
 
 
 def _read_mntr_value(name: str, value: str, status: Status) -> bool:
-    """Store one value of mntr if `status` has a field for it. Returns False if the value is invalid."""
+    """Store one metric of mntr if `status` has a field for it, and return whether the value is valid.
+
+    Apart from the version and the server and peer states, a value must be a number, which in Java includes NaN and Infinity.
+    """
     if name == "zk_server_state":
         status["mode"] = _MODES.get(value)
         return value in _MODES
     if name == "zk_version":
         status["version"] = clean_version(value)
         return True
-    number = _number(value)
+    number = _parse_number(value)
     if name in _MNTR_COUNTS:
         status[_MNTR_COUNTS[name]] = number  # type: ignore[literal-required]
     return number is not None or value in ("NaN", "Infinity", "-Infinity") or name == "zk_peer_state"
 
 
 def parse_conf(text: str) -> Parsed[Limits | None]:
-    """The limits in the answer to conf (3.4 and newer), which has the format of zoo.cfg; None if the server gives no settings."""
+    """Parse the connection and session limits from the reply to conf (3.4 and newer), which has the format of zoo.cfg.
+
+    The data is None if the server declines the command or reports no settings.
+    """
     scan = Scan(text)
-    if _refusal(text):
+    if _parse_refusal(text):
         return scan.result(None, understood=True)
     settings = read_settings(scan)
     if not settings:
@@ -249,26 +273,30 @@ def parse_conf(text: str) -> Parsed[Limits | None]:
 
 
 def parse_zookeeper_cons(text: str) -> Parsed[list[Connection]]:
-    """The answer to cons, in its order. It includes our own connection, so the list is empty only if the server refuses.
+    """Parse the reply to cons into a list of client connections, in the order printed.
 
-    /172.16.1.31:39684[1](queued=0,recved=88,sent=88,sid=0x100003eacc30000,lop=PING,est=1795362663500,to=30000,…,lresp=4875416,llat=4,minlat=0,avglat=6,maxlat=306)
-    /127.0.0.1:36124[0](queued=0,recved=1,sent=0)
+    Example input:
+        /172.16.1.31:39684[1](queued=0,recved=88,sent=88,sid=0x100003eacc30000,lop=PING,…,llat=4,minlat=0,avglat=6,maxlat=306)
+        /127.0.0.1:36124[0](queued=0,recved=1,sent=0)
+
+    The reply includes our own connection, so a valid result is only empty if the server declines the command.
     """
     scan = Scan(text)
-    if _refusal(text):
+    if _parse_refusal(text):
         return scan.result([], understood=True)
     connections = []
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if connection := _CONNECTION.fullmatch(line.text.rstrip()):
-            connections.append(_connection(*connection.groups()))
-        elif _ERROR.match(line.text):
+            connections.append(_parse_connection(*connection.groups()))
+        elif _CLIENT_ERROR.match(line.text):
             scan.note_error(stripped)
         else:
             scan.reject(line)
     return scan.result(connections, understood=bool(connections))
 
 
-def _connection(address: str, statistics: str) -> Connection:
+def _parse_connection(address: str, statistics: str) -> Connection:
+    """Build a connection from a client's address and its statistics in cons, such as "queued=0,recved=1,sent=0"."""
     fields = dict(pair.split("=", 1) for pair in statistics.split(",") if "=" in pair)
     return Connection(
         address=address.strip("[]"),
