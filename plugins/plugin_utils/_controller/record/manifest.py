@@ -58,7 +58,7 @@ class QueriedName(Struct):
     """A name or UUID in lower case, and its servers. A server that several hosts have is listed once for each."""
 
     name: str = ""
-    vms: list[NovaVm] = field(default_factory=list, name="servers")
+    servers: list[NovaVm] = field(default_factory=list)
 
 
 class Lookup(Struct):
@@ -72,11 +72,11 @@ class Lookup(Struct):
     @property
     def unknown(self) -> list[str]:
         """The names that no server is known to have."""
-        return [queried.name for queried in self.names if not queried.vms]
+        return [queried.name for queried in self.names if not queried.servers]
 
     @property
     def vms(self) -> list[NovaVm]:
-        return [vm for queried in self.names for vm in queried.vms]
+        return [vm for queried in self.names for vm in queried.servers]
 
 
 class RecordedOptions(Struct, frozen=True):

@@ -29,13 +29,13 @@ def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
     for queried in lookup.names:
         meant = set(directory.vms_named(queried.name))
         # The project's name may be known only from another of its servers.
-        queried.vms = queried.vms or [
+        queried.servers = queried.servers or [
             {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name} for vm in vms if vm["id"] in meant
         ]
 
 
 def directory_of_lookup(lookup: Lookup) -> NameDirectory:
-    uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.vms}) for queried in lookup.names}
+    uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.servers}) for queried in lookup.names}
     directory = NameDirectory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
     directory.add(map(owner_of, lookup.vms))
     return directory
