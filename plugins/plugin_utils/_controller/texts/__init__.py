@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The wording of screens and reports, which is in en.yml.
+"""The wording of screens and reports.
 
-The head of that file describes its format.
+The texts are in en.yml, whose header describes the format. Start with t(), which looks up a text and fills in its placeholders. plain.py
+sanitises and wraps text for display, and clauses.py splits long messages.
 """
 
 from __future__ import annotations
@@ -17,41 +18,61 @@ import yaml
 
 @cache
 def catalogue() -> dict[str, dict[str, Any]]:
-    """All texts, by section and name."""
+    """Load en.yml, and return its entries as {section: {name: entry}}."""
     loader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
     sections: dict[str, dict[str, Any]] = yaml.load(Path(__file__).with_name("en.yml").read_bytes(), loader)
     return sections
 
 
 def t(key: str, /, **values: object) -> str:
-    """The text "section.name" with `values` filled in. Raises KeyError for an unknown key or a missing value."""
+    """Look up a text in en.yml and fill in its placeholders.
+
+    An entry may be a list of alternative sentences. The first sentence with no empty or zero value is used, or else the last.
+
+    Args:
+        key: The entry, as "section.name".
+        **values: The value of each placeholder.
+
+    Raises:
+        KeyError: The key is unknown, or a placeholder has no value.
+    """
     section, name = key.split(".", 1)
     entry = catalogue()[section][name]
-    # Of a list of sentences, use the first that has no empty or zero value, or else the last.
-    for sentence in [entry] if isinstance(entry, str) else entry:
-        pieces = _pieces(sentence)
+    alternatives = [entry] if isinstance(entry, str) else entry
+    for sentence in alternatives:
+        pieces = _parse_template(sentence)
         if all(values[field] for _literal, field, _noun, _conversion in pieces if field):
             break
-    return "".join(literal + (_value(values[field], noun) if field else "") for literal, field, noun, _conversion in pieces)
+    text = ""
+    for literal, field, noun, _conversion in pieces:
+        text += literal
+        if field:
+            text += _format_value(values[field], noun)
+    return text
 
 
 @cache
-def _pieces(sentence: str) -> list[tuple[str, str | None, str | None, str | None]]:
+def _parse_template(sentence: str) -> list[tuple[str, str | None, str | None, str | None]]:
+    """Split a template into (literal text, field, noun, conversion) tuples. In "{n:host}", the field is n and the noun is host."""
     return list(Formatter().parse(sentence))
 
 
-def _value(value: object, noun: str | None) -> str:
+def _format_value(value: object, noun: str | None) -> str:
+    """Format a placeholder's value. An integer gets thousands separators, and the noun if there is one: "1,200 hosts"."""
     if not isinstance(value, int):
         return str(value)
     return count(value, noun) if noun else f"{value:,}"
 
 
 def count(number: int, noun: str) -> str:
-    """ "1 host", "10,000 hosts". Nouns that the catalogue does not list get a regular English plural."""
+    """Format a number with the singular or plural of a noun: "1 host", "10,000 hosts".
+
+    The forms come from en.yml, where "#" marks the number. A noun that is not listed there gets a regular English plural.
+    """
     forms: list[str] = catalogue()["nouns"].get(noun) or [f"# {noun}", f"# {noun}s"]
     return forms[0 if number == 1 else -1].replace("#", f"{number:,}")
 
 
 def term(value: object) -> str:
-    """A one-word value of a fact as people say it, such as "OpenSent" for open_sent. Other values are kept."""
+    """Return the display form of a fact's value, such as "OpenSent" for open_sent, or the value itself if en.yml has none."""
     return str(catalogue()["terms"].get(str(value), value))
