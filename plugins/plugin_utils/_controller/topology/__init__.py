@@ -1,18 +1,23 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology, and what it does with packets.
+"""The virtual topology, and how it handles packets.
 
-Each part imports only those above it:
+Start with model, and with loading.load(), which builds it. Each part imports only parts that are listed above it:
 
-model         its objects, typed and linked
-sources       fill the model from NSDB or from the API; loading: chooses among the hosts that read it
-links         which devices, uplinks, subnets and floating IPs belong together
-simulation    what MidoNet does with one packet
-explain       names for its objects, explanations of drops, and the commands that fix them
-guests        the running VMs, with their addresses
-audit         Neutron's intent compared with MidoNet's objects, for the whole cloud
-reachability  round trips between two endpoints, and the object that decides them
-symbolic      what MidoNet does with all connections at once
-intent        what the cloud's objects promise, compared with what passes
-access        who can reach whom, and what a change did to that
+- model: the topology's objects, typed and linked.
+- progress: progress messages for long computations.
+- sources: fills the model from NSDB or from the API.
+- loading: chooses the best of the topologies that hosts have read.
+- relations: finds related devices, uplinks, subnets and floating IPs.
+- announcements, flow_state: what edge routers announce by BGP, and which gateways share connection state.
+- simulation: simulates one packet.
+- explain: names objects, explains drops, and writes the commands that fix them.
+- running_vms: lists the running VMs with their addresses.
+- audit: compares Neutron's objects with MidoNet's, for the whole cloud.
+- traceroute: simulates round trips between two endpoints, and finds the object that blocks them.
+- symbolic: simulates all connections at once.
+- matrix: computes which endpoints can reach each other.
+- intent: verifies that the traffic which the configuration intends to allow does pass.
+- diff: finds the connections that differ between two snapshots.
+- vm_state: classifies the libvirt state of the VM on a port.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What edge routers announce by BGP. An edge that has nothing but BGP gets no traffic for the rest."""
+"""Find the prefixes that edge routers announce by BGP. A router that relies on BGP alone receives no traffic for other prefixes."""
 
 from __future__ import annotations
 
@@ -10,24 +10,35 @@ from .relations import subnet_of
 
 
 class Announcements:
-    """The announcements of one topology.
+    """The BGP announcements of a topology's edge routers. In all methods, `edge` is the UUID of an edge router.
 
-    networks  what each edge router announces, if its inbound traffic depends on BGP. A router whose lists were not read is left out
+    Attributes:
+        networks: The announced IPv4 prefixes, by router UUID. Only routers whose inbound traffic depends on BGP are included, and only if
+            their routes and BGP networks were read completely.
     """
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        self.networks = {edge: self._networks_of(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._is_known(edge)}
+        self.networks = {edge: self._announced_prefixes(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._was_fully_read(edge)}
 
     def is_missing(self, edge: str, address: str) -> bool:
-        """Whether the edge must announce an address, and does not. Raises MalformedAddress."""
+        """Return whether an edge router should announce an address but does not.
+
+        The result is False for a router that does not depend on BGP, or whose announcements are unknown.
+
+        Raises:
+            MalformedAddress: An address or prefix cannot be parsed.
+        """
         announced = self.networks.get(edge)
         if announced is None or any(contains(prefix, address) for prefix in announced):
             return False
         return any(contains(prefix, address) for prefix in self.expected(edge))
 
     def expected(self, edge: str) -> list[str]:
-        """The networks that an edge must announce: Neutron's external subnets. If it announces nothing at all, every address counts."""
+        """Return the prefixes that an edge router should announce: the IPv4 subnets of Neutron's external networks.
+
+        For a router that announces nothing at all, the result is 0.0.0.0/0, so that every address counts as missing.
+        """
         if not self.networks.get(edge):
             return ["0.0.0.0/0"]
         neutron = self._topology.neutron
@@ -35,37 +46,52 @@ class Announcements:
         return [subnet.prefix for subnet in subnets if is_ipv4(subnet.prefix)]
 
     def public_network(self, address: str) -> str | None:
-        """The subnet of an external network that holds an address."""
-        subnets = (subnet_of(self._topology, network, address) for network in self._topology.neutron.external_networks)
-        return next((subnet.prefix for subnet in subnets if subnet), None)
+        """Return the prefix of the external subnet that contains an address, or None if there is no such subnet."""
+        for network in self._topology.neutron.external_networks:
+            subnet = subnet_of(self._topology, network, address)
+            if subnet:
+                return subnet.prefix
+        return None
 
     def port_sessions(self, edge: str) -> dict[str, str]:
-        """The uplink of each BGP session up to 2015.06, where networks belong to a session and not to the router."""
+        """Return {BGP peer UUID: uplink UUID} for the sessions that are configured on an edge router's ports.
+
+        Only MidoNet up to 2015.06 has such sessions. There, announced networks belong to a session and not to the router.
+        """
         uplinks = {uplink.id for uplink in self._topology.uplinks[edge]}
         return {peer.id: str(peer.port_id) for peer in self._topology.bgp_peers.known if peer.port_id in uplinks}
 
     def _depends_on_bgp(self, edge: str) -> bool:
-        """Whether it has BGP and no static default route. With such a route, inbound traffic is assumed to be static too."""
-        defaults = (route for route in self._topology.routers.resolve(edge).routes.known if route.destination == "0.0.0.0/0")
-        if any(route.type == "normal" and not route.learned for route in defaults):
+        """Return whether an edge router has BGP configured and no static default route.
+
+        With a static default route, inbound traffic is assumed to be routed statically too.
+        """
+        default_routes = (route for route in self._topology.routers.resolve(edge).routes.known if route.destination == "0.0.0.0/0")
+        if any(route.type == "normal" and not route.learned for route in default_routes):
             return False
         has_peers = any(peer.router_id == edge for peer in self._topology.bgp_peers.known)
-        return has_peers or bool(self.port_sessions(edge) or self._networks_of(edge))
+        return has_peers or bool(self.port_sessions(edge) or self._announced_prefixes(edge))
 
-    def _is_known(self, edge: str) -> bool:
-        return self._topology.routers.resolve(edge).routes.is_whole and all(networks.is_whole for networks in self._lists_of(edge))
+    def _was_fully_read(self, edge: str) -> bool:
+        """Return whether an edge router's routes and BGP networks were all read."""
+        return self._topology.routers.resolve(edge).routes.is_whole and all(networks.is_whole for networks in self._bgp_network_lists(edge))
 
-    def _networks_of(self, edge: str) -> list[str]:
-        return [entry.network for networks in self._lists_of(edge) for entry in networks.known if is_ipv4(entry.network)]
+    def _announced_prefixes(self, edge: str) -> list[str]:
+        """Return the IPv4 prefixes that an edge router is configured to announce."""
+        return [entry.network for networks in self._bgp_network_lists(edge) for entry in networks.known if is_ipv4(entry.network)]
 
-    def _lists_of(self, edge: str) -> list[PartialListing[BgpNetwork]]:
+    def _bgp_network_lists(self, edge: str) -> list[PartialListing[BgpNetwork]]:
+        """Return an edge router's lists of BGP networks: one per session up to MidoNet 2015.06, otherwise the router's single list."""
         sessions = self.port_sessions(edge)
-        of_sessions = [peer.bgp_networks for peer in self._topology.port_bgp_peers.known if peer.id in sessions]
-        return of_sessions or [self._topology.routers.resolve(edge).bgp_networks]
+        session_lists = [peer.bgp_networks for peer in self._topology.port_bgp_peers.known if peer.id in sessions]
+        return session_lists or [self._topology.routers.resolve(edge).bgp_networks]
 
 
 def is_peer_of(uplink: Port, peer: BgpPeer) -> bool:
-    """Tell whether a BGP session runs over an uplink."""
+    """Return whether the IPv4 BGP session with a peer runs over an uplink.
+
+    Up to MidoNet 2015.06, a peer is configured on a port. Later it is configured on the router, and the subnet identifies the uplink.
+    """
     if not is_ipv4(peer.address):
         return False
     if peer.port_id:
@@ -74,7 +100,14 @@ def is_peer_of(uplink: Port, peer: BgpPeer) -> bool:
 
 
 def is_established(uplink: Port, peer: BgpPeer, routes: list[Route]) -> bool:
-    """Tell by a learned route or by the daemon's status, which not every source has."""
+    """Return whether the BGP session with a peer is established on an active uplink.
+
+    Not every source of the topology has the BGP daemon's status, so a route learned from the peer also counts as evidence.
+
+    Args:
+        routes: The routes of the uplink's router. A route is assumed to be learned unless it is known to be static.
+    """
     has_route = any(route.learned is not False and (route.port_id, route.gateway) == (uplink.id, peer.address) for route in routes)
     states = [session.state for session in uplink.bgp_sessions or () if session.address == peer.address]
-    return uplink.is_active and (has_route or "established" in states or "state = Established" in (peer.status or ""))
+    is_reported_established = "established" in states or "state = Established" in (peer.status or "")
+    return uplink.is_active and (has_route or is_reported_established)

@@ -18,68 +18,97 @@ from .model import Port, Topology
 
 
 class ReturnPath(Struct, frozen=True):
-    """Another uplink than the request's, to which the upstream routers may send replies for these prefixes."""
+    """An uplink by which replies may enter the cloud, although the request left by a different uplink.
+
+    Attributes:
+        prefixes: The destinations for which upstream routers may send replies to this uplink.
+        shares_state: Whether this uplink's gateway receives the flow state of every request that leaves by the other uplink.
+    """
 
     uplink: Port
     prefixes: list[str]
-    shares_state: bool  # its gateway gets the state of every request that leaves by the first uplink
+    shares_state: bool
 
 
 class FlowState:
-    """The return paths of one topology. If its port groups were not read, all uplinks are assumed to share their state."""
+    """The asymmetric return paths of a topology, and the gateways that lack the flow state to handle them.
+
+    If the port groups were not read, all uplinks are assumed to share their state.
+    """
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
 
     @cached_property
     def return_paths(self) -> dict[str, list[ReturnPath]]:
-        """Map the UUID of each working uplink to its alternatives."""
+        """The other uplinks of the same router by which replies may return, by the UUID of each working uplink."""
         paths = {}
         for uplinks in self._topology.uplinks.values():
             working = sorted((port for port in uplinks if port.is_active and port.admin_up is not False), key=lambda port: port.id)
             for egress in working:
-                candidates = (self._return_path(egress, other) for other in working if other is not egress)
+                candidates = (self._return_path(egress, ingress) for ingress in working if ingress is not egress)
                 paths[egress.id] = [path for path in candidates if path.prefixes]
         return paths
 
     def gateways_informed_by(self, sender: str | None) -> frozenset[str | None]:
-        """Return the gateways that would lack state, but get it through the sender's port. Empty in a healthy cloud."""
+        """Return the host UUIDs of the gateways that miss an uplink's flow state, but receive it from the sender's port.
+
+        This happens if the gateway hosts that port, or another port of the same stateful port group. The set is empty in a healthy cloud.
+
+        Args:
+            sender: The UUID of the port that sends the request, if any.
+        """
         port = self._topology.ports.get(sender or "")
-        return self.uninformed & self._recipients(port) if port and self.uninformed else frozenset()
+        if not port or not self.uninformed:
+            return frozenset()
+        return self.uninformed & self._state_recipients(port)
 
     @cached_property
     def uninformed(self) -> frozenset[str | None]:
-        """Return the gateways at which replies may enter, although no port group sends them the state."""
+        """The host UUIDs of the gateways at which replies may enter, although no port group sends them the flow state."""
         return frozenset(path.uplink.host_id for paths in self.return_paths.values() for path in paths if not path.shares_state)
 
     @cached_property
-    def _groups(self) -> list[frozenset[str]] | None:
-        """Return the members of each stateful group that has any; None if they are not all known."""
+    def _stateful_groups(self) -> list[frozenset[str]] | None:
+        """The port UUIDs in each non-empty stateful port group, or None if the groups were not read completely."""
         stateful = [group for group in self._topology.port_groups.values() if group.shares_state]
         if not self._topology.port_groups.is_intact or not all(group.members.is_whole for group in stateful):
             return None
         return [group.member_set for group in stateful if group.member_set]
 
-    def _recipients(self, port: Port) -> set[str | None]:
-        """Return the hosts that get the state of connections through a port."""
-        peers = (self._topology.ports.get(peer) for members in self._groups or () if port.id in members for peer in members)
-        return {port.host_id, *(peer.host_id for peer in peers if peer)}
+    def _state_recipients(self, port: Port) -> set[str | None]:
+        """Return the UUIDs of the hosts that receive a port's flow state: its own host, and the hosts of its stateful port groups."""
+        host_ids = {port.host_id}
+        for member_ids in self._stateful_groups or ():
+            if port.id in member_ids:
+                members = map(self._topology.ports.get, member_ids)
+                host_ids.update(member.host_id for member in members if member)
+        return host_ids
 
-    def _return_path(self, egress: Port, other: Port) -> ReturnPath:
-        shares_state = self._groups is None or other.host_id in self._recipients(egress)
-        return ReturnPath(other, self._attracted(egress, other), shares_state)
+    def _return_path(self, egress: Port, ingress: Port) -> ReturnPath:
+        """Describe the return path through the uplink `ingress` for requests that leave by the uplink `egress`.
 
-    def _attracted(self, egress: Port, other: Port) -> list[str]:
-        """Return the prefixes whose replies may enter by `other`. Upstream routers are assumed to mirror equal static routes."""
+        If the port groups are unknown, the two uplinks are assumed to share their flow state.
+        """
+        shares_state = self._stateful_groups is None or ingress.host_id in self._state_recipients(egress)
+        return ReturnPath(ingress, self._reply_prefixes(egress, ingress), shares_state)
+
+    def _reply_prefixes(self, egress: Port, ingress: Port) -> list[str]:
+        """Return the prefixes whose replies may enter by the uplink `ingress` after the request has left by `egress`.
+
+        If both uplinks use BGP, these are the prefixes announced in the established sessions of `ingress`. Otherwise, if the uplinks have
+        equal routes out, the upstream routers are assumed to mirror them, so any reply may use either uplink.
+        """
         peers = self._topology.bgp_peers.known
-        router = self._topology.routers.resolve(other.device_id)
-        sessions = [peer for peer in peers if is_peer_of(other, peer)]
+        router = self._topology.routers.resolve(ingress.device_id)
+        sessions = [peer for peer in peers if is_peer_of(ingress, peer)]
         if sessions and any(is_peer_of(egress, peer) for peer in peers):
-            established = (peer for peer in sessions if is_established(other, peer, router.routes.known))
+            established = (peer for peer in sessions if is_established(ingress, peer, router.routes.known))
             announced = (peer.bgp_networks if peer.port_id else router.bgp_networks for peer in established)
             return [entry.network for networks in announced for entry in networks.known if is_ipv4(entry.network)]
-        return ["0.0.0.0/0"] if self._outward_routes(egress) & self._outward_routes(other) else []
+        return ["0.0.0.0/0"] if self._outward_routes(egress) & self._outward_routes(ingress) else []
 
     def _outward_routes(self, uplink: Port) -> set[tuple[str, str, int]]:
+        """Return (source, destination, weight) for each route that leads through an uplink to a next hop."""
         routes = self._topology.routers.resolve(uplink.device_id).routes.known
         return {(route.source, route.destination, route.weight) for route in routes if route.port_id == uplink.id and route.gateway}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud's one topology, from the hosts that tried to read it."""
+"""Build the cloud's topology from the output of the hosts that tried to read it."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _MAX_REASONS = 3
 
 
 class _Attempt(Struct, frozen=True):
-    """What one host has read; `topology` is None if nothing."""
+    """One host's attempt to read the topology. `topology` is None if the host read nothing."""
 
     host: str
     is_api_host: bool
@@ -33,30 +33,34 @@ class _Attempt(Struct, frozen=True):
 
 
 def load(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
-    """The most complete topology that any host read, plus what only other hosts know. If none read one, all its lists are unread.
+    """Return the most complete topology that any host read, supplemented with data that only other hosts have.
 
-    answers  for each host that may have tried, the arguments of facts.build()
-    Never raises: `origin` says what went wrong.
+    This never raises: the topology's `origin` records what went wrong. If no host read a topology, all its lists are marked as unread.
+
+    Args:
+        host_outputs: (command outputs, host description) for each host that may have tried, as passed to facts.build().
     """
     host_outputs = list(host_outputs)
-    attempts = [_attempt(outputs, host) for outputs, host in host_outputs if _has_tried(outputs, host)]
+    attempts = [_parse_attempt(outputs, host) for outputs, host in host_outputs if _tried_to_read(outputs, host)]
     attempts.sort(key=lambda attempt: (not attempt.is_api_host, attempt.host))
-    best = max(attempts, key=_worth, default=None)
+    best = max(attempts, key=_completeness, default=None)
     topology = Topology()
     if best and best.topology:
         topology = best.topology
         topology.origin.host = best.host
         _add_from_other_hosts(topology, attempts)
     if topology.origin.source == "api":
-        topology.origin.nsdb_failure = next((f"{attempt.host}: {attempt.nsdb_failure}" for attempt in attempts if attempt.nsdb_failure), "")
+        failures = [f"{attempt.host}: {attempt.nsdb_failure}" for attempt in attempts if attempt.nsdb_failure]
+        topology.origin.nsdb_failure = failures[0] if failures else ""
     topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
     topology.origin.reason = _why_incomplete(topology)
     if not topology.ports.was_read:
-        topology.last_known = _last_known(host_outputs)
+        topology.last_known = _last_known_topology(host_outputs)
     return topology
 
 
-def _last_known(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:
+def _last_known_topology(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology | None:
+    """Return the last known topology from the first host with usable ZooKeeper data files, or None if there is no such host."""
     for outputs, host in host_outputs:
         if (FILES_COMMAND, 1) in outputs and (topology := last_known(outputs[FILES_COMMAND, 1].stdout)):
             topology.origin.host = host["name"]
@@ -64,17 +68,19 @@ def _last_known(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> To
     return None
 
 
-def _has_tried(outputs: Outputs, host: Mapping[str, Any]) -> bool:
+def _tried_to_read(outputs: Outputs, host: Mapping[str, Any]) -> bool:
+    """Return whether a host tried to read the topology: it is an API host, or it ran the command that reads NSDB."""
     return "api" in host["groups"] or (NSDB_COMMAND, 1) in outputs
 
 
-def _attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
-    topology, about = build_subsystem(sources.SUBSYSTEM, outputs, host)
-    return _Attempt(host["name"], "api" in host["groups"], topology, about, nsdb_failure(outputs.get((NSDB_COMMAND, 1))))
+def _parse_attempt(outputs: Outputs, host: Mapping[str, Any]) -> _Attempt:
+    """Parse one host's outputs into a topology, and record how complete the read was."""
+    topology, status = build_subsystem(sources.SUBSYSTEM, outputs, host)
+    return _Attempt(host["name"], "api" in host["groups"], topology, status, nsdb_failure(outputs.get((NSDB_COMMAND, 1))))
 
 
 def nsdb_failure(output: Output | None) -> str:
-    """The reason to report if this reading of NSDB turns out to be unusable; empty if the host did not try."""
+    """Return the reason to report if this output of the NSDB reader turns out to be unusable, or "" if the reader did not run."""
     if output is None:
         return ""
     if output.truncated:
@@ -84,24 +90,27 @@ def nsdb_failure(output: Output | None) -> str:
     return first_line(output.stderr or output.reason or "") or "the reader gave no reason"
 
 
-def _worth(attempt: _Attempt) -> tuple[int, ...]:
-    """A key by which the most useful reading sorts last."""
+def _completeness(attempt: _Attempt) -> tuple[int, ...]:
+    """Return a sort key that is highest for the host that read the most complete topology."""
     topology = attempt.topology
     if topology is None:
         return ()
     snapshot_info = topology.origin.reading
-    has_no_gap = attempt.about["state"] == "known"
+    is_complete = attempt.about["state"] == "known"
     return (
-        topology.ports.was_read,  # most API hosts are asked only for hosts and tunnel zones, and have no gap in those
-        has_no_gap,
-        has_no_gap and snapshot_info is not None,  # all of NSDB is more than all that the API gives
-        RULES in attempt.about["evidence"],  # the API host that stood in for NSDB
+        topology.ports.was_read,  # most API hosts fetch only hosts and tunnel zones, yet count as complete
+        is_complete,
+        is_complete and snapshot_info is not None,  # NSDB holds more than the API exposes
+        RULES in attempt.about["evidence"],  # the API host that fetched the rules as a fallback for NSDB
         snapshot_info.nodes - snapshot_info.unread if snapshot_info else 0,
     )
 
 
 def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> None:
-    """Add Neutron's lists, which another host may have fetched, and the VTEPs, whose connection state only the API knows."""
+    """Add data that only other hosts read to the chosen topology.
+
+    Neutron's lists may have been fetched by another host, and only the API knows the connection state of VTEPs.
+    """
     for attempt in attempts:
         other = attempt.topology
         if other is None or other is topology:
@@ -113,7 +122,7 @@ def _add_from_other_hosts(topology: Topology, attempts: Sequence[_Attempt]) -> N
 
 
 def _why_incomplete(topology: Topology) -> str:
-    """Why the topology is missing or partial; empty if the chosen host read everything that it was asked for."""
+    """Explain why the topology is missing or partial, or return "" if the chosen host read everything that was requested."""
     origin = topology.origin
     if not origin.readers:
         return "the run has no API host"
@@ -121,7 +130,7 @@ def _why_incomplete(topology: Topology) -> str:
         return ""
     if origin.host:
         summary = f"{origin.source_name} returned partial data"
-    elif any(NSDB_COMMAND in about["evidence"] for about in origin.readers.values()):
+    elif any(NSDB_COMMAND in status["evidence"] for status in origin.readers.values()):
         summary = "neither NSDB nor the API could be read"
     else:
         summary = "the API returned nothing"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Progress of long computations. They only count; the action that runs them decides where that is shown."""
+"""Report the progress of long computations. A computation only counts its items; the caller decides where the count is shown."""
 
 from __future__ import annotations
 
@@ -15,16 +15,19 @@ _INTERVAL_S = 5.0
 
 
 class _Reporter:
+    """A rate limiter for progress lines."""
+
     def __init__(self, show: Callable[[str], None], clock: Callable[[], float]) -> None:
         self.show = show
         self.clock = clock
         self.silent_since = clock()
 
-    def report(self, what: str, done: int, total: int) -> None:
+    def report(self, activity: str, done: int, total: int) -> None:
+        """Show a progress line if _INTERVAL_S seconds have passed since the start or the previous line."""
         now = self.clock()
         if now - self.silent_since >= _INTERVAL_S:
             self.silent_since = now
-            self.show(f"{what}: {done:,} of {total:,}")
+            self.show(f"{activity}: {done:,} of {total:,}")
 
 
 _REPORTER: ContextVar[_Reporter | None] = ContextVar("reporter", default=None)
@@ -32,7 +35,11 @@ _REPORTER: ContextVar[_Reporter | None] = ContextVar("reporter", default=None)
 
 @contextmanager
 def shown_by(show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> Iterator[None]:
-    """While the body runs, tracked() calls `show` with a line every five seconds. clock: in seconds."""
+    """Send the progress lines of tracked() to `show` for the duration of the `with` block, at most one every five seconds.
+
+    Args:
+        clock: Returns the current time in seconds.
+    """
     token = _REPORTER.set(_Reporter(show, clock))
     try:
         yield
@@ -40,10 +47,13 @@ def shown_by(show: Callable[[str], None], clock: Callable[[], float] = time.mono
         _REPORTER.reset(token)
 
 
-def tracked(items: Collection[_Item], what: str) -> Iterator[_Item]:
-    """The items, counted in lines such as "checking the connections of VMs: 1,200 of 5,541". Silent outside of shown_by()."""
+def tracked(items: Collection[_Item], activity: str) -> Iterator[_Item]:
+    """Yield the items, and report progress in lines such as "checking the connections of VMs: 1,200 of 5,541".
+
+    Nothing is reported outside a shown_by() block.
+    """
     reporter = _REPORTER.get()
     for done, item in enumerate(items):
         if reporter:
-            reporter.report(what, done, len(items))
+            reporter.report(activity, done, len(items))
         yield item

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which devices, uplinks, subnets and floating IPs belong together."""
+"""Look up related devices, uplinks, subnets and floating IPs. A device is a bridge or a router, and is passed by UUID."""
 
 from __future__ import annotations
 
@@ -16,24 +16,30 @@ from .model import FloatingAddress, NeutronRoute, NeutronSubnet, Port, Route, Ru
 
 
 class CloudSubnet(Struct, frozen=True):
+    """A subnet inside the cloud: its bridge's UUID, its CIDR prefix (`network`) and its gateway address."""
+
     bridge: str | None
     network: str | None
     gateway: str | None
 
 
 def subnets_of(topology: Topology) -> list[CloudSubnet]:
-    """The cloud's subnets, from DHCP and from Neutron. The subnet of an uplink has no bridge, and counts as the outside."""
+    """List the cloud's subnets from MidoNet's DHCP settings and from Neutron. A subnet may appear twice.
+
+    Neutron subnets without a bridge are left out: an uplink's subnet has none, and counts as outside the cloud.
+    """
     subnets = [CloudSubnet(subnet.bridge_id, subnet.network, subnet.gateway) for subnet in topology.subnets.known]
-    of_neutron = [CloudSubnet(subnet.network_id, subnet.prefix, subnet.gateway) for subnet in topology.neutron.subnets.values()]
-    return subnets + [subnet for subnet in of_neutron if subnet.bridge in topology.bridges]
+    neutron_subnets = [CloudSubnet(subnet.network_id, subnet.prefix, subnet.gateway) for subnet in topology.neutron.subnets.values()]
+    return subnets + [subnet for subnet in neutron_subnets if subnet.bridge in topology.bridges]
 
 
 def floating_ips(topology: Topology, port_id: str | None) -> list[FloatingAddress]:
+    """Return the floating IPs that are associated with a port, or [] if `port_id` is None."""
     return topology.neutron.floating_ips_by_port.get(port_id, []) if port_id else []
 
 
 def subnet_of(topology: Topology, bridge: str | None, address: str | None) -> NeutronSubnet | None:
-    """Neutron's subnet of a network that holds an address."""
+    """Return the Neutron subnet on a bridge that contains an address, or None if there is none or an address is malformed."""
     subnets = topology.neutron.subnets_by_network.get(bridge or "", ())
     with suppress(MalformedAddress):
         return next((subnet for subnet in subnets if contains(subnet.prefix, str(address))), None)
@@ -41,49 +47,69 @@ def subnet_of(topology: Topology, bridge: str | None, address: str | None) -> Ne
 
 
 def external_network(topology: Topology) -> str:
-    """For commands: the network on which all Neutron routers have their gateways, or a placeholder if there is a choice."""
+    """Return the external network's UUID for a suggested command, or the placeholder NETWORK unless there is exactly one."""
     networks = topology.neutron.external_networks
     return str(next(iter(networks))) if len(networks) == 1 else "NETWORK"
 
 
-def device_of(topology: Topology, end: Endpoint) -> str | None:
-    port = topology.ports.get(end.port or "")
+def device_of(topology: Topology, endpoint: Endpoint) -> str | None:
+    """Return the UUID of the bridge or router that an endpoint's port belongs to, or None if it has no known port."""
+    port = topology.ports.get(endpoint.port or "")
     return port.device_id if port else None
 
 
 def neighbours(topology: Topology, device: str) -> list[str]:
-    """The devices that are linked to one. Raises NotSimulated."""
+    """Return the UUIDs of the bridges and routers that are directly linked to a device.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     return [port.peer.device_id for port in topology.device(device).ports.all() if port.peer]
 
 
 def shared_filters(topology: Topology, device: str) -> list[str]:
-    """The chains of a device, and of those of its ports that are no VM's: its links and uplinks."""
+    """Return the UUIDs of the filter chains on a device and on its links and uplinks, leaving out the filters of VM ports."""
     ports = [port for port in topology.device(device).ports.known if port.peer_id or port.kind == "router"]
     return [*topology.device(device).filters, *(chain for port in ports for chain in port.filters)]
 
 
 def nat_rules(topology: Topology, router: str) -> list[Rule]:
-    """The NAT rules of a router and its ports, except those that only rewrite the packet quoted in an ICMP error."""
+    """Return the NAT rules of a router and its ports, except rules that only rewrite the packet quoted in an ICMP error."""
     rules = (rule for rule in topology.rules_reached(shared_filters(topology, router)) if rule.type.endswith("nat"))
     return [rule for rule in rules if not rule.condition.quoted_source and not rule.condition.quoted_destination]
 
 
 def translated_prefixes(topology: Topology, rule: Rule) -> list[str]:
-    """The networks or addresses that a NAT rule is limited to, in the field that it rewrites. Raises NotSimulated."""
+    """Return the prefixes or addresses that a NAT rule matches in the address field that it rewrites.
+
+    The result is ["0.0.0.0/0"] if the rule has no condition on that field, or only a negated one.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     field = "source" if rule.type in ("snat", "rev_dnat") else "destination"
-    prefix, group = getattr(rule.condition, field), getattr(rule.condition, f"{field}_group")
+    prefix = getattr(rule.condition, field)
+    group = getattr(rule.condition, f"{field}_group")
     if group and f"{field}_group" not in rule.condition.inverted:
         return sorted(topology.addresses_in(group))
     return [prefix] if prefix and field not in rule.condition.inverted else ["0.0.0.0/0"]
 
 
 def is_default_route(route: Route | NeutronRoute) -> bool:
-    """Whether it is a default route, or one of the two /1 routes that are used to override one. Raises MalformedAddress."""
+    """Return whether a route is a default route, or one of the two /1 routes that are used to override a default route.
+
+    Raises:
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     return bool(parse_network(route.destination).prefixlen <= 1)
 
 
 def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
-    """For each reachable device, the number of links to the nearest of `starts`. Ordered by distance. Raises NotSimulated."""
+    """Return {device UUID: number of links to the nearest device in `starts`} for all reachable devices, nearest first.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     distances = dict.fromkeys(starts, 0)
     pending = deque(distances)
     while pending:
@@ -96,19 +122,29 @@ def distances_from(topology: Topology, starts: Iterable[str]) -> dict[str, int]:
 
 
 def has_static_uplinks(topology: Topology, router: str) -> bool:
-    """Whether all of a router's uplinks work and none learns routes, so that its table is as somebody configured it."""
+    """Return whether a router has uplinks, all of them work, and it does not use BGP.
+
+    Such a router's table is exactly as configured, so no outage can explain a missing route. The result is False if the router or the BGP
+    peers were not read.
+    """
     uplinks = topology.uplinks.get(router, [])
     peers = topology.bgp_peers
-    owners = {router, *(uplink.id for uplink in uplinks)}
+    router_and_uplinks = {router, *(uplink.id for uplink in uplinks)}
     if not peers.was_read or router not in topology.routers:
         return False
-    may_learn = topology.routers[router].asn or any((peer.router_id or peer.port_id) in owners for peer in peers.known)
-    return bool(uplinks) and not may_learn and all(uplink.is_active and uplink.admin_up is not False for uplink in uplinks)
+    uses_bgp = topology.routers[router].asn or any((peer.router_id or peer.port_id) in router_and_uplinks for peer in peers.known)
+    if not uplinks or uses_bgp:
+        return False
+    return all(uplink.is_active and uplink.admin_up is not False for uplink in uplinks)
 
 
 def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
-    """The uplinks of the nearest router that has any; all uplinks if no link leads to one. Raises NotSimulated."""
-    if len(topology.uplinks) > 1:  # with one such router there is nothing to search for
+    """Return the uplinks of the edge router nearest to a device, or all uplinks if no links lead to an edge router.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
+    if len(topology.uplinks) > 1:  # with a single edge router there is nothing to search for
         for reached in distances_from(topology, [device or ""]):
             if reached in topology.uplinks:
                 return topology.uplinks[reached]
@@ -116,14 +152,18 @@ def nearest_uplinks(topology: Topology, device: str | None) -> list[Port]:
 
 
 def sharing_ports(topology: Topology, reserving_id: str, address: str) -> list[str]:
-    """The UUIDs of the bound ports that may use the address of the unbound port `reserving_id`, as with VRRP.
+    """Return the UUIDs of the bound ports that may use an address which an unbound port reserves, as with VRRP.
 
-    They have an allowed address pair of exactly that address. If no server owns the port, a wider pair or no port security is enough.
+    These are the ports on the same network with an allowed address pair for exactly that address. If there are none, and the reserving port
+    belongs to no VM or host, a wider address pair or disabled port security is enough.
+
+    Args:
+        reserving_id: The UUID of the unbound port.
     """
-    of_neutron = topology.neutron.ports
-    bound = [of_neutron[port.id] for port in topology.ports[reserving_id].device.ports.known if port.is_bound and port.id in of_neutron]
-    exact = [port.id for port in bound if {address, f"{address}/32"}.intersection(port.address_pairs or ())]
-    reserving = of_neutron.get(reserving_id)
-    if exact or reserving is None or reserving.device_id or reserving.host:
-        return exact
-    return [port.id for port in bound if port.may_share(address)]
+    neutron_ports = topology.neutron.ports
+    bound_ports = [neutron_ports[port.id] for port in topology.ports[reserving_id].device.ports.known if port.is_bound and port.id in neutron_ports]
+    with_exact_pair = [port.id for port in bound_ports if {address, f"{address}/32"}.intersection(port.address_pairs or ())]
+    reserving = neutron_ports.get(reserving_id)
+    if with_exact_pair or reserving is None or reserving.device_id or reserving.host:
+        return with_exact_pair
+    return [port.id for port in bound_ports if port.may_share(address)]

@@ -24,19 +24,26 @@ class RunningVm(Struct, frozen=True, order=True):
     address: str
 
     def endpoint(self, target_address: str | None = None) -> Endpoint:
-        """dialled: the address that others send to; None: the fixed one."""
+        """Return this VM as an endpoint of a simulated connection.
+
+        Args:
+            target_address: The address that clients send to, such as a floating IP. Defaults to the fixed address.
+        """
         return Endpoint("vm", self.name, self.address, self.port_id, self.mac, target_address or self.address)
 
 
 def has_running_vm(topology: Topology, port: Port) -> bool:
+    """Return whether a VM runs on a port: it is an active bridge port, and not one of Neutron's service ports."""
     return port.kind == "bridge" and port.is_active and not is_neutrons_own(topology.neutron.ports.get(port.id))
 
 
 class RunningVms:
-    """The guests of a topology. Never raises.
+    """An index of the running VMs in a topology, with one entry per IPv4 address. Building it never raises.
 
-    running      in the order of their networks
-    unaddressed  UUIDs of the ports of running VMs whose MAC and IPv4 address the topology does not tell
+    Attributes:
+        by_port: The entries by port UUID.
+        running: All entries, ordered by network.
+        unaddressed: The UUIDs of the ports whose VM is running, but has no known MAC or IPv4 address.
     """
 
     def __init__(self, topology: Topology) -> None:
@@ -48,6 +55,7 @@ class RunningVms:
         self.unaddressed = [port_id for port_id, vms in self.by_port.items() if not vms]
 
     def _vms_on(self, port: Port) -> list[RunningVm]:
+        """Return one RunningVm for each IPv4 address of a port, or [] if its MAC address is unknown."""
         mac, addresses = self._addresses_of(port)
         if not mac:
             return []
@@ -55,12 +63,12 @@ class RunningVms:
         return [RunningVm(port.id, name, mac, address) for address in filter(is_ipv4, addresses)]
 
     def _addresses_of(self, port: Port) -> tuple[str | None, list[str]]:
-        """A port's MAC address and IP addresses: from Neutron, or else from the bridge's tables and DHCP entries."""
+        """Return a port's (MAC address, IP addresses) from Neutron, or else from the bridge's tables and DHCP entries."""
         neutron_port = self._topology.neutron.ports.get(port.id)
         if neutron_port:
             return neutron_port.mac, neutron_port.addresses or []
         entries = self._mac_entries_by_port.get(port.id, [])
-        if len(entries) != 1:  # a physical network, or a VM that has been quiet
+        if len(entries) != 1:  # a physical network has several entries, and a silent VM has none
             return None, []
         mac = entries[0].mac
         return mac, sorted(self._addresses_by_mac[port.device_id, mac])
@@ -71,7 +79,7 @@ class RunningVms:
 
     @cached_property
     def _addresses_by_mac(self) -> dict[tuple[str, str], set[str]]:
-        """By bridge and MAC address."""
+        """The IP addresses in ARP tables and DHCP entries, by (bridge UUID, MAC address)."""
         addresses = defaultdict(set)
         for entry in self._topology.arp_entries.known:
             addresses[entry.bridge_id, entry.mac].add(entry.address)

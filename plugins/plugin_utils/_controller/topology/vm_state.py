@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of the guest behind a bound port, whose matter it is, and what to do."""
+"""Classify the libvirt state of the VM on a bound port, and decide who has to act and how. Start with find_vm_state()."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ Outcome = Literal["pass", "info", "warn", "fail", "unknown"]
 
 
 class PortOnHost(Struct, frozen=True):
-    """A bound port, and what is known about it apart from its own host's libvirt."""
+    """A bound port, as described by sources other than libvirt on its host. None means unknown."""
 
     host: str
     tap: str
@@ -27,15 +27,17 @@ class PortOnHost(Struct, frozen=True):
     carrier: bool | None = None  # None too if the tap is administratively down
     vm_id: str | None = None  # Neutron's device_id
     mac: str | None = None  # in Neutron
-    runs_on: Sequence[str] = ()  # other hosts that run its guest
-    unseen: Sequence[str] = ()  # other hosts that could run it unnoticed
+    runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
+    unseen: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
 
 
 class VmState(Struct, frozen=True):
+    """The state of a VM, with a description and a remedy for the report."""
+
     condition: str  # a key of _CONDITIONS
-    outcome: Outcome  # for the fleet, which a tenant's choice or a guest's insides never make faulty
+    outcome: Outcome  # for the fleet's health: a tenant's choice or a problem inside the VM never fails
     owner: ActionOwner | None  # None if nobody has to act, or it is not known who
-    text: str  # follows the server's name: "is paused on compute1"
+    text: str  # follows the VM's name: "is paused on compute1"
     remedy: str  # whole sentences; empty if there is nothing to do
     domain: Domain
 
@@ -46,13 +48,15 @@ class VmState(Struct, frozen=True):
 
 
 class _Condition(Struct, frozen=True):
+    """The template of a VmState. _template_values() supplies the placeholders in `text` and `remedy`."""
+
     outcome: Outcome
     owner: ActionOwner | None
     text: str
     remedy: str = ""
 
 
-_FIRST_REFUSING_RELEASE = 9
+_FIRST_REFUSING_RELEASE = 9  # from this major release on, libvirt refuses a managed tap that already exists
 
 _CONDITIONS = {
     "running": _Condition("pass", None, "is running on {host}"),
@@ -139,7 +143,8 @@ _CONDITIONS = {
     ),
 }
 
-# By the domain's state and reason. Any other reason of a pause is libvirt's own work, such as a migration or a snapshot.
+# Maps a domain's (state, reason) to a key of _CONDITIONS.
+# A pause for any other reason means that libvirt is busy, for example with a migration or a snapshot.
 _BY_REASON = {
     ("paused", "user"): "paused",
     ("paused", "unknown"): "paused",
@@ -156,17 +161,23 @@ _BY_REASON = {
 
 
 def is_live(domain: Domain) -> bool:
-    """Whether the domain is known to have a QEMU process."""
+    """Return whether a libvirt domain is known to have a QEMU process."""
     return domain["state"] in ("running", "paused", "frozen")
 
 
 def has_ended(domain: Domain) -> bool:
-    """Whether the domain is known to have no QEMU process."""
+    """Return whether a libvirt domain is known to have no QEMU process."""
     return domain["state"] in ("stopped", "crashed", "failed")
 
 
 def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) -> list[str]:
-    """The sorted names of NSDB's other hosts that may run guests: those with bound taps, and living ones without an uplink."""
+    """Return the sorted names of the hosts in NSDB that may run VMs, but were not collected from.
+
+    A host may run VMs if it has a bound tap, or if it is not a gateway and is not known to be dead.
+
+    Args:
+        collected_ids: The MidoNet host UUIDs of the hosts that were collected from.
+    """
     with_taps = {binding.host_id for binding in topology.bindings.known if (binding.interface or "").startswith("tap")}
     gateways = {uplink.host_id for uplinks in topology.uplinks.values() for uplink in uplinks}
     alive = {host.id for host in topology.hosts.values() if host.alive is not False and host.id not in gateways}
@@ -174,52 +185,66 @@ def uncollected_hosts(topology: Topology, collected_ids: Container[str | None]) 
 
 
 def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
-    """The state of a port's guest, from the facts of the host that it is bound to. None if libvirt knows no guest of this port.
+    """Determine the state of a port's VM from the libvirt facts of the host that the port is bound to.
 
-    A guest that is stopped here has the outcome "unknown" while there are unseen hosts.
+    A stopped or suspended VM gets the outcome "unknown" if it could be running on a host that was not checked.
+
+    Returns:
+        The state, or None if there are no libvirt facts or no domain belongs to the port.
     """
     if libvirt is None:
         return None
-    domain, interface = _find(libvirt, port)
+    domain, interface = _find_domain(libvirt, port)
     if domain is None:
         return None
-    name = _condition(libvirt, domain, interface, port)
+    name = _classify(libvirt, domain, interface, port)
     condition = _CONDITIONS[name]
     outcome = condition.outcome
     text = condition.text
     if name in ("stopped", "suspended") and port.unseen:
         outcome = "unknown"
         text += "; whether it runs on {unseen} was not checked"
-    words = _words(libvirt, domain, interface, port)
-    remedy = condition.remedy.format_map(words).strip()
+    values = _template_values(libvirt, domain, interface, port)
+    remedy = condition.remedy.format_map(values).strip()
     if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
-        remedy = remedy.replace("`", "'")  # a value from a host must not start a command
-    return VmState(name, outcome, condition.owner, text.format_map(words), remedy, domain)
+        remedy = remedy.replace("`", "'")  # backticks mark commands, which a value from a host must not be able to forge
+    return VmState(name, outcome, condition.owner, text.format_map(values), remedy, domain)
 
 
-def _find(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Interface | None]:
-    """The port's domain, and its interface if it has one."""
-    users = [(domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap]
-    # A port that went to another server can be left in the old one's definition.
-    users = [(domain, interface) for domain, interface in users if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
-    if users:
-        return max(users, key=lambda user: is_live(user[0]))
+def _find_domain(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Interface | None]:
+    """Find the libvirt domain and interface that use a port's tap, preferring a domain with a QEMU process.
+
+    Returns:
+        (domain, interface) if a domain uses the tap; (domain, None) if the port's VM is on this host but lacks the interface; otherwise
+        (None, None).
+    """
+    candidates = [(domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap]
+    # A port that has moved to another VM can remain in the old VM's definition.
+    candidates = [(domain, interface) for domain, interface in candidates if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
+    if candidates:
+        return max(candidates, key=lambda candidate: is_live(candidate[0]))
     if not port.vm_id or not port.mac or port.carrier:
         return None, None
     for domain in libvirt["domains"]:
-        # With this MAC address on another tap, it is the binding that is wrong.
+        # If the VM has this MAC address on another tap, the interface is attached and the binding is wrong.
         if domain["uuid"] == port.vm_id and all(interface["mac"] != port.mac for interface in domain["interfaces"]):
             return domain, None
     return None, None
 
 
-def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
-    """The key of _CONDITIONS that describes the guest. Most of libvirt's states are keys as they are."""
+def _classify(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
+    """Return the key of _CONDITIONS that describes a VM. Most libvirt states serve as keys unchanged.
+
+    The interface is only checked if QEMU is alive and libvirt is not busy with the VM, for example migrating it.
+
+    Args:
+        interface: The domain's interface for the port, or None if it has none.
+    """
     state = domain["state"]
     condition = _BY_REASON.get((state, domain["reason"] or ""), "busy" if state == "paused" else state)
     if has_ended(domain) and port.runs_on:
         return "elsewhere"
-    has_managed_tap = any(each["managed"] for each in domain["interfaces"])
+    has_managed_tap = any(nic["managed"] for nic in domain["interfaces"])
     if domain["reason"] == "failed early" and has_managed_tap and _refuses_novas_tap(libvirt):
         return "refused"
     if not is_live(domain) or condition == "busy":
@@ -232,19 +257,20 @@ def _condition(libvirt: Libvirt, domain: Domain, interface: Interface | None, po
 
 
 def _has_lost_tap(interface: Interface, port: PortOnHost) -> bool:
+    """Return whether QEMU no longer holds the tap open. If the kernel does not show that, go by a missing tap or carrier."""
     if interface["held"] is not None:
         return not interface["held"]
     return port.tap_exists is False or port.carrier is False
 
 
 def _refuses_novas_tap(libvirt: Libvirt) -> bool | None:
-    """Whether this release refuses a tap that exists already; None if the release is unknown."""
+    """Return whether this libvirt release refuses a tap that Nova has already created, or None if the release is unknown."""
     major = (libvirt["version"] or "").partition(".")[0][:4]
     return int(major) >= _FIRST_REFUSING_RELEASE if major.isdecimal() else None
 
 
-def _words(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> dict[str, str | None]:
-    """The values for the texts. Those in commands are quoted for the shell."""
+def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: PortOnHost) -> dict[str, str | None]:
+    """Return the values for the placeholders in _CONDITIONS. Values that appear in commands are quoted for the shell."""
     return {
         "host": port.host,
         "tap": shlex.quote(port.tap),
@@ -255,25 +281,31 @@ def _words(libvirt: Libvirt, domain: Domain, interface: Interface | None, port: 
         "reason": domain["reason"],
         "version": libvirt["version"],
         "loss": "deleted and created again" if port.tap_exists else "deleted",
-        "runs_on": _some(port.runs_on),
-        "unseen": _some(port.unseen),
+        "runs_on": _format_possible_hosts(port.runs_on),
+        "unseen": _format_possible_hosts(port.unseen),
         "start": _how_to_start(libvirt, domain, port),
         "restart": _how_to_restart(domain, interface, port),
-        "caution": _caution(libvirt),
+        "caution": _nova_tap_warning(libvirt),
     }
 
 
-def _some(hosts: Sequence[str]) -> str:
+def _format_possible_hosts(hosts: Sequence[str]) -> str:
+    """Format host names as alternatives: "a", "a or b", "a or 2 other hosts"."""
     return " or ".join(hosts) if len(hosts) <= 2 else f"{hosts[0]} or {len(hosts) - 1} other hosts"
 
 
-def _caution(libvirt: Libvirt) -> str:
+def _nova_tap_warning(libvirt: Libvirt) -> str:
+    """Return a warning against Nova operations that fail with libvirt 9.0 or later, or "" if libvirt is known to be older."""
     if _refuses_novas_tap(libvirt) is False:
         return ""
     return "With libvirt 9.0 or later, do not hard-reboot it or attach a port through Nova: libvirt refuses the tap that Nova creates."
 
 
 def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
+    """Write the advice for starting or resuming a VM: through Nova if possible, otherwise with virsh.
+
+    If libvirt manages the tap, release 9.0 and later refuse the tap that Nova creates beforehand.
+    """
     has_managed_tap = any(interface["managed"] for interface in domain["interfaces"])
     if has_managed_tap and _refuses_novas_tap(libvirt):
         return (
@@ -288,7 +320,11 @@ def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:
 
 
 def _how_to_restart(domain: Domain, interface: Interface | None, port: PortOnHost) -> str:
-    """Advice on restarting the guest. It uses virsh and not Nova, because that works with every release of libvirt."""
+    """Write the advice for restarting a VM that has lost its tap.
+
+    The command uses virsh and not Nova, because that works with every libvirt release. If the tap is missing and libvirt does not manage
+    it, the command creates the tap first.
+    """
     if not domain["defined"]:
         return "Restart it with the program that created it: libvirt has no definition of it."
     name = shlex.quote(domain["name"])
