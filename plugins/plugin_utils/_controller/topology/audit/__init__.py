@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron asked for, compared with what MidoNet made of it, and what leads nowhere. Whatever was not read is passed over.
+"""Compare Neutron's configuration with the objects that MidoNet made from it, and find routes that lead nowhere.
 
-problems(topology) covers the whole cloud. A tenant's own choice is at most a note.
+Start with problems(), which runs every inspection over the whole cloud. The inspections are in groups, networks, routers, tables and
+leftovers, and cloud has their shared types. Objects that were not read are skipped. A tenant's deliberate choice is at most a note.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ from .cloud import Cloud, Kind, Problem
 
 __all__ = ["Kind", "Problem", "problems"]
 
-# The problems of all other inspections concern connections.
+# The cloud function that each inspection's problems impair. The default is "connections".
 _FUNCTIONS: dict[object, Function] = {
     networks.dhcp: "dhcp",
     routers.gateway: "outside",
@@ -31,7 +32,10 @@ _FUNCTIONS: dict[object, Function] = {
 
 
 def problems(topology: Topology) -> list[Problem]:
-    """All problems, in a stable order. Never raises: an inspection ends at an unread list or a malformed address."""
+    """Run every inspection on each object that it applies to, and return the problems in a stable order.
+
+    This never raises. An unread list or a malformed address only ends the current inspection of the current object.
+    """
     cloud = Cloud(topology)
     neutron = topology.neutron
     devices = [*topology.bridges, *topology.routers]
@@ -71,5 +75,5 @@ def problems(topology: Topology) -> list[Problem]:
         for subject in subjects:
             with suppress(NotSimulated, MalformedAddress):
                 for problem in inspect(cloud, subject):
-                    found.append(replace(problem, function=function))  # noqa: PERF401  # one by one, to keep those before an unread list
+                    found.append(replace(problem, function=function))  # noqa: PERF401  # keep the problems found before an exception
     return found

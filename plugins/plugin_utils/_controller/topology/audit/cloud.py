@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A problem, and the VMs behind each object."""
+"""The types that all inspections share: Problem for their results, and Cloud for finding the affected VMs."""
 
 from __future__ import annotations
 
@@ -20,32 +20,35 @@ from ..running_vms import has_running_vm
 
 
 class Kind(Enum):
-    MISSING_CHAIN = "missing_chain"  # or another object that agents need to load a device
-    NOT_MADE = "not_made"  # Neutron asked for it, and MidoNet lacks it or has something else
-    TOO_OPEN = "too_open"  # MidoNet lets more pass than Neutron asked for
-    DRIFT = "drift"  # MidoNet differs from Neutron, and no running VM is the worse for it
-    LEFTOVER = "leftover"  # MidoNet always leaves it behind
-    BROKEN = "broken"  # something that Neutron did not ask for stops what it promised
+    """The category of a problem."""
+
+    MISSING_CHAIN = "missing_chain"  # a chain or another object that agents need to load a device is gone
+    NOT_MADE = "not_made"  # an object that Neutron configured is missing or different in MidoNet
+    TOO_OPEN = "too_open"  # MidoNet allows more traffic than Neutron does
+    DRIFT = "drift"  # MidoNet differs from Neutron, but no running VM is affected
+    LEFTOVER = "leftover"  # an object that MidoNet never cleans up
+    BROKEN = "broken"  # an object that does not come from Neutron blocks intended traffic
     DISABLED = "disabled"
     DEAD_END = "dead_end"
-    CHOICE = "choice"  # a tenant's
+    CHOICE = "choice"  # a tenant's deliberate configuration
     NOT_SIMULATED = "not_simulated"
-    NOT_COMPUTED = "not_computed"  # a whole promise, or all of them
+    NOT_COMPUTED = "not_computed"  # an entire intent, or every intent, could not be verified
 
 
 class Problem(Struct, frozen=True):
-    """Something that is wrong with one object.
+    """A problem with one object of the topology.
 
-    text       a clause that names the object
-    fix        whole sentences, with commands in backticks
-    vms        UUIDs of the ports of the running VMs that it hurts
-    place      UUID of the device at which packets meet it; empty: any
-    prefixes   it sends packets from or to these networks astray; empty if the simulation names it directly
-    nodes      UUIDs of the objects whose last change may have brought it about
-    suspect    UUID of the rule, group or port, if it is a fault only where it changes what passes a VM's filter
-    function   what its VMs lose, if they lose anything
-    far_side   for a broken link, UUID of the device at its other end, where packets meet it too
-    example    the command that traces one connection which it concerns; may be empty
+    Attributes:
+        text: A clause that describes the problem and names the object.
+        fix: Advice in whole sentences, with commands in backticks.
+        vms: The port UUIDs of the affected running VMs.
+        place: The UUID of the device at which packets hit the problem, or "" for any device.
+        prefixes: The networks whose traffic is misdirected, in either direction. Empty if the simulation names the object directly.
+        nodes: The UUIDs of the objects whose last change may have caused the problem.
+        suspect: The UUID of the rule, group or port, if the problem only counts as a fault when it changes what a VM's filter passes.
+        function: The cloud function that the VMs lose, if they lose anything.
+        far_side: For a broken link, the UUID of the device at the other end, where packets hit the problem too.
+        example: A command that traces one affected connection, or "".
     """
 
     kind: Kind
@@ -62,18 +65,33 @@ class Problem(Struct, frozen=True):
     example: str = ""
 
     def is_met_at(self, places: Collection[str | None]) -> bool:
-        """Whether packets that pass these devices can hit the problem. `prefixes` are not enough: tenants reuse private addresses."""
+        """Return whether a packet that crosses the devices with these UUIDs can hit the problem.
+
+        Matching on `prefixes` alone is not enough, because tenants reuse private addresses.
+        """
         return not self.place or self.place in places or self.far_side in places
 
     @classmethod
     def of(cls, explanation: DropExplanation, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
-        """The problem for an explained drop. Its kind is NOT_MADE if MidoNet is at fault, else `otherwise`."""
+        """Convert the explanation of a packet drop into a problem.
+
+        Args:
+            vms: The port UUIDs of the affected VMs.
+            otherwise: The kind to use if the drop is configured. If MidoNet deviates from Neutron, the kind is always NOT_MADE.
+        """
         kind = Kind.NOT_MADE if explanation.is_fault else otherwise
         return cls(kind, explanation.subject, explanation.text, explanation.fix, vms, nodes=explanation.nodes)
 
 
 class Cloud:
-    """The topology, with the running VMs on it."""
+    """A topology with indexes for finding the running VMs that a problem affects. A VM is identified by its port's UUID.
+
+    Attributes:
+        running: The ports that have a running VM.
+        gateway_ports: The UUID of each Neutron router's gateway port, or None, by router UUID.
+        floating_ips: Neutron's floating IPs by address.
+        static_nat: A cache of the static NAT rules by router UUID, which routers.py fills.
+    """
 
     def __init__(self, topology: Topology) -> None:
         self.topology = topology
@@ -82,53 +100,67 @@ class Cloud:
         self._on_bridge = group_by(self.running, lambda port: port.device_id)
         self.gateway_ports = {router.id: router.gateway_port_id for router in topology.neutron.routers.values()}
         self.floating_ips = {floating.address: floating for floating in topology.neutron.floating_ips.values()}
-        self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}  # by router; a cache
+        self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}
 
     def among(self, port_ids: Iterable[str | None]) -> list[str]:
-        """Those of these ports that have a running VM."""
+        """Filter port UUIDs, keeping the ports that have a running VM."""
         return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
 
     def on(self, bridge: str | None) -> list[str]:
-        """The UUIDs of the ports with a running VM on a bridge."""
+        """Return the port UUIDs of the running VMs on a bridge."""
         return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
     def affected_by(self, device: str) -> list[str]:
-        """The VMs whose path to the outside leads through a bridge or router.
+        """Return the port UUIDs of the running VMs whose path out of the cloud crosses a bridge or router.
 
-        Behind an external network lie the routers that have a gateway on it. Raises NotSimulated.
+        For an external network, this includes the VMs behind every router that has its gateway there.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read.
         """
         reached = {device: None}
         pending = [device]
         while pending:
-            inner = [further for further in self._inner_devices(pending.pop()) if further not in reached]
-            reached.update(dict.fromkeys(inner))
-            pending += inner
+            downstream = [neighbour for neighbour in self._downstream_devices(pending.pop()) if neighbour not in reached]
+            reached.update(dict.fromkeys(downstream))
+            pending += downstream
         return [vm for bridge in reached for vm in self.on(bridge)]
 
-    def _inner_devices(self, device: str) -> list[str]:
-        """The linked devices that lie further from the outside."""
-        inner = []
+    def _downstream_devices(self, device: str) -> list[str]:
+        """Return the UUIDs of the devices that are one link further from the outside than `device`.
+
+        For a network, these are the routers that have their gateway on it. For a router, they are its networks, except its gateway's.
+        """
+        downstream = []
         # Also match the gateway by its network: while Neutron replaces a gateway, MidoNet may still have the old port.
         gateway = self.topology.neutron.ports.get(self.gateway_ports.get(device) or "")
         for port in self.topology.device(device).ports.all():
             peer = port.peer
             if peer is None:
                 continue
-            is_their_gateway = port.id == self.gateway_ports.get(peer.device_id)
-            is_own_network = peer.kind == "bridge" and peer.id != self.gateway_ports.get(device)
-            is_own_network = is_own_network and not (gateway and gateway.network_id == peer.device_id)
-            if is_their_gateway or is_own_network:
-                inner.append(peer.device_id)
-        return inner
+            is_gateway_of_peer = port.id == self.gateway_ports.get(peer.device_id)
+            is_internal_network = peer.kind == "bridge" and peer.id != self.gateway_ports.get(device)
+            is_internal_network = is_internal_network and not (gateway and gateway.network_id == peer.device_id)
+            if is_gateway_of_peer or is_internal_network:
+                downstream.append(peer.device_id)
+        return downstream
 
     def upstream_address(self, gateway: Port) -> str | None:
-        """The next hop of a router's default route: the gateway of the external subnet that its port is in."""
+        """Return the correct next hop for a router's default route: the external subnet's gateway address, or None if unknown.
+
+        Args:
+            gateway: The router's port on the external network.
+        """
         peer = gateway.peer
         subnet = subnet_of(self.topology, peer.device_id, gateway.address) if peer else None
         return subnet.gateway if subnet else None
 
     def using_snat(self, router: str) -> list[str]:
-        """The VMs behind a router that have no floating IP. Raises NotSimulated."""
+        """Return the port UUIDs of the running VMs behind a router that depend on SNAT because they have no floating IP.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read.
+        """
         return [vm for vm in self.affected_by(router) if vm not in self.topology.neutron.floating_ips_by_port]
 
     @cached_property
@@ -138,38 +170,49 @@ class Cloud:
         return {(subnet.network_id, subnet.prefix): subnet.gateway for subnet in subnets if subnet.dhcp is not False}
 
     def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
-        """Neutron's ports of the running VMs in a subnet. Raises MalformedAddress."""
+        """Return the Neutron ports of the running VMs on a bridge that have an address in `prefix`.
+
+        Raises:
+            MalformedAddress: An address or prefix cannot be parsed.
+        """
         ports = filter(None, map(self.topology.neutron.ports.get, self.on(bridge)))
         return [port for port in ports if any(contains(str(prefix), address) for address in port.addresses or ())]
 
     @cached_property
-    def _neutron_ports_on(self) -> dict[str, list[NeutronPort]]:
+    def _neutron_ports_by_network(self) -> dict[str, list[NeutronPort]]:
         return group_by(self.topology.neutron.ports.values(), lambda port: port.network_id)
 
     def neutron_ports_on(self, bridge: str | None) -> list[NeutronPort]:
-        return self._neutron_ports_on.get(bridge or "", [])
+        """Return all Neutron ports on a bridge, whether or not they are active."""
+        return self._neutron_ports_by_network.get(bridge or "", [])
 
     def why_nobody_answers(self, bridge: str, address: str) -> str:
-        """Why an address on a Neutron network is dead, as a clause; empty if somebody has it, or may have it.
+        """Explain why no port on a Neutron network answers for an address.
 
-        Raises NotSimulated or MalformedAddress.
+        Returns:
+            A clause to follow the address, such as "which no port has". Empty if the address is in use, or if that cannot be ruled out.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read.
+            MalformedAddress: An address or prefix cannot be parsed.
         """
         topology = self.topology
         if topology.bridges.resolve(bridge).router_port_with(address):
             return ""
-        bound = {port.id for port in topology.device(bridge).ports.all() if port.is_active}
-        # A physical network or a VTEP is bound to this bridge, or it is not Neutron's.
-        if not self.neutron_ports_on(bridge) or not bound <= topology.neutron.ports.keys():
+        active_ids = {port.id for port in topology.device(bridge).ports.all() if port.is_active}
+        # Neutron does not know every address if the bridge is not Neutron's, or has a physical network or VTEP bound to it.
+        if not self.neutron_ports_on(bridge) or not active_ids <= topology.neutron.ports.keys():
             return ""
         holders = [port for port in self.neutron_ports_on(bridge) if port.may_use(address)]
         if topology.ports.malformed.intersection(port.id for port in holders):
             return ""
         if not holders:
             return "which no port has"
-        if any(map(self._is_present, holders)):
+        if any(map(self._can_answer, holders)):
             return ""
         return f"whose port {holders[0].name or holders[0].id} is not active"
 
-    def _is_present(self, holder: NeutronPort) -> bool:
-        port = self.topology.ports.get(holder.id)
-        return holder.kind == "network:remote_site" or bool(port and (port.is_active or port.peer_id))
+    def _can_answer(self, neutron_port: NeutronPort) -> bool:
+        """Return whether a Neutron port can answer packets: it is active or linked in MidoNet, or represents a remote site."""
+        port = self.topology.ports.get(neutron_port.id)
+        return neutron_port.kind == "network:remote_site" or bool(port and (port.is_active or port.peer_id))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Security groups and the filters of ports."""
+"""Audit security groups and the filter chains of ports. Groups, chains and devices are passed by UUID."""
 
 from __future__ import annotations
 
@@ -17,26 +17,34 @@ from ..relations import floating_ips
 from .cloud import Cloud, Kind, Problem
 
 _DIRECTIONS = ("ingress", "egress")
+# Neutron's directions are relative to the VM, and MidoNet's to the bridge, so ingress is the port's outbound filter.
 _FILTERS: Sequence[tuple[str, Literal["in_filter", "out_filter"]]] = (("ingress", "out_filter"), ("egress", "in_filter"))
 
 
 def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
-    """One problem for each chain that is gone, with all devices that it keeps agents from loading. Raises NotSimulated."""
+    """Yield a problem for each deleted chain that devices still refer to. An agent that starts now cannot load those devices.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     devices_by_chain: dict[str, list[str]] = {}
     for device in devices:
         for chain in topology.missing_chains(device):
             devices_by_chain.setdefault(chain, []).append(device)
-    for chain, needing in devices_by_chain.items():
-        subject, fix = lost_chain(topology, chain, needing[0])
-        listed = names.listing(names.device(topology, device) for device in needing)
+    for chain, dependent_devices in devices_by_chain.items():
+        subject, fix = lost_chain(topology, chain, dependent_devices[0])
+        listed = names.listing(names.device(topology, device) for device in dependent_devices)
         text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
-        vms = [vm for device in needing for vm in cloud.affected_by(device)]
+        vms = [vm for device in dependent_devices for vm in cloud.affected_by(device)]
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms)
 
 
 def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
-    """One problem for each address group or port group that is gone. MidoNet 5 deletes one although rules name it."""
+    """Yield a problem for each deleted address group or port group that rules still refer to.
+
+    MidoNet 5 deletes a group even if rules refer to it.
+    """
     topology = cloud.topology
     chains_by_group: dict[str, set[str | None]] = {}
     for rule in rules:
@@ -47,56 +55,74 @@ def missing_groups(cloud: Cloud, rules: Sequence[Rule]) -> Iterator[Problem]:
         subject, fix = lost_group(topology, group)
         listed = names.listing(sorted({str(names.chain(topology, chain)) for chain in chains}))
         text = f"MidoNet's list of the members of {subject} is gone, so an agent cannot load the rules of {listed} that name it"
-        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _depending_on(cloud, group))
+        yield Problem(Kind.MISSING_CHAIN, subject, text, fix, _vms_depending_on(cloud, group))
 
 
 def lost_group(topology: Topology, group: str) -> tuple[NamedObject, str]:
-    """The name of a missing group that rules still refer to, and the fix. If its security group is gone too, the rules are stale."""
+    """Return (subject, fix) for a deleted address group or port group that rules still refer to.
+
+    If the security group still has its ingress chain, the fix suggests restoring the group. Otherwise the security group is gone too, so
+    the rules are stale and the fix deletes them.
+    """
     if topology.chain_for("OS_SG_INGRESS", group):
         fix = "Do not restart any agent yet. Restore the group from a backup of ZooKeeper, or delete the rules that name it."
         return names.group(topology, group), fix
-    # Neutron deletes them with the group, without telling MidoNet. Deleting them from their chains would leave them in the copy.
-    copied = [rule.id for rule in topology.neutron.security_group_rules.values() if rule.remote_group == group]
-    from_copy = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in copied]
-    from_chains = [api_repairs.delete_rule(rule) for rule in topology.rules.known if group in rule.condition.groups]
+    # Neutron deletes these rules with the group, but does not notify MidoNet. Prefer to delete them from MidoNet's copy of Neutron's
+    # objects, because deleting them from their chains would leave them in that copy.
+    stale_rule_ids = [rule.id for rule in topology.neutron.security_group_rules.values() if rule.remote_group == group]
+    copy_deletions = [api_repairs.delete_leftover(SECURITY_GROUP_RULES, rule) for rule in stale_rule_ids]
+    chain_deletions = [api_repairs.delete_rule(rule) for rule in topology.rules.known if group in rule.condition.groups]
     purpose = "Do not restart any agent yet. Delete the rules that name it."
-    return NamedObject("group", group, group), api_repairs.repair("delete", [group], purpose, from_copy or from_chains)
+    return NamedObject("group", group, group), api_repairs.repair("delete", [group], purpose, copy_deletions or chain_deletions)
 
 
-def _depending_on(cloud: Cloud, group: str) -> list[str]:
-    """The VMs of each device that an agent cannot load without the group; those whose own filters name it first. Raises NotSimulated."""
+def _vms_depending_on(cloud: Cloud, group: str) -> list[str]:
+    """Return the port UUIDs of the VMs behind every device that agents cannot load because a group is missing.
+
+    VMs whose own filters refer to the group come first.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     filters = {port.id: (port.in_filter, port.out_filter) for port in cloud.running}
-    naming = [vm for vm, own in filters.items() if any(group in rule.condition.groups for rule in topology.rules_reached(own))]
+    direct_users = [vm for vm, chains in filters.items() if any(group in rule.condition.groups for rule in topology.rules_reached(chains))]
     devices = [device for device in (*topology.bridges, *topology.routers) if group in topology.missing_groups(device)]
-    return list(dict.fromkeys([*naming, *(vm for device in devices for vm in cloud.affected_by(device))]))
+    return list(dict.fromkeys([*direct_users, *(vm for device in devices for vm in cloud.affected_by(device))]))
 
 
 def lost_chain(topology: Topology, chain: str, device: str) -> tuple[NamedObject, str]:
-    """The owner of a chain that a device is missing, and the fix.
+    """Return (owner, fix) for a deleted chain that a device still refers to.
 
-    The chain's name is lost, so the owner is taken to be the first security group in use that lacks a chain, or else the device.
-    Raises NotSimulated.
+    The chain's name, which identified its owner, is lost. The owner is assumed to be the first security group on the device's ports that
+    lacks a chain, or else the device itself.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
     """
     in_use = [group for port in topology.device(device).ports.all() for group in security_groups.groups_of(topology, port.id)]
     for group in dict.fromkeys(in_use):
-        lacking = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
-        if lacking:
-            return names.group(topology, group), f"Do not restart any agent yet. {_restore_chain(topology, chain, group, lacking)}"
+        missing_directions = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
+        if missing_directions:
+            return names.group(topology, group), f"Do not restart any agent yet. {_missing_chain_fix(topology, chain, group, missing_directions)}"
     fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
     return names.device(topology, device), fix
 
 
-def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence[str]) -> str:
-    """The fix for a group's missing chain: recreate it if it is certainly this group's, else move the ports to a new group.
+def _missing_chain_fix(topology: Topology, chain: str, group: str, missing_directions: Sequence[str]) -> str:
+    """Write the fix for a security group's missing chain.
 
-    `lacking` has the directions in which the group has no chain. Only the port filters that jump to the chain show which one it was.
+    The chain is only recreated if it certainly belonged to this group: a member's port filter jumps to it, which also reveals its
+    direction, and no other group lacks a chain in that direction. Otherwise the advice is to move the ports to a new group.
+
+    Args:
+        missing_directions: The directions ("ingress", "egress") in which the group has no chain.
     """
     ports = filter(None, (topology.ports.get(port.id) for port in topology.neutron.ports_by_group[group]))
-    filters = [(direction, str(getattr(port, key))) for port in ports for direction, key in _FILTERS if direction in lacking]
-    jumping = [rule.chain_id for rule in topology.rules.known if rule.jump_chain == chain]
-    direction = next((direction for direction, port_filter in filters if port_filter in jumping), None)
-    if direction is None or not _is_only_group_without(topology, group, direction):
+    filters = [(direction, str(getattr(port, key))) for port in ports for direction, key in _FILTERS if direction in missing_directions]
+    calling_chains = [rule.chain_id for rule in topology.rules.known if rule.jump_chain == chain]
+    direction = next((direction for direction, port_filter in filters if port_filter in calling_chains), None)
+    if direction is None or not _other_groups_have_chain(topology, group, direction):
         return "Move the group's ports to a new group with the same rules, which interrupts their connections."
     requests = [api_repairs.create_chain(chain, f"OS_SG_{group}_{direction.upper()}")]
     for rule in security_groups.rules_of(topology, group):
@@ -105,42 +131,60 @@ def _restore_chain(topology: Topology, chain: str, group: str, lacking: Sequence
     return rebuild(topology, chain, "Create the chain again, delete what is left of its rules, and copy them from Neutron.", requests)
 
 
-def _is_only_group_without(topology: Topology, group: str, direction: str) -> bool:
+def _other_groups_have_chain(topology: Topology, group: str, direction: str) -> bool:
+    """Return whether every other security group in use has its chain for this direction."""
     return all(_chain_of(topology, other, direction) for other in topology.neutron.ports_by_group if other != group)
 
 
 def _chain_of(topology: Topology, group: str, direction: str | None) -> str | None:
+    """Return the UUID of a security group's "ingress" or "egress" chain, or None if the chain is missing."""
     return topology.chain_for(f"OS_SG_{str(direction).upper()}", group)
 
 
-def _members(cloud: Cloud, group: str) -> list[str]:
+def _running_members(cloud: Cloud, group: str) -> list[str]:
+    """Return the port UUIDs of the running VMs in a security group."""
     return cloud.among(port.id for port in cloud.topology.neutron.ports_by_group[group])
 
 
 def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """Neutron's rules that a group's chains lack. MidoNet's rule has the ID of Neutron's. Raises NotSimulated."""
+    """Yield a problem for each Neutron rule of a security group that is missing from the group's chains in MidoNet.
+
+    MidoNet gives its rule the same UUID as Neutron's. Chains that are missing or only partly read are skipped.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     for rule in security_groups.rules_of(topology, group):
         chain = _chain_of(topology, group, rule.direction)
-        if not chain or not topology.rules_of(chain).is_whole or any(made.id == rule.id for made in topology.rules_of(chain).all()):
+        if not chain or not topology.rules_of(chain).is_whole:
             continue
-        wanted = security_groups.describe(topology, rule)
-        text = f"MidoNet lacks Neutron's rule {rule.id} of {names.group(topology, group)} ({wanted})"
+        if any(midonet_rule.id == rule.id for midonet_rule in topology.rules_of(chain).all()):
+            continue
+        description = security_groups.describe(topology, rule)
+        text = f"MidoNet lacks Neutron's rule {rule.id} of {names.group(topology, group)} ({description})"
         subject = NamedObject("security group rule", rule.id, rule.id)
         fix = restore_rule(topology, rule.id)
+        # A suspect counts as a fault only if it changes what a filter passes. IPv6 and unrecognised rules always count.
         suspect = None if rule.ether_type == "ipv6" or not security_groups.is_understood(rule) else rule.id
-        vms = _members(cloud, group)
+        vms = _running_members(cloud, group)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=[chain], suspect=suspect)
 
 
 def restore_rule(topology: Topology, rule: str) -> str:
-    """The fix that copies a rule from Neutron again. Recreating it there would change its ID, and make it the administrator's."""
+    """Write the fix that copies the security group rule with this UUID from Neutron to MidoNet again.
+
+    Recreating the rule in Neutron instead would change its UUID, and make the administrator its owner.
+    """
     requests = api_repairs.recreate(SECURITY_GROUP_RULES, rule)
     return rebuild(topology, rule, "Delete what MidoNet has left of the rule, and copy it from Neutron again.", requests)
 
 
 def correct_rule(topology: Topology, rule: str) -> str:
-    """The fix for a rule that MidoNet has, with another effect than Neutron's."""
+    """Write the fix for a security group rule that has a different effect in MidoNet than in Neutron.
+
+    Copying the rule again does not help if it is unchanged since Neutron created it, because then MidoNet's translation is at fault.
+    """
     change = topology.last_changes.get(rule)
     is_as_translated = change is not None and change.created and change.writer == "neutron"
     if not is_as_translated:
@@ -153,56 +197,70 @@ def correct_rule(topology: Topology, rule: str) -> str:
 
 
 def foreign_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """The rules that only MidoNet has. A rule with ports has a twin for later fragments, under another ID. Raises NotSimulated."""
+    """Yield a problem for each rule in a security group's chains that Neutron does not have.
+
+    Rules for non-first fragments are skipped: MidoNet adds one, under a different UUID, for each Neutron rule that matches on ports.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     if not topology.neutron.knows_rules_of(group):
         return
-    wanted = {rule.id for rule in security_groups.rules_of(topology, group)}
+    neutron_rule_ids = {rule.id for rule in security_groups.rules_of(topology, group)}
     for chain in filter(None, (_chain_of(topology, group, direction) for direction in _DIRECTIONS)):
         for rule in topology.rules_of(chain).known:
-            if rule.id in wanted or rule.condition.fragments == "nonheader" or _names_lost_object(topology, rule):
+            if rule.id in neutron_rule_ids or rule.condition.fragments == "nonheader" or _refers_to_missing_object(topology, rule):
                 continue
             kind = Kind.TOO_OPEN if rule.type == "accept" else Kind.NOT_MADE
             subject = names.group(topology, group)
             text = f"{subject} has a rule in MidoNet that Neutron does not know: {rule.type} {names.conditions(topology, rule)}"
             fix = delete_rule(rule, "Unless it was added on purpose, delete it")
-            vms = _members(cloud, group)
+            vms = _running_members(cloud, group)
             yield Problem(kind, subject, text, fix, vms, nodes=[rule.id], suspect=rule.id)
 
 
-def _names_lost_object(topology: Topology, rule: Rule) -> bool:
-    """Tell whether a rule refers to a group or chain that is gone, which is reported once for all such rules."""
+def _refers_to_missing_object(topology: Topology, rule: Rule) -> bool:
+    """Return whether a rule refers to a deleted group or chain. That is reported once per deleted object, and not per rule."""
     has_lost_chain = rule.jump_chain is not None and topology.is_missing_chain(rule.jump_chain)
     return has_lost_chain or any(map(topology.is_missing_group, rule.condition.groups))
 
 
 def remote_groups(topology: Topology) -> list[str]:
-    """The groups whose members some rule admits."""
+    """Return the UUIDs of the security groups that have ports and are the remote group of at least one rule."""
     referred = (rule.remote_group for rule in topology.neutron.security_group_rules.values())
     return [group for group in dict.fromkeys(referred) if group and group in topology.neutron.ports_by_group]
 
 
 def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
-    """The addresses that a remote group's address group lacks. Raises NotSimulated."""
+    """Yield a problem if MidoNet's address group for a security group lacks IPv4 addresses of running members.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     addresses = topology.addresses_in(group)
-    absent = {
-        address: port.id
-        for port in topology.neutron.ports_by_group[group]
-        for address in port.addresses or ()
-        if "." in address and address not in addresses and cloud.among([port.id])
-    }
-    if not absent:
+    missing = {}  # port UUID by address
+    for port in topology.neutron.ports_by_group[group]:
+        for address in port.addresses or ():
+            is_ipv4 = "." in address
+            if is_ipv4 and address not in addresses and cloud.among([port.id]):
+                missing[address] = port.id
+    if not missing:
         return
     subject = names.group(topology, group)
-    text = f"MidoNet's address list of {subject} lacks {names.listing(absent)}, so rules that admit the group's members do not match"
-    fix = api_repairs.repair("addresses", [group], "Add what is missing.", (api_repairs.add_address(group, one) for one in absent))
-    vms = list(dict.fromkeys(absent.values()))
+    text = f"MidoNet's address list of {subject} lacks {names.listing(missing)}, so rules that admit the group's members do not match"
+    fix = api_repairs.repair("addresses", [group], "Add what is missing.", (api_repairs.add_address(group, address) for address in missing))
+    vms = list(dict.fromkeys(missing.values()))
     yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=listed_in(topology, group), suspect=group)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Both filters of a VM's port must jump to each of its groups. Raises NotSimulated."""
+    """Yield a problem for each filter of a VM's port that is missing, or does not jump to one of the port's security groups.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     if not _has_groups(topology, port.id):
         return
@@ -211,7 +269,7 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
         chain = getattr(port, key)
         if chain is None:
             text = f"{subject} has no {direction} filter in MidoNet, so its security groups are not enforced"
-            fix = _restore_filter(topology, port, direction)
+            fix = _missing_filter_fix(topology, port, direction)
             yield Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[port.id], suspect=port.id)
             continue
         targets = {rule.jump_chain for rule in topology.rules_of(chain).all()}
@@ -223,8 +281,11 @@ def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:
                 yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], nodes=[chain], suspect=port.id)
 
 
-def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
-    """The fix for a missing filter: reattach its chain, or else recreate the port. MidoNet refuses to update such a port."""
+def _missing_filter_fix(topology: Topology, port: Port, direction: str) -> str:
+    """Write the fix for a port that has lost its "ingress" or "egress" filter.
+
+    The fix reattaches the chain if it still exists. Otherwise it recreates the port, because MidoNet refuses to update such a port.
+    """
     role, option = ("OS_PORT_OUTBOUND", "outfilter") if direction == "ingress" else ("OS_PORT_INBOUND", "infilter")
     chain = topology.chain_for(role, port.id)
     if chain:
@@ -236,7 +297,14 @@ def _restore_filter(topology: Topology, port: Port, direction: str) -> str:
 
 
 def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Whatever its groups, each filter of a VM's port accepts replies first, and drops all but ARP last. Raises NotSimulated."""
+    """Yield a problem for each standard rule that is missing from the filters of a VM's port.
+
+    Regardless of the security groups, each filter first accepts replies, and finally drops everything but ARP. Chains that Neutron did not
+    create for this port are skipped.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     if not _has_groups(topology, port.id):
         return
@@ -251,19 +319,30 @@ def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
 
 
 def _has_groups(topology: Topology, port_id: str) -> bool:
+    """Return whether security groups apply to a port: it has at least one, and port security is not disabled."""
     return bool(security_groups.groups_of(topology, port_id)) and topology.neutron.ports[port_id].port_security is not False
 
 
 def lost_reply_rule(topology: Topology, port_id: str, chain: str) -> Problem | None:
-    """The problem of a Neutron port's filter that does not accept replies. Raises NotSimulated if the chain was not read."""
+    """Return a problem if a filter chain of a Neutron port has no rule that accepts replies, otherwise None.
+
+    Raises:
+        NotSimulated: The chain was not read.
+    """
     if any(map(drops.accepts_replies, topology.rules_of(chain).all())):
         return None
     return _lost_port_rule(topology, port_id, chain, Kind.NOT_MADE, "accepts replies")
 
 
 def _lost_port_rule(topology: Topology, port_id: str, chain: str, kind: Kind, purpose: str) -> Problem:
+    """Build the problem for a standard rule that is missing from a port's filter chain.
+
+    Args:
+        purpose: What the rule does, such as "accepts replies".
+    """
     subject = names.port(topology, port_id)
     direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
-    suspect = port_id if kind is Kind.TOO_OPEN else None  # a filter is simulated with requests only
+    # Filters are simulated with requests only, so the simulation cannot show whether a missing rule for replies is harmless.
+    suspect = port_id if kind is Kind.TOO_OPEN else None
     return Problem(kind, subject, text, resend("port", [port_id]), [port_id], nodes=[chain], suspect=suspect)

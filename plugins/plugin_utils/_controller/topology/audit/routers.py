@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Routers: their state, interfaces, gateways, routes and floating IPs."""
+"""Audit routers: their administrative state, interfaces, gateways, routes and floating IPs."""
 
 from __future__ import annotations
 
@@ -26,40 +26,56 @@ _ANYWHERE = "0.0.0.0/0"
 _NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
 _ROUTING_CHAINS = ("OS_PRE_ROUTING", "OS_POST_ROUTING")
 _SNAT_PORTS_BEFORE_5 = "1-65535"
+# MidoNet XORs a router's UUID with these masks to derive the UUIDs of its two SNAT rules in OS_SKIP_SNAT.
 _EXEMPTION_MASKS = (0x6F90386F458E02FF2EC14164BDE7CEE6, 0x6A68EACAEC7E0075221D868B7315973B)
 
 
 def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """Report the router, and each of its links, if it is administratively down. Raises NotSimulated."""
+    """Yield a problem if a router is administratively down, and one for each of its links that is down at either end.
+
+    A disabled gateway link affects all VMs behind the router. Any other link affects the VMs behind the linked device.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
-    # The state of an edge router is checked with its gateways.
+    # The state of an edge router is left to the gateway checks.
     if router.admin_up is False and router.id not in topology.uplinks:
         yield Problem.of(drops.disabled_device(topology, router.id), cloud.affected_by(router.id), Kind.DISABLED)
     for port in router.ports.all():
         peer = port.peer
-        down = [end for end in (peer, port) if peer and end and end.admin_up is False]
-        if peer and down:
+        if not peer:
+            continue
+        disabled_ends = [end for end in (peer, port) if end.admin_up is False]
+        if disabled_ends:
             is_gateway = peer.id == cloud.gateway_ports.get(router.id)
             cut_off = router.id if is_gateway else peer.device_id
-            yield Problem.of(drops.disabled_port(topology, down[0].id), cloud.affected_by(cut_off), Kind.DISABLED)
+            yield Problem.of(drops.disabled_port(topology, disabled_ends[0].id), cloud.affected_by(cut_off), Kind.DISABLED)
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """A firewall that is down on the router. Raises NotSimulated."""
+    """Yield a problem for each firewall on a router that is administratively down, and therefore drops everything.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     for chain in topology.reachable_chains(router.out_filters):
         if drops.is_disabled_firewall(topology, chain):
             yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.affected_by(router.id), Kind.DISABLED)
 
 
-def _router_side(topology: Topology, neutron_port: str | None, router: str) -> Port | None:
-    """The router's own port for one of Neutron's, whose ID belongs to the other end of the link. None if they are not linked.
+def _linked_router_port(topology: Topology, neutron_port_id: str | None, router: str) -> Port | None:
+    """Return the MidoNet router port that is linked to a Neutron port, or None if the port is not linked to this router.
 
-    Raises NotRead if either end may exist, and was not read.
+    In MidoNet, a Neutron interface or gateway is a link between two ports. Neutron's UUID belongs to the network's end.
+
+    Raises:
+        NotRead: Either end may exist, but was not read.
     """
-    if neutron_port is None or topology.ports.lacks(neutron_port):
+    if neutron_port_id is None or topology.ports.lacks(neutron_port_id):
         return None
-    peer_id = topology.port(neutron_port).peer_id
+    peer_id = topology.port(neutron_port_id).peer_id
     if peer_id is None or topology.ports.lacks(peer_id):
         return None
     peer = topology.port(peer_id)
@@ -67,28 +83,33 @@ def _router_side(topology: Topology, neutron_port: str | None, router: str) -> P
 
 
 def _has_route(routes: Sequence[Route], destination: str | None, gateway: str | None = None) -> bool:
-    fitting = [route for route in routes if route.type == "normal" and parse_network(route.destination) == parse_network(str(destination))]
-    return any(gateway in (None, route.gateway) for route in fitting)
+    """Return whether there is a forwarding route for exactly this destination prefix, via `gateway` if one is given."""
+    matching = [route for route in routes if route.type == "normal" and parse_network(route.destination) == parse_network(str(destination))]
+    return any(gateway in (None, route.gateway) for route in matching)
 
 
-def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
-    """Report a Neutron router interface that is not linked in MidoNet, or has lost the route to its subnet.
+def interfaces(cloud: Cloud, neutron_port: NeutronPort) -> Iterator[Problem]:
+    """Yield a problem if a Neutron router interface is not linked in MidoNet, or has lost the route to its subnet.
 
-    An interface on an uplink network has no bridge, and is left to the gateway checks. Raises NotSimulated or MalformedAddress.
+    Other kinds of port are ignored. An interface on an uplink network has no bridge, and is left to the gateway checks.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
     """
     topology = cloud.topology
-    router = str(wanted.device_id)
-    addresses = list(filter(is_ipv4, wanted.addresses or ()))
-    if wanted.kind != "network:router_interface" or wanted.network_id not in topology.bridges or not addresses:
+    router = str(neutron_port.device_id)
+    addresses = list(filter(is_ipv4, neutron_port.addresses or ()))
+    if neutron_port.kind != "network:router_interface" or neutron_port.network_id not in topology.bridges or not addresses:
         return
-    bridge = str(wanted.network_id)
+    bridge = str(neutron_port.network_id)
     subject = names.device(topology, router)
     interface = f"the interface {addresses[0]} of {subject} on {names.device(topology, bridge)}"
-    port = _router_side(topology, wanted.id, router)
+    port = _linked_router_port(topology, neutron_port.id, router)
     if port is None:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
-        fix = _relink(topology, wanted, router) or _restore_interface(topology, wanted, addresses[0])
+        fix = _relink_fix(topology, neutron_port, router) or _missing_interface_fix(topology, neutron_port, addresses[0])
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, prefixes, far_side=bridge)
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
@@ -97,84 +118,106 @@ def interfaces(cloud: Cloud, wanted: NeutronPort) -> Iterator[Problem]:
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, [port.network], nodes)
 
 
-def _relink(topology: Topology, wanted: NeutronPort, router: str) -> str:
-    """The fix for a link whose two ports still exist; empty if one is gone."""
+def _relink_fix(topology: Topology, neutron_port: NeutronPort, router: str) -> str:
+    """Write the fix that links a Neutron port to the unplugged router port with the same address, or "" if either port is gone."""
     unplugged = [port for port in topology.device(router).ports.all() if not is_plugged(port)]
-    loose = [port.id for port in unplugged if port.address in (wanted.addresses or ())]
-    if not loose or wanted.id not in topology.ports:
+    candidate_ids = [port.id for port in unplugged if port.address in (neutron_port.addresses or ())]
+    if not candidate_ids or neutron_port.id not in topology.ports:
         return ""
-    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", wanted.id, loose[0])
+    return remedy("Link its ports again: `midonet-cli -e port {} set peer {}` on an API host.", neutron_port.id, candidate_ids[0])
 
 
-def _restore_interface(topology: Topology, wanted: NeutronPort, address: str) -> str:
-    """The fix that recreates an interface in MidoNet only. Neutron refuses to remove one that floating IPs or routes need."""
-    subnet = subnet_of(topology, wanted.network_id, address)
+def _missing_interface_fix(topology: Topology, neutron_port: NeutronPort, address: str) -> str:
+    """Write the fix that recreates a router interface in MidoNet only.
+
+    Neutron refuses to remove an interface that floating IPs or routes depend on, so it cannot be recreated there.
+    """
+    subnet = subnet_of(topology, neutron_port.network_id, address)
     if subnet is None:
         return _NO_COMMAND
-    requests = api_repairs.recreate(api_repairs.PORTS, wanted.id)
-    requests.append(api_repairs.add_interface(str(wanted.device_id), wanted.id, subnet.id))
+    requests = api_repairs.recreate(api_repairs.PORTS, neutron_port.id)
+    requests.append(api_repairs.add_interface(str(neutron_port.device_id), neutron_port.id, subnet.id))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then check for extra routes that used it."
-    return rebuild(topology, wanted.id, purpose, requests)
+    return rebuild(topology, neutron_port.id, purpose, requests)
 
 
-def gateway(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
-    """A router's gateway must be linked, and have its routes and SNAT rules. Raises NotSimulated or MalformedAddress."""
+def gateway(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
+    """Yield the first problem with a router's external gateway: a missing link, default route, SNAT rule or reverse SNAT rule.
+
+    A gateway that has SNAT disabled in Neutron is reported too.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     topology = cloud.topology
-    router = wanted.id
-    if not wanted.gateway_port_id or router not in topology.routers:
+    router = neutron_router.id
+    if not neutron_router.gateway_port_id or router not in topology.routers:
         return
-    port = _router_side(topology, wanted.gateway_port_id, router)
-    neutron_port = topology.neutron.ports.get(wanted.gateway_port_id)
+    port = _linked_router_port(topology, neutron_router.gateway_port_id, router)
+    neutron_port = topology.neutron.ports.get(neutron_router.gateway_port_id)
     subject = names.device(topology, router)
-    made = topology.routers[router]
+    midonet_router = topology.routers[router]
 
-    def lacks(what: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
-        text = f"{subject} has a gateway in Neutron, but {what} in MidoNet"
+    def gateway_problem(defect: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
+        """Build the problem for a missing part of the gateway. `defect` is a phrase such as "no default route"."""
+        text = f"{subject} has a gateway in Neutron, but {defect} in MidoNet"
         return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], nodes)
 
     if port is None:
-        fix = _restore_gateway(topology, router, neutron_port) if neutron_port else _NO_COMMAND
-        yield lacks("no port on the external network", fix, cloud.affected_by(router))
-    elif not _has_route(made.routes.all(), _ANYWHERE):
+        fix = _missing_gateway_fix(topology, router, neutron_port) if neutron_port else _NO_COMMAND
+        yield gateway_problem("no port on the external network", fix, cloud.affected_by(router))
+    elif not _has_route(midonet_router.routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        yield lacks("no default route", fix, cloud.affected_by(router), listed_in(topology, port.id))
-    elif wanted.snat is False:
+        yield gateway_problem("no default route", fix, cloud.affected_by(router), listed_in(topology, port.id))
+    elif neutron_router.snat is False:
         yield _disabled_snat(cloud, router, port, neutron_port)
-    elif wanted.snat and not _has_snat(_rules(topology, made.out_filters), port):
-        fix = _restore_snat(topology, router, port)
-        yield lacks(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), made.out_filters)
-    elif wanted.snat and not _has_reverse_snat(_rules(topology, made.in_filters), port):
-        fix = _restore_snat(topology, router, port)
-        yield lacks(f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), made.in_filters)
+    elif neutron_router.snat and not _has_snat(_reachable_rules(topology, midonet_router.out_filters), port):
+        fix = _missing_snat_fix(topology, router, port)
+        yield gateway_problem(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), midonet_router.out_filters)
+    elif neutron_router.snat and not _has_reverse_snat(_reachable_rules(topology, midonet_router.in_filters), port):
+        fix = _missing_snat_fix(topology, router, port)
+        yield gateway_problem(f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), midonet_router.in_filters)
 
 
-def default_next_hop(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
-    """The default route must not lead through another tenant's router, whose firewall would hide the loss.
+def default_next_hop(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
+    """Yield a problem if a router's default route leads to another tenant's router instead of the external subnet's gateway.
 
-    Raises NotSimulated or MalformedAddress.
+    This needs its own inspection, because the other router's firewall would hide the loss. Edge routers and the next hops of Neutron's
+    extra routes are accepted.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
     """
     topology = cloud.topology
-    port = _router_side(topology, wanted.gateway_port_id, wanted.id)
-    upstream = port and cloud.upstream_address(port)
+    port = _linked_router_port(topology, neutron_router.gateway_port_id, neutron_router.id)
+    upstream = cloud.upstream_address(port) if port else None
     if port is None or port.peer is None or not upstream:
         return
-    intended = {None, upstream, *(extra.gateway for extra in wanted.routes or ())}
-    for route in topology.routers.resolve(wanted.id).routes.all():
-        if route.destination != _ANYWHERE or route.port_id != port.id or route.gateway in intended:
+    intended_next_hops = {None, upstream, *(extra.gateway for extra in neutron_router.routes or ())}
+    for route in topology.routers.resolve(neutron_router.id).routes.all():
+        if route.destination != _ANYWHERE or route.port_id != port.id or route.gateway in intended_next_hops:
             continue
-        other = topology.bridges.resolve(port.peer.device_id).router_port_with(route.gateway)
-        if other and other.device_id not in topology.uplinks:
-            text = f"{names.device(topology, wanted.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
-            fix, vms = replace_route(route, port, upstream), cloud.affected_by(wanted.id)
-            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, wanted.id, [_ANYWHERE], [route.id])
+        next_hop_port = topology.bridges.resolve(port.peer.device_id).router_port_with(route.gateway)
+        if next_hop_port and next_hop_port.device_id not in topology.uplinks:
+            text = f"{names.device(topology, neutron_router.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
+            fix = replace_route(route, port, upstream)
+            vms = cloud.affected_by(neutron_router.id)
+            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, neutron_router.id, [_ANYWHERE], [route.id])
 
 
 def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronPort | None) -> Problem:
-    """A gateway without SNAT is a choice, unless MidoNet still translates. port: the router's end of the link."""
+    """Build the problem for a gateway with SNAT disabled in Neutron: a fault if MidoNet still translates, else a tenant's choice.
+
+    Args:
+        port: The router's end of the gateway link.
+        neutron_port: Neutron's gateway port, if known.
+    """
     topology = cloud.topology
     subject = names.device(topology, router)
-    if _has_snat(_rules(topology, topology.routers[router].out_filters), port):
+    if _has_snat(_reachable_rules(topology, topology.routers[router].out_filters), port):
         text = (
             f"SNAT is disabled on {subject} in Neutron, but MidoNet still translates, so its VMs cannot be reached at their own addresses"
         )
@@ -188,47 +231,63 @@ def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronP
     return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
 
 
-def _restore_gateway(topology: Topology, router: str, port: NeutronPort) -> str:
-    """The fix that restores a gateway in MidoNet only. A new one in Neutron would have a port that the NAT rules do not match."""
+def _missing_gateway_fix(topology: Topology, router: str, port: NeutronPort) -> str:
+    """Write the fix that relinks or recreates a router's gateway in MidoNet only.
+
+    Setting a new gateway in Neutron would create a new port, which the existing NAT rules do not match.
+    """
     purpose = "Delete what MidoNet has left of the gateway, and copy it from Neutron again. Then check for extra routes that used it."
-    return _relink(topology, port, router) or rebuild(topology, port.id, purpose, api_repairs.recreate_gateway(router, port.id))
+    return _relink_fix(topology, port, router) or rebuild(topology, port.id, purpose, api_repairs.recreate_gateway(router, port.id))
 
 
-def _restore_snat(topology: Topology, router: str, port: Port) -> str:
-    """The fix that has MidoNet make all SNAT rules again. It refuses to while some of them remain."""
+def _missing_snat_fix(topology: Topology, router: str, port: Port) -> str:
+    """Write the fix for a router that lacks SNAT rules for its gateway port.
+
+    MidoNet 5 refuses to recreate the rules while some remain, so the fix deletes them and then switches SNAT off and on. Before 5.0, the
+    missing rules are added by hand. There is no safe command if the router has lost a routing chain.
+    """
     if not all(topology.chain_for(role, router) for role in _ROUTING_CHAINS):
         return _NO_COMMAND
     if topology.is_before_5:
-        return _add_snat_rules(topology, router, port)
+        return _missing_snat_fix_before_5(topology, router, port)
     requests = [*_snat_deletions(topology, router, port), *api_repairs.switch_snat_off_and_on(router, str(port.peer_id))]
     return rebuild(topology, router, "Delete what is left of its SNAT rules, and have MidoNet make them again.", requests)
 
 
-def _add_snat_rules(topology: Topology, router: str, port: Port) -> str:
-    """Write the fix that adds the missing rules as MidoNet before 5.0 makes them. It later recognises them by content, not by ID."""
-    made = topology.routers[router]
+def _missing_snat_fix_before_5(topology: Topology, router: str, port: Port) -> str:
+    """Write the fix that adds the missing SNAT rules for a gateway port, exactly as MidoNet before 5.0 creates them.
+
+    Those versions later recognise the rules by content and not by UUID. Both routing chains must still be attached to the router.
+    """
+    midonet_router = topology.routers[router]
     inbound, outbound = (str(topology.chain_for(role, router)) for role in _ROUTING_CHAINS)
-    if inbound not in made.in_filters or outbound not in made.out_filters:
+    if inbound not in midonet_router.in_filters or outbound not in midonet_router.out_filters:
         return _NO_COMMAND
     additions = []
-    if not _has_snat(_rules(topology, made.out_filters), port):
-        leaving = ("src", f"!{port.address}/32", "out-ports", port.id)
-        additions.append(_nat_addition(topology, outbound, *leaving, "type", "snat", "target", f"{port.address}:{_SNAT_PORTS_BEFORE_5}"))
-    if not _has_reverse_snat(_rules(topology, made.in_filters), port):
+    if not _has_snat(_reachable_rules(topology, midonet_router.out_filters), port):
+        conditions = ("src", f"!{port.address}/32", "out-ports", port.id)
+        additions.append(_nat_addition(topology, outbound, *conditions, "type", "snat", "target", f"{port.address}:{_SNAT_PORTS_BEFORE_5}"))
+    if not _has_reverse_snat(_reachable_rules(topology, midonet_router.in_filters), port):
         additions.append(_nat_addition(topology, inbound, "dst", f"{port.address}/32", "in-ports", port.id, "type", "rev_snat"))
     return remedy("Add what is missing: `{}` on an API host.", midonet_cli(*additions))
 
 
 def _nat_addition(topology: Topology, chain: str, *fields: str) -> tuple[object, ...]:
-    """Return the words with which midonet-cli adds a rule after those of floating IPs, and before the drop of untranslated packets."""
+    """Return the midonet-cli arguments that add a NAT rule with the conditions and target in `fields` to a chain.
+
+    The rule goes after the rules of floating IPs, and before the rule that drops untranslated packets.
+    """
     rules = topology.rules_of(chain).all()
     position = next((number for number, rule in enumerate(rules, 1) if drops.guards_snat(topology, rule)), len(rules) + 1)
     return ("chain", chain, "add", "rule", *fields, "fragment-policy", "unfragmented", "action", "accept", "pos", position)
 
 
 def _snat_deletions(topology: Topology, router: str, port: Port) -> list[api_repairs.Request]:
-    """Other rules for the gateway's address stay, such as a firewall's or a forwarded port's."""
-    rules = _rules(topology, topology.device(router).filters)
+    """Build the requests that delete all rules that implement SNAT for a router's gateway port.
+
+    Other rules for the gateway's address are kept, such as firewall or port forwarding rules.
+    """
+    rules = _reachable_rules(topology, topology.device(router).filters)
     guards = [rule for rule in rules if rule.type == "drop" and drops.guards_snat(topology, rule)]
     translations = [rule for rule in rules if rule.type == "snat" and rule.targets == [port.address]]
     reversals = [rule for rule in rules if _has_reverse_snat([rule], port)]
@@ -237,7 +296,10 @@ def _snat_deletions(topology: Topology, router: str, port: Port) -> list[api_rep
 
 
 def _is_gateway_exemption(rule: Rule, router: str) -> bool:
-    """SNAT's two rules in OS_SKIP_SNAT differ from a floating IP's only by their IDs, which MidoNet derives from the router's."""
+    """Return whether a rule is one of the two that a router's SNAT adds to the OS_SKIP_SNAT chain.
+
+    They differ from a floating IP's rules only in their UUIDs, which MidoNet derives from the router's UUID by XOR with fixed masks.
+    """
     try:
         return (UUID(rule.id).int ^ UUID(router).int) in _EXEMPTION_MASKS
     except ValueError:
@@ -245,21 +307,29 @@ def _is_gateway_exemption(rule: Rule, router: str) -> bool:
 
 
 def _has_snat(rules: Sequence[Rule], port: Port) -> bool:
+    """Return whether any rule translates the source of packets that leave by a gateway port to that port's address."""
     return any(rule.type == "snat" and rule.targets == [port.address] and port.id in rule.condition.out_ports for rule in rules)
 
 
 def _has_reverse_snat(rules: Sequence[Rule], port: Port) -> bool:
+    """Return whether any rule reverses SNAT for replies to a gateway port's address."""
     return any(rule.type == "rev_snat" and rule.condition.destination == f"{port.address}/32" for rule in rules)
 
 
-def _rules(topology: Topology, filters: Sequence[str]) -> list[Rule]:
+def _reachable_rules(topology: Topology, filters: Sequence[str]) -> list[Rule]:
+    """Return the rules of the chains in `filters`, and of all chains that they jump to."""
     return [rule for chain in topology.reachable_chains(filters) for rule in topology.rules_of(chain).all()]
 
 
-def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
-    """Each of Neutron's extra routes must exist on the router. Raises NotSimulated or MalformedAddress."""
-    router = wanted.id
-    for route in wanted.routes or ():
+def extra_routes(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
+    """Yield a problem for each IPv4 extra route of a Neutron router that is missing in MidoNet.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
+    router = neutron_router.id
+    for route in neutron_router.routes or ():
         if not is_ipv4(route.destination):
             continue
         if not _has_route(cloud.topology.routers.resolve(router).routes.all(), route.destination, route.gateway):
@@ -271,7 +341,12 @@ def extra_routes(cloud: Cloud, wanted: NeutronRouter) -> Iterator[Problem]:
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
-    """A floating IP needs its NAT rules and its ARP entry. Raises NotSimulated or MalformedAddress."""
+    """Yield a problem if an associated floating IP lacks a NAT rule or its ARP entry, or its router has no route to the VM.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     topology = cloud.topology
     router = str(floating.router_id)
     address = floating.address
@@ -279,75 +354,93 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         return
     subject = NamedObject("floating IP", floating.id, address)
     vms = cloud.among([floating.port_id])
-    about = f"{subject} of {names.port(topology, str(floating.port_id))}"
-    lack, chains = _floating_lack(cloud, floating)
-    if lack:
+    label = f"{subject} of {names.port(topology, str(floating.port_id))}"
+    defect, chains = _floating_ip_defect(cloud, floating)
+    if defect:
         fix = associate_again(subject.id, floating.port_id, floating.fixed_address)
-        # Packets miss a NAT rule on the router itself, but an ARP entry before they get there.
+        # A missing NAT rule affects packets at the router. A missing ARP entry stops them before they get there.
         place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
-        yield Problem(Kind.NOT_MADE, subject, f"{about} {lack}", fix, vms, place, prefixes, nodes=chains)
+        yield Problem(Kind.NOT_MADE, subject, f"{label} {defect}", fix, vms, place, prefixes, nodes=chains)
     elif not _is_attached(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
-        text = f"{about} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
+        text = f"{label} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
         yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
 
 
 def _has_lost_interface(cloud: Cloud, floating: FloatingAddress) -> bool:
-    """Tell whether interfaces() already reports that the floating IP's router has lost its link to the VM."""
-    of_router = (port for port in cloud.topology.neutron.ports.values() if port.device_id == floating.router_id)
-    return any(floating.port_id in problem.vms for port in of_router for problem in interfaces(cloud, port))
+    """Return whether interfaces() already reports that a floating IP's router has lost its interface to the VM's network."""
+    router_ports = (port for port in cloud.topology.neutron.ports.values() if port.device_id == floating.router_id)
+    return any(floating.port_id in problem.vms for port in router_ports for problem in interfaces(cloud, port))
 
 
-def _floating_lack(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
-    """A phrase for the NAT rule or ARP entry that a floating IP lacks, or ""; and for a rule, the chains that should hold it."""
+def _floating_ip_defect(cloud: Cloud, floating: FloatingAddress) -> tuple[str, Sequence[str]]:
+    """Find the first missing part of a floating IP: its DNAT rule, its SNAT rule, or its ARP entry on the external network.
+
+    Returns:
+        (a phrase that describes the defect, the UUIDs of the chains that should hold the missing rule). There are no chains for an ARP
+        entry, and both are empty if nothing is missing.
+    """
     topology = cloud.topology
     router = str(floating.router_id)
     address = floating.address
     fixed = str(floating.fixed_address)
     translations = _static_nat(cloud, router)
-    # The API of 2015.06 hides the target of every DNAT rule, so a wrong one cannot be told from the right one.
+    # The API of 2015.06 hides the target of every DNAT rule, so an unknown target is assumed to be right.
     has_dnat = any(("dnat", f"{address}/32", target) in translations for target in (fixed, None))
-    named = names.device(topology, router)
+    router_name = names.device(topology, router)
     if not has_dnat:
-        return f"has no DNAT rule to {fixed} on {named}, so nothing from outside arrives", topology.routers[router].in_filters
+        return f"has no DNAT rule to {fixed} on {router_name}, so nothing from outside arrives", topology.routers[router].in_filters
     if ("snat", f"{fixed}/32", address) not in translations:
-        return f"has no SNAT rule on {named}, so replies leave with another address", topology.routers[router].out_filters
+        return f"has no SNAT rule on {router_name}, so replies leave with another address", topology.routers[router].out_filters
     port = _floating_port(cloud, floating)
     upstream = port.peer if port else None
-    if port and upstream and upstream.kind == "bridge" and topology.bridges.resolve(upstream.device_id).mac_of_address(address) != port.mac:
+    if not port or not upstream or upstream.kind != "bridge":
+        return "", ()
+    if topology.bridges.resolve(upstream.device_id).mac_of_address(address) != port.mac:
         return f"has no ARP entry for its router on {names.device(topology, upstream.device_id)}, so nothing from outside arrives", ()
     return "", ()
 
 
 def _static_nat(cloud: Cloud, router: str) -> set[tuple[str, str | None, str | None]]:
-    """(type, matched network, target) of a router's static NAT rules. The target is None if the API does not show it."""
+    """Return (type, matched prefix, target address) for each static NAT rule of a router. The target is None if the API hides it."""
     if router not in cloud.static_nat:
-        rules = filter(is_static, _rules(cloud.topology, cloud.topology.device(router).filters))
+        rules = filter(is_static, _reachable_rules(cloud.topology, cloud.topology.device(router).filters))
         cloud.static_nat[router] = {(rule.type, _matched_network(rule), next(iter(rule.targets), None)) for rule in rules}
     return cloud.static_nat[router]
 
 
 def _matched_network(rule: Rule) -> str | None:
+    """Return the prefix that a static NAT rule translates: the destination for DNAT, otherwise the source."""
     return rule.condition.destination if rule.type == "dnat" else rule.condition.source
 
 
 def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
-    """The router's port on the floating IP's network: an interface whose subnet holds the address, or else its gateway."""
+    """Return the router's port on a floating IP's network: a linked port whose subnet contains the address, or else the gateway."""
     router = str(floating.router_id)
-    gateway_port = _router_side(cloud.topology, cloud.gateway_ports.get(router), router)
+    gateway_port = _linked_router_port(cloud.topology, cloud.gateway_ports.get(router), router)
     linked = [port for port in (gateway_port, *cloud.topology.device(router).ports.all()) if port and port.peer_id and port.network]
     return next((port for port in linked if contains(str(port.network), floating.address)), gateway_port)
 
 
 def _is_attached(topology: Topology, router: str, address: str) -> bool:
-    """Whether a port's subnet or a non-default route of the router covers the address. interfaces() reports a lost subnet route."""
+    """Return whether an address is in the subnet of one of a router's ports, or is covered by a non-default route.
+
+    A port's subnet counts even if the route to it is missing, because interfaces() reports that.
+    """
     networks = [port.network for port in topology.device(router).ports.all()]
     networks += [route.destination for route in topology.routers.resolve(router).routes.all() if route.destination != _ANYWHERE]
     return any(contains(str(prefix), address) for prefix in filter(None, networks))
 
 
 def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
-    """Report routes with a dead next hop, and note blackhole and reject routes as intended. Raises NotSimulated or MalformedAddress."""
+    """Yield a problem for each route of a router whose next hop is dead, and a note for each blackhole or reject route.
+
+    Load balancers are skipped. On an edge router, only routes into the cloud are inspected; the gateway checks cover the rest.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     topology = cloud.topology
     subject = names.device(topology, router)
     if subject.kind != "router":
@@ -356,19 +449,27 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
         if router in topology.uplinks and not _leads_inwards(topology, route):
             continue
         if route.type in ("blackhole", "reject"):
-            kind, text, fix = Kind.CHOICE, f"{subject} has a {route.type} route for {names.route(route)}", delete_route(route)
-        elif why := _why_dead(cloud, route):
-            kind, text, fix = Kind.DEAD_END, f"{subject} routes {names.route(route)}, {why}", _fix_dead_route(cloud, route)
+            kind = Kind.CHOICE
+            text = f"{subject} has a {route.type} route for {names.route(route)}"
+            fix = delete_route(route)
+        elif reason := _why_dead(cloud, route):
+            kind = Kind.DEAD_END
+            text = f"{subject} routes {names.route(route)}, {reason}"
+            fix = _dead_route_fix(cloud, route)
         else:
             continue
         yield Problem(kind, names.of_route(route), text, fix, cloud.affected_by(router), router, [route.destination], nodes=[route.id])
 
 
-def _fix_dead_route(cloud: Cloud, route: Route) -> str:
-    """The fix for a dead next hop: in Neutron for its extra routes; else replace the route if the right hop is known, or delete it."""
-    wanted = cloud.topology.neutron.routers.get(route.router_id)
-    if wanted and any(extra.gateway == route.gateway for extra in wanted.routes or ()):
-        return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", wanted.id)
+def _dead_route_fix(cloud: Cloud, route: Route) -> str:
+    """Write the fix for a route whose next hop is dead.
+
+    An extra route has to be corrected in Neutron. Any other route is replaced if the right next hop is known: none for the port's own
+    subnet, and the external subnet's gateway for a default route. Otherwise the fix offers to delete the route.
+    """
+    neutron_router = cloud.topology.neutron.routers.get(route.router_id)
+    if neutron_router and any(extra.gateway == route.gateway for extra in neutron_router.routes or ()):
+        return remedy("Bring the next hop back, or correct the route: `openstack router show -c routes {}`.", neutron_router.id)
     port = cloud.topology.port(route.port_id)
     if port.network and parse_network(port.network) == parse_network(route.destination):
         return replace_route(route, port, None)
@@ -380,12 +481,15 @@ def _fix_dead_route(cloud: Cloud, route: Route) -> str:
 
 
 def _leads_inwards(topology: Topology, route: Route) -> bool:
-    """Whether a route leads to another virtual device. An edge router's other routes are left to the gateway checks."""
+    """Return whether a route forwards to another virtual device, as opposed to an uplink."""
     return route.type == "normal" and bool(topology.port(route.port_id).peer_id)
 
 
 def _why_dead(cloud: Cloud, route: Route) -> str:
-    """Why a route's next hop is dead, as a clause; else empty. The metadata route is skipped: the DHCP audit checks the same hop."""
+    """Return a clause that explains why a route's next hop is dead, or "" if it is not known to be dead.
+
+    The metadata route is skipped, because the DHCP audit checks the same next hop.
+    """
     if route.type != "normal" or not route.gateway or route.destination == f"{METADATA_ADDRESS}/32":
         return ""
     port = cloud.topology.port(route.port_id)
@@ -396,9 +500,15 @@ def _why_dead(cloud: Cloud, route: Route) -> str:
 
 
 def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """A pool that has members, and none that is up. Raises NotSimulated."""
+    """Yield a problem for each enabled VIP of a router's load balancer whose pool has members, but none that is up.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
-    for vip in balancer.enabled_vips(topology, router.balancer_id) if router.balancer_id else ():
+    if not router.balancer_id:
+        return
+    for vip in balancer.enabled_vips(topology, router.balancer_id):
         pool = str(vip.pool_id)
         has_members = any(member.pool_id == pool for member in topology.pool_members.all())
         if has_members and not balancer.members_up(topology, pool):

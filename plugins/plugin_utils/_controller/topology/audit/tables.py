@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A bridge's DHCP entries, ARP table and MAC table, compared with each other where Neutron does not tell what is right."""
+"""Check a bridge's DHCP entries, ARP table and MAC table against each other, for ports that Neutron does not manage."""
 
 from __future__ import annotations
 
@@ -16,10 +16,18 @@ from .cloud import Cloud, Kind, Problem
 
 
 def arp_against_dhcp(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
-    """The address that DHCP gives a running VM must not resolve to a MAC address that cannot use it. Raises NotSimulated."""
+    """Yield a problem for each address that DHCP gives to a running VM, but the ARP table maps to another MAC address.
+
+    The entry is accepted if another VM may have taken over the address. Neutron's ports are left to networks.address_entries().
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     topology = cloud.topology
     for subnet in bridge.subnets.all():
-        for lease in subnet.leases.all() if subnet.enabled else ():
+        if not subnet.enabled:
+            continue
+        for lease in subnet.leases.all():
             port_id = bridge.port_of_mac(lease.mac)
             if not cloud.among([port_id]) or port_id in topology.neutron.ports:
                 continue
@@ -29,14 +37,15 @@ def arp_against_dhcp(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
 
 
 def _may_have_taken_over(cloud: Cloud, bridge: Bridge, mac: str, address: str) -> bool:
-    """Whether `mac` belongs to a running VM whose anti-spoofing rules, if it has any, let it use the address."""
+    """Return whether `mac` belongs to a running VM whose anti-spoofing rules, if it has any, let it use the address."""
     port_id = bridge.port_of_mac(mac)
     if not cloud.among([port_id]):
         return False
-    return all(contains(prefix, address) for prefix in _enforced(cloud.topology, cloud.topology.port(port_id), "source"))
+    return all(contains(prefix, address) for prefix in _anti_spoofing_values(cloud.topology, cloud.topology.port(port_id), "source"))
 
 
 def _wrong_arp_entry(topology: Topology, lease: Lease, port_id: str, listed_mac: str) -> Problem:
+    """Build the problem for an ARP entry that maps a VM's DHCP address to `listed_mac` instead of the VM's MAC address."""
     subject = names.port(topology, port_id)
     bridge = names.device(topology, lease.bridge_id)
     entry = f"it has {listed_mac} for {lease.address}, but DHCP gives that address to {subject} ({lease.mac})"
@@ -47,15 +56,25 @@ def _wrong_arp_entry(topology: Topology, lease: Lease, port_id: str, listed_mac:
 
 
 def against_anti_spoofing(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """The tables must agree with the only MAC and IP address that a port's filter lets it use. Raises NotSimulated or MalformedAddress."""
+    """Yield a problem for each MAC table or DHCP entry that contradicts the anti-spoofing rules of a port not managed by Neutron.
+
+    The rules reveal the only MAC and IP address that the VM can use. A port without a rule for its MAC address is skipped.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     topology = cloud.topology
-    macs = [] if port.id in topology.neutron.ports else _enforced(topology, port, "source_mac")
+    if port.id in topology.neutron.ports:
+        return
+    macs = _anti_spoofing_values(topology, port, "source_mac")
     if not macs:
         return
     mac = macs[0]
     bridge = topology.bridges.resolve(port.device_id)
-    subject, network = names.port(topology, port.id), names.device(topology, bridge.id)
-    prefixes = _enforced(topology, port, "source")
+    subject = names.port(topology, port.id)
+    network = names.device(topology, bridge.id)
+    prefixes = _anti_spoofing_values(topology, port, "source")
     listed_port = bridge.port_of_mac(mac)
     if listed_port not in (None, port.id):
         text = f"the MAC table of {network} sends frames for {subject} ({mac}) to {names.port(topology, str(listed_port))}"
@@ -69,9 +88,20 @@ def against_anti_spoofing(cloud: Cloud, port: Port) -> Iterator[Problem]:
             yield Problem(Kind.BROKEN, subject, text, fix, [port.id], place=bridge.id, prefixes=[lease.address])
 
 
-def _enforced(topology: Topology, port: Port, field: str) -> list[str]:
-    """The X of each "drop unless `field` is X" rule at the start of a port's inbound filter. field: source or source_mac."""
+def _anti_spoofing_values(topology: Topology, port: Port, field: str) -> list[str]:
+    """Return the source prefixes or MAC addresses that a port's anti-spoofing rules require.
+
+    These rules are at the start of the inbound filter, and have the form "drop unless `field` is X". They may also test the EtherType, but
+    IPv6 rules are ignored.
+
+    Args:
+        field: "source" or "source_mac".
+    """
     rules = topology.rules_of(port.in_filter).all() if port.in_filter else []
-    conditions = (rule.condition for rule in takewhile(lambda rule: rule.type == "drop", rules))
-    enforcing = (one for one in conditions if one.inverted == [field] and set_fields(one).keys() - {"ether_type"} == {field})
-    return list(dict.fromkeys(getattr(condition, field) for condition in enforcing if condition.ether_type != IPV6))
+    values = []
+    for rule in takewhile(lambda rule: rule.type == "drop", rules):
+        condition = rule.condition
+        is_anti_spoofing = condition.inverted == [field] and set_fields(condition).keys() - {"ether_type"} == {field}
+        if is_anti_spoofing and condition.ether_type != IPV6:
+            values.append(getattr(condition, field))
+    return list(dict.fromkeys(values))
