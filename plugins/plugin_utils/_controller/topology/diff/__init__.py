@@ -1,17 +1,16 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections that differ between two snapshots of the topology.
+"""Find the connections that differ between two snapshots of the topology, and the edit that caused each difference.
 
-    changes(earlier, later)     # the connections that were lost or gained, each with the edit that did it
+Start with changes(earlier, later), which may raise NotComputed. docs/internals/topology-code.md describes its coverage and terms. A
+"labelled" set of connections also records who receives each connection: a port, a router or the outside.
 
-It raises NotComputed. docs/internals/topology-code.md says what it covers, and explains "The words of the code".
-
-comparison       each sender's difference; ipv6: that of the ports' filters
-witness          one connection of a difference, walked by the simulator in both versions
-edits            the object that differs on its path
-attribution      which part of a difference goes back to which edit
-change           all that one edit did, in words
-past             an earlier version from ZooKeeper's log, and the transaction behind an edit
+- comparison: computes the connections that each sender has lost or gained. ipv6 does so for the IPv6 filters of ports.
+- witness: simulates one example connection in both snapshots.
+- edits: finds the changed object on that connection's path.
+- attribution: splits a difference by the edits that caused it.
+- change: describes the effect of each edit for the operator.
+- history_window: rebuilds an earlier topology from ZooKeeper's log, and finds the transaction behind an edit.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""All that one edit did to connections, in an operator's words."""
+"""Describe the connections that an edit changed as named sources, destinations and services."""
 
 from __future__ import annotations
 
@@ -25,15 +25,16 @@ from .attribution import AttributedPart
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
-_MAX_CLASSES = 20  # of senders, that are searched for blocks
+_MAX_CLASSES = 20  # only this many groups of senders are searched for blocks
 
 
 class NamedEndpoint(Struct, frozen=True, order=True):
-    """A source or destination of a change, as the operator reads it.
+    """A source or destination of changed connections, named for the operator.
 
-    id        UUID of the port or router; empty for addresses outside, or of no known owner
-    label     the name, with the address unless that is the VM's only fixed one
-    services  of a destination, those that changed
+    Attributes:
+        id: The UUID of the port or router. Empty for addresses that are outside the cloud or have no known owner.
+        label: The name, followed by the address unless that is the VM's only fixed address.
+        services: For a destination, the services that changed.
     """
 
     name: str
@@ -44,16 +45,22 @@ class NamedEndpoint(Struct, frozen=True, order=True):
 
     @classmethod
     def of_vm(cls, vm: RunningVm) -> NamedEndpoint:
+        """Build the endpoint for a VM at its fixed address."""
         return cls(vm.name, vm.port_id, Addresses((vm.address,)), vm.name)
 
     @classmethod
     def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> NamedEndpoint:
+        """Build an endpoint that is named after its prefixes, with a label such as "10.0.0.0/8 but 10.1.0.0/16".
+
+        Args:
+            everywhere: The name to use instead if the prefixes cover every address.
+        """
         name = everywhere if addresses.prefixes == EVERY_ADDRESS.prefixes else names.listing(addresses.prefixes)
         return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
 
 
 class Block(Struct, frozen=True):
-    """A part of a change that holds for each source, each destination but the source itself, and each service."""
+    """A part of a change that applies to every combination of its sources, destinations and services, except from a VM to itself."""
 
     sources: Sequence[NamedEndpoint]
     destinations: Sequence[NamedEndpoint]
@@ -61,12 +68,13 @@ class Block(Struct, frozen=True):
 
 
 class Change(Struct, frozen=True):
-    """Connections that changed in one way for one reason.
+    """Connections that changed in the same way for the same reason.
 
-    kind           opened: gained from the outside. unknown: they can no longer be computed
-    is_uniform     it holds for each source, each destination but the source itself, and each service. Otherwise for some of each
-    on_some_paths  they pass in both versions, but in one only by some uplinks, routes or pool members
-    blocks         if it is not uniform, parts of it that are, the largest first. A large change has more than these
+    Attributes:
+        kind: "lost", "gained", "opened" (gained from outside the cloud) or "unknown" (can no longer be computed).
+        is_uniform: Whether every combination of source, destination and service changed, except from a VM to itself.
+        on_some_paths: Whether the connections pass in both snapshots, but in one only by some uplinks, routes or pool members.
+        blocks: The uniform parts of a change that is not uniform, largest first. The list is incomplete for a large change.
     """
 
     kind: Kind
@@ -80,13 +88,18 @@ class Change(Struct, frozen=True):
 
 
 class Describer:
-    """Turns parts of differences into changes. snapshot: the version in which they pass."""
+    """A converter from sets of changed connections to Change records.
+
+    Args:
+        cloud: The snapshot in which the connections pass.
+        other: The snapshot that it is compared with.
+    """
 
     def __init__(self, cloud: SymbolicCloud, other: SymbolicCloud) -> None:
         self._cloud = cloud
         self._space = cloud.space
         self._formatter = SetFormatter(cloud.space)
-        # Each tenant's own networks are missing from its outside. To list them as exceptions would only confuse.
+        # A tenant's private networks hide the same addresses outside the cloud. Listing them as exceptions would only confuse.
         private = cloud.routed_inside | other.routed_inside
         self._outside_clients, self._outside_servers = (
             (cloud.outside(variable) & other.outside(variable)) - variable.within(private)
@@ -95,109 +108,161 @@ class Describer:
         self._not_to_private_outside = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
 
     def changes(self, kind: Kind, parts: Iterable[AttributedPart]) -> Iterator[Change]:
-        """One for each edit and direction: from the outside, to it, or inside the cloud."""
+        """Yield one Change for each edit and direction: into the cloud, out of it, or within it.
+
+        Connections that the outside has gained get the kind "opened". A sender whose `passing` is None is the outside.
+        """
         by_edit = group_by(parts, lambda part: f"{part.cause.edit.object_id} {part.cause.edit.text}")
-        for of_edit in by_edit.values():
-            inward = [part for part in of_edit if part.senders[0].passing is None]
+        for edit_parts in by_edit.values():
+            inward = [part for part in edit_parts if part.senders[0].passing is None]
             if inward:
-                yield self._change("opened" if kind == "gained" else kind, self._most_significant(inward))
-            of_vms = [part for part in self._most_significant(of_edit) if part.senders[0].passing]
-            for of_direction in group_by(of_vms, self._direction).values():
-                yield self._change(kind, of_direction)
+                yield self._merge_parts("opened" if kind == "gained" else kind, self._most_significant(inward))
+            vm_parts = [part for part in self._most_significant(edit_parts) if part.senders[0].passing]
+            for direction_parts in group_by(vm_parts, self._direction).values():
+                yield self._merge_parts(kind, direction_parts)
 
     def _direction(self, part: AttributedPart) -> str:
+        """Return "outward" if any of the part's connections leaves the cloud, otherwise "inside"."""
         return "outward" if part.connections & self._space.receiver.equal_to(OUTSIDE) else "inside"
 
     def unknown(self, cause: Cause, senders: Sequence[RunningVm | None], connections: Connections) -> Change:
-        """The change for connections that can no longer be computed. They have no receiver, so addresses are their destinations."""
+        """Build the Change for connections that can no longer be computed.
+
+        Their receivers are unknown, so the destinations are target addresses, grouped by service.
+
+        Args:
+            senders: The sending VMs. None represents the outside.
+        """
         space = self._space
         any_client = space.client.forget(connections)
-        destinations = [
-            NamedEndpoint.of_addresses(
-                self._formatter.addresses(space.server, ranges), self._formatter.plain_services(services), "any address"
-            )
-            for services, ranges in space.server.partition(any_client).items()
-        ]
+        destinations = []
+        for services, ranges in space.server.partition(any_client).items():
+            addresses = self._formatter.addresses(space.server, ranges)
+            destinations.append(NamedEndpoint.of_addresses(addresses, self._formatter.plain_services(services), everywhere="any address"))
         sources = [NamedEndpoint.of_vm(vm) if vm else NamedEndpoint.of_addresses(EVERY_ADDRESS) for vm in senders]
         all_services = self._formatter.plain_services(space.server.forget(any_client))
         return Change("unknown", sources, destinations, all_services, cause, is_uniform=False)
 
     def _most_significant(self, parts: list[AttributedPart]) -> list[AttributedPart]:
-        """Without the fragments and ICMP errors that go with a change, unless they are all of it."""
-        for kept in (~self._space.one_way, self._space.unfragmented):
-            narrowed = [replace(part, connections=part.connections & kept) for part in parts if part.connections & kept]
+        """Remove the fragments and ICMP errors that accompany a change, unless nothing else has changed.
+
+        The first filter that leaves any connections is used: traffic that expects a reply, then unfragmented traffic.
+        """
+        for significant in (~self._space.one_way, self._space.unfragmented):
+            narrowed = [replace(part, connections=part.connections & significant) for part in parts if part.connections & significant]
             if narrowed:
                 return narrowed
         return parts
 
-    def _change(self, kind: Kind, parts: Sequence[AttributedPart]) -> Change:
+    def _merge_parts(self, kind: Kind, parts: Sequence[AttributedPart]) -> Change:
+        """Merge the changed connections of one edit and direction into a Change with named sources, destinations and services.
+
+        The change is uniform if all sources have the same changed connections and all destinations the same services. Otherwise it is also
+        broken down into uniform blocks.
+        """
         space = self._space
         by_sender: dict[RunningVm | None, Connections] = defaultdict(lambda: space.nothing)
         for part in parts:
             possible = space.possibly(part.connections)
             for sender in part.senders:
                 by_sender[sender.passing] |= possible
-        united = space.union(set(by_sender.values()))
-        any_client = space.client.forget(united)
+        all_changed = space.union(set(by_sender.values()))
+        any_client = space.client.forget(all_changed)
         destinations = list(self._destinations(any_client))
         services = self._formatter.plain_services(space.receiver.forget(space.server.forget(any_client)))
-        sources, have_all = self._outside_sources(united) if None in by_sender else self._vm_sources(by_sender, united)
-        is_uniform = have_all and all(endpoint.services == services for endpoint in destinations)
-        blocks = [] if is_uniform else self._blocks(self._equivalence_classes(by_sender))
+        if None in by_sender:  # the sender is the outside
+            sources, are_sources_alike = self._outside_sources(all_changed)
+        else:
+            sources, are_sources_alike = self._vm_sources(by_sender, all_changed)
+        is_uniform = are_sources_alike and all(endpoint.services == services for endpoint in destinations)
+        blocks = [] if is_uniform else self._blocks(self._group_sources(by_sender))
         return Change(kind, sources, destinations, services, parts[0].cause, is_uniform, blocks=blocks)
 
-    def _equivalence_classes(self, by_sender: dict[RunningVm | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
-        """The sources by what has changed for them."""
+    def _group_sources(self, by_sender: dict[RunningVm | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
+        """Group the sources for which the same connections changed, as {changed connections: sources}.
+
+        Args:
+            by_sender: The changed connections of each VM, or of the outside under the key None.
+        """
         from_outside = by_sender.get(None)
         if from_outside:
-            return dict(self._classes_outside(from_outside))
+            return dict(self._group_outside_sources(from_outside))
         classes = defaultdict(list)
         for vm in filter(None, by_sender):
             classes[by_sender[vm]].append(NamedEndpoint.of_vm(vm))
         return classes
 
-    def _classes_outside(self, connections: Connections) -> Iterator[tuple[Connections, list[NamedEndpoint]]]:
-        """Private addresses are left out, unless only they are concerned: rules for them are mostly meant for VMs."""
+    def _group_outside_sources(self, connections: Connections) -> Iterator[tuple[Connections, list[NamedEndpoint]]]:
+        """Group the clients outside the cloud by the connections that changed for them.
+
+        Private addresses are left out unless only they are affected, because rules for them are mostly meant for VMs.
+
+        Yields:
+            (changed connections, [one endpoint with all client addresses for which at least those connections changed]).
+        """
         space, client = self._space, self._space.client
         internet = self._outside_clients - space.union(client.within(Prefix(prefix)) for prefix in PRIVATE_NETWORKS)
         for changed in client.partition((connections & internet) or connections):
-            with_at_least_that = ~space.clients_of(changed - connections)
-            [ranges] = client.partition(with_at_least_that).values()
+            affected_clients = ~space.clients_of(changed - connections)
+            [ranges] = client.partition(affected_clients).values()
             addresses = self._formatter.addresses(client, ranges, internet if connections & internet else self._outside_clients)
             yield changed, [NamedEndpoint.of_addresses(addresses, everywhere="the internet")]
 
     def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
-        sources_of: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
+        """Split a change into blocks of destinations that have the same sources and services, largest block first.
+
+        Args:
+            classes: The sources, grouped by their changed connections. Only the _MAX_CLASSES largest groups are used.
+        """
+        sources_by_destination: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
         for connections in sorted(classes, key=lambda connections: -len(classes[connections]))[:_MAX_CLASSES]:
             for destination in self._destinations(connections):
-                sources_of[destination] += classes[connections]
-        grouped = group_by(sources_of, lambda destination: (tuple(sources_of[destination]), destination.services))
+                sources_by_destination[destination] += classes[connections]
+        grouped = group_by(sources_by_destination, lambda destination: (tuple(sources_by_destination[destination]), destination.services))
         blocks = [Block(sources, destinations, services) for (sources, services), destinations in grouped.items()]
         return sorted(blocks, key=lambda block: -len(block.sources) * len(block.destinations))
 
     def _outside_sources(self, connections: Connections) -> tuple[list[NamedEndpoint], bool]:
-        """The outside clients as one source, and whether the same connections changed for all of them."""
+        """Return ([one endpoint for all outside clients of `connections`], whether the same connections changed for every client)."""
         client = self._space.client
         classes = client.partition(connections)
         ranges = sorted((values for ranges in classes.values() for values in ranges), key=lambda values: values.start)
-        have_all = len(client.partition((connections & self._outside_clients) or connections)) == 1
-        return [NamedEndpoint.of_addresses(self._formatter.addresses(client, ranges, self._outside_clients))], have_all
+        are_sources_alike = len(client.partition((connections & self._outside_clients) or connections)) == 1
+        return [NamedEndpoint.of_addresses(self._formatter.addresses(client, ranges, self._outside_clients))], are_sources_alike
 
-    def _vm_sources(self, by_sender: dict[RunningVm | None, Connections], united: Connections) -> tuple[list[NamedEndpoint], bool]:
-        """The sending VMs, and whether all of `united` changed for each, apart from its connections to itself."""
+    def _vm_sources(self, by_sender: dict[RunningVm | None, Connections], all_changed: Connections) -> tuple[list[NamedEndpoint], bool]:
+        """Return (the sending VMs as endpoints, whether the same connections changed for every VM).
+
+        A VM's connections to itself are ignored. So are connections that leave the cloud for private addresses which tenants also use,
+        unless nothing else changed.
+
+        Args:
+            by_sender: The changed connections of each VM.
+            all_changed: The union of those sets.
+        """
         vms = list(filter(None, by_sender))
-        expected = (united & self._not_to_private_outside) or united
-        lacking = (expected - by_sender[vm] - self._space.receiver.equal_to(vm.port_id) for vm in vms)
-        return list(map(NamedEndpoint.of_vm, vms)), not any(lacking)
+        expected = (all_changed & self._not_to_private_outside) or all_changed
+        unchanged_per_vm = (expected - by_sender[vm] - self._space.receiver.equal_to(vm.port_id) for vm in vms)
+        return list(map(NamedEndpoint.of_vm, vms)), not any(unchanged_per_vm)
 
     def _destinations(self, connections: Connections) -> Iterator[NamedEndpoint]:
+        """Yield the destinations of a set of connections, each with its target addresses and services.
+
+        The set is split first by target address and then by receiver. It must not restrict the client address.
+        """
         space = self._space
         for at_addresses, addresses in space.server.partition(connections).items():
-            for services, numbers in space.receiver.partition(at_addresses).items():
-                for number in chain.from_iterable(numbers):
-                    yield from self._endpoints_of(space.receiver.names[number], addresses, self._formatter.plain_services(services))
+            for services, index_ranges in space.receiver.partition(at_addresses).items():
+                for index in chain.from_iterable(index_ranges):
+                    yield from self._endpoints_of(space.receiver.names[index], addresses, self._formatter.plain_services(services))
 
     def _endpoints_of(self, receiver: str, ranges: Sequence[range], services: tuple[str, ...]) -> Iterator[NamedEndpoint]:
+        """Yield the named destinations for one receiver. A label includes the address unless the name already implies it.
+
+        Args:
+            receiver: The UUID of a port or router, or OUTSIDE.
+            ranges: The target addresses at which the receiver is reached, as ranges of integers.
+        """
         if receiver == OUTSIDE:
             yield NamedEndpoint.of_addresses(self._formatter.addresses(self._space.server, ranges, self._outside_servers), services)
             return

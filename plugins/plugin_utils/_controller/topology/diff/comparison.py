@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections in which two versions of a cloud differ. Whole sets are subtracted for each sender, so no pair of VMs is visited."""
+"""Compute the connections that differ between two snapshots of a cloud.
+
+Whole sets of connections are subtracted for each sender, which avoids visiting every pair of VMs.
+"""
 
 from __future__ import annotations
 
@@ -26,14 +29,16 @@ from .witness import Sender, WitnessSimulator, explain_unknown
 
 
 class Changes(Struct, frozen=True):
-    """All that differs between two topologies.
+    """The result of comparing two topologies.
 
-    changes        lost ones first
-    contradicted   examples that differ by the sets and not by the simulator, which is an error of this collection
-    came, went     names of the VMs that run on one side only
-    stranded       by the name of a host whose agent has died since, its VMs
-    not_simulated  the number of senders with connections that are unknown on either side
-    unaddressed    the number of running VMs without a known IPv4 address
+    Attributes:
+        changes: The changed connections, with losses first.
+        contradicted: Example connections that differ in the symbolic sets but not in the simulator, which is a bug in this collection.
+        came: The names of the VMs that run only in the later topology.
+        went: The names of the VMs that run only in the earlier topology, except stranded VMs.
+        stranded: The VMs that are no longer active and whose host's agent has died, by host name.
+        not_simulated: The number of senders with connections that could not be computed in one topology or both.
+        unaddressed: The number of running VMs without a known IPv4 address.
     """
 
     changes: list[Change]
@@ -46,30 +51,40 @@ class Changes(Struct, frozen=True):
 
 
 def changes(earlier: Topology, later: Topology) -> Changes:
-    """Compare the connections of two topologies.
+    """Compare the connections that two topologies allow, and find the cause of each difference.
 
-    VMs that came or went are no change, unless the outside reaches a new one or a floating IP loses a service. Raises NotComputed.
+    A VM that appeared or disappeared does not count as a change, unless the outside can reach a new VM or a floating IP loses a service.
+
+    Raises:
+        NotComputed: The sets of connections could not be computed.
     """
     with header_space(earlier, later) as space:
         before, after = SymbolicCloud(earlier, space), SymbolicCloud(later, space)
         comparison = _Comparison(before, after)
-        found = sorted([*comparison.changes(), *filter_changes(before, after)], key=_order)
-    went = _by_failed_host(later, _only_in(before, after))
+        all_changes = sorted([*comparison.changes(), *filter_changes(before, after)], key=_display_order)
+    gone_by_host = _by_failed_host(later, _vms_only_in(before, after))
     return Changes(
-        changes=[change for change in found if change.cause.edit is not CONTRADICTED],
-        contradicted=[change.cause.example for change in found if change.cause.edit is CONTRADICTED],
-        came=sorted({vm.name for vm in _only_in(after, before)}),
-        went=sorted({vm.name for vm in went.pop("", ())}),
-        stranded=went,
+        changes=[change for change in all_changes if change.cause.edit is not CONTRADICTED],
+        contradicted=[change.cause.example for change in all_changes if change.cause.edit is CONTRADICTED],
+        came=sorted({vm.name for vm in _vms_only_in(after, before)}),
+        went=sorted({vm.name for vm in gone_by_host.pop("", ())}),
+        stranded=gone_by_host,
         not_simulated=comparison.not_simulated,
         unaddressed=len({*before.vms.unaddressed, *after.vms.unaddressed}),
     )
 
 
 class _Differences:
-    """What passes in one snapshot, and on fewer paths in the other: all that is lost, or all that is gained."""
+    """An accumulator for either all lost or all gained connections."""
 
     def __init__(self, kind: Kind, passing: SymbolicCloud, failing: SymbolicCloud, describer: Describer) -> None:
+        """Work out which connections to ignore because their receiver exists in only one snapshot.
+
+        Args:
+            kind: "lost" or "gained".
+            passing: The snapshot in which the connections pass: the earlier for losses, and the later for gains.
+            failing: The snapshot in which they fail on some or all paths.
+        """
         self._kind = kind
         self._space = passing.space
         self._simulator = WitnessSimulator(passing, failing, passing_is_later=kind == "gained")
@@ -82,29 +97,38 @@ class _Differences:
         for port in passing.topology.router_ports:
             if port.address and port.id in new_or_gone:
                 self._absent |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
+        # A new VM that the outside can reach does count.
         self._absent_for_outside = self._absent - receiver.within(frozenset(vms)) if kind == "gained" else self._absent
         moved = _moved_floating_ips(passing.topology, failing.topology) if kind == "lost" else frozenset()
-        self._taken_over = self._space.server.within(moved)
-        # Senders by their difference: of those that fail on all paths, and on some.
-        self._entirely: dict[Connections, list[Sender]] = defaultdict(list)
-        self._partly: dict[Connections, list[Sender]] = defaultdict(list)
+        self._to_moved_floating_ips = self._space.server.within(moved)
+        # Senders are grouped by their failing connections, so that equal sets are explained together.
+        self._failing_on_all_paths: dict[Connections, list[Sender]] = defaultdict(list)
+        self._failing_on_some_paths: dict[Connections, list[Sender]] = defaultdict(list)
 
     def add(self, sender: Sender, better: Connections, worse: Connections) -> None:
-        """Note what a sender has in `better` and lacks in `worse`, on all paths or on some. Both are labelled sets."""
+        """Record a sender's connections that work in one snapshot, but fail on all paths or on some paths in the other.
+
+        Paths differ by random choices, such as the uplink or pool member. A total failure is ignored if the receiver does not exist.
+
+        Args:
+            better: The working connections in the passing snapshot, labelled with their receivers.
+            worse: The same for the failing snapshot.
+        """
         space = self._space
         absent = self._absent if sender.passing else self._absent_for_outside
-        to_anybody = space.receiver.forget(worse)
-        # A floating IP outlives its VM, so it has lost what the next VM does not answer.
-        absent -= self._taken_over - space.possibly(to_anybody)
-        # `better` keeps its chance variables, so that an example can name the port that SNAT must pick.
-        entirely = better - space.possibly(worse) - absent
-        was_certain = space.certainly(space.receiver.forget(better))
-        partly = ((better - to_anybody) & was_certain & space.possibly(to_anybody)) - entirely
-        self._entirely[entirely].append(sender)
-        self._partly[partly].append(sender)
+        worse_to_any_receiver = space.receiver.forget(worse)
+        # A floating IP outlives its VM, so a service that its new VM does not answer does count as lost.
+        absent -= self._to_moved_floating_ips - space.possibly(worse_to_any_receiver)
+        # `better` keeps its random choices, so that an example can name the port that SNAT must pick.
+        always_failing = better - space.possibly(worse) - absent
+        better_on_all_paths = space.certainly(space.receiver.forget(better))
+        sometimes_failing = ((better - worse_to_any_receiver) & better_on_all_paths & space.possibly(worse_to_any_receiver)) - always_failing
+        self._failing_on_all_paths[always_failing].append(sender)
+        self._failing_on_some_paths[sometimes_failing].append(sender)
 
     def changes(self) -> Iterator[Change]:
-        for differences, on_some_paths in ((self._entirely, False), (self._partly, True)):
+        """Find the causes of the recorded differences and yield them as changes, total failures before failures on some paths."""
+        for differences, on_some_paths in ((self._failing_on_all_paths, False), (self._failing_on_some_paths, True)):
             attribution = Attribution(self._simulator)
             classes = tracked(differences.items(), "explaining the differences")
             parts = (part for difference, senders in classes for part in attribution.parts(difference, senders))
@@ -112,6 +136,8 @@ class _Differences:
 
 
 class _Comparison:
+    """A comparison of the IPv4 connections of two snapshots, sender by sender."""
+
     def __init__(self, before: SymbolicCloud, after: SymbolicCloud) -> None:
         self._before = before
         self._after = after
@@ -120,30 +146,44 @@ class _Comparison:
         self._lost = _Differences("lost", before, after, Describer(before, after))
         self._gained = _Differences("gained", after, before, self._describer)
         self._newly_unknown: dict[str, dict[RunningVm | None, Connections]] = defaultdict(dict)
-        self._vacated = frozenset(vm.address for vm in _only_in(before, after))
+        self._vacated_addresses = frozenset(vm.address for vm in _vms_only_in(before, after))
         self.not_simulated = 0
 
     def changes(self) -> list[Change]:
+        """Return the lost, gained and newly unknown connections of the outside and of each VM that runs in both snapshots."""
         for old, new in tracked([(None, None), *_common_vms(self._before, self._after)], "comparing the connections of VMs"):
             self._compare(old, new)
         return [*self._lost.changes(), *self._gained.changes(), *self._unknown_changes()]
 
     def _compare(self, old: RunningVm | None, new: RunningVm | None) -> None:
-        """Record what one sender has lost and gained. old, new: the VM in each version; both None for the outside."""
+        """Record the connections that one sender has lost and gained, ignoring any that either snapshot cannot compute.
+
+        Args:
+            old: The sending VM in the earlier snapshot, or None for the outside.
+            new: The same sender in the later snapshot.
+        """
         space = self._space
         old_reach, new_reach = self._before.reach(old), self._after.reach(new)
-        unknown = self._note_unknown(new, old_reach, new_reach)
-        before, after = self._passing(old_reach), self._passing(new_reach)
+        unknown = self._record_unknown(new, old_reach, new_reach)
+        before, after = self._working_connections(old_reach), self._working_connections(new_reach)
         if before == after:
             return
-        # The sets are large and what differs is small, so all further steps get only that.
+        # The sets are large and their difference is small, so narrow them to the difference first.
         differing = (space.possibly(space.receiver.forget(before ^ after)) - unknown) & space.valid
-        before, after = self._without_own_networks(old, before & differing), self._without_own_networks(old, after & differing)
+        before = self._without_own_networks(old, before & differing)
+        after = self._without_own_networks(old, after & differing)
         self._lost.add(Sender(old, new), before, after)
         self._gained.add(Sender(new, old), after, before)
 
     def _without_own_networks(self, sender: RunningVm | None, labelled: Connections) -> Connections:
-        """Leave out the outside addresses that a tenant's own subnets hide in either version. Nobody would call that a loss."""
+        """Remove connections to or from outside addresses that overlap the tenant's own subnets in either snapshot.
+
+        A new private subnet hides the same addresses outside the cloud, but nobody would call that a loss.
+
+        Args:
+            sender: The sending VM, whose subnets apply. None is the outside, in which case each receiver's subnets apply.
+            labelled: The connections to filter, labelled with their receivers.
+        """
         space = self._space
         if sender:
             return labelled & (self._outside_for(sender.port_id, space.server) | ~space.receiver.equal_to(OUTSIDE))
@@ -154,31 +194,46 @@ class _Comparison:
         return labelled & space.union(clients & space.receiver.within(frozenset(uuids)) for clients, uuids in receivers_by_clients.items())
 
     def _outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
+        """Return the connections whose client or server address (`variable`) is external in both snapshots.
+
+        Args:
+            receiver: The UUID of a port or router. The private subnets of its own routers do not count as external.
+        """
         return self._before.outside_for(receiver, variable) & self._after.outside_for(receiver, variable)
 
-    def _passing(self, reach: SenderReachability) -> Connections:
-        """The connections that work, labelled with their receiver: they are answered, or they arrive and expect no reply."""
+    def _working_connections(self, reach: SenderReachability) -> Connections:
+        """Return a sender's connections that are answered, or that arrive and expect no reply, labelled with their receivers."""
         return reach.labelled(Disposition.ANSWERED) | reach.labelled(Disposition.ARRIVED, self._space.one_way)
 
-    def _note_unknown(self, sender: RunningVm | None, old_reach: SenderReachability, new_reach: SenderReachability) -> Connections:
-        """Note the connections that have become unknown. Returns all that are unknown in either version."""
+    def _record_unknown(self, sender: RunningVm | None, old_reach: SenderReachability, new_reach: SenderReachability) -> Connections:
+        """Record, by reason, a sender's connections that could be computed in the earlier snapshot but not in the later.
+
+        Returns:
+            All of the sender's connections that cannot be computed in one snapshot or both.
+        """
         before = self._space.union(self._before.unknown(old_reach).values())
         by_reason = self._after.unknown(new_reach)
         for reason, connections in by_reason.items():
-            if newly := connections - before - self._with_vacated_address(sender, reason):
-                self._newly_unknown[reason][sender] = newly
-        self.not_simulated += bool(before or by_reason)
+            if newly_unknown := connections - before - self._with_vacated_address(sender, reason):
+                self._newly_unknown[reason][sender] = newly_unknown
+        if before or by_reason:
+            self.not_simulated += 1
         return self._space.union([before, *by_reason.values()])
 
     def _with_vacated_address(self, sender: RunningVm | None, reason: str) -> Connections:
-        """The connections that are unknown only because a VM went. Without Neutron, any unused address has an unknown owner."""
+        """Return the connections that cannot be computed only because they use the address of a VM that has disappeared.
+
+        Without Neutron, it is unknown who answers ARP for an unused address. For any other `reason`, the set is empty. The client address
+        only matters if the sender is the outside (None).
+        """
         space = self._space
         if reason != UNKNOWN_ARP_ANSWER:
             return space.nothing
-        as_client = space.nothing if sender else space.client.within(self._vacated)
-        return space.server.within(self._vacated) | as_client
+        as_client = space.nothing if sender else space.client.within(self._vacated_addresses)
+        return space.server.within(self._vacated_addresses) | as_client
 
     def _unknown_changes(self) -> Iterator[Change]:
+        """Yield one Change for each reason why connections can no longer be computed, with an example from the first sender."""
         for reason, by_sender in self._newly_unknown.items():
             (sender, connections), *_others = by_sender.items()
             cause = explain_unknown(self._before, self._after, sender, self._space.example(connections), reason)
@@ -186,7 +241,10 @@ class _Comparison:
 
 
 def _common_vms(before: SymbolicCloud, after: SymbolicCloud) -> Iterator[tuple[RunningVm, RunningVm]]:
-    """The old and new guest for each VM that runs in both versions. An address that is gone is paired with the port's first."""
+    """Yield (earlier entry, later entry) for each address of each VM that runs in both snapshots.
+
+    If the port no longer has the address, the earlier entry is paired with the port's first address.
+    """
     for old in before.vms.running:
         successors = after.vms.by_port.get(old.port_id)
         if successors:
@@ -194,14 +252,15 @@ def _common_vms(before: SymbolicCloud, after: SymbolicCloud) -> Iterator[tuple[R
 
 
 def _moved_floating_ips(earlier: Topology, later: Topology) -> frozenset[str]:
+    """Return the floating IP addresses that are associated in both topologies, but with different ports."""
     old, new = earlier.neutron.associated_floating_ips, later.neutron.associated_floating_ips
     return frozenset(address for address in old.keys() & new.keys() if old[address].port_id != new[address].port_id)
 
 
-def _only_in(own: SymbolicCloud, other: SymbolicCloud) -> list[RunningVm]:
-    """The guests that run only in `own`. A port that could not be decoded in `other` may well be running there."""
-    elsewhere = other.vms.by_port.keys() | other.topology.ports.malformed
-    return [vm for vm in own.vms.running if vm.port_id not in elsewhere]
+def _vms_only_in(cloud: SymbolicCloud, other: SymbolicCloud) -> list[RunningVm]:
+    """Return the VMs that run in `cloud` but not in `other`. A port that could not be decoded in `other` is assumed to be running."""
+    ports_in_other = other.vms.by_port.keys() | other.topology.ports.malformed
+    return [vm for vm in cloud.vms.running if vm.port_id not in ports_in_other]
 
 
 def _by_failed_host(topology: Topology, vms: list[RunningVm]) -> dict[str, list[NamedEndpoint]]:
@@ -215,8 +274,8 @@ def _by_failed_host(topology: Topology, vms: list[RunningVm]) -> dict[str, list[
     return dict(sorted(by_host.items()))
 
 
-def _order(change: Change) -> tuple[object, ...]:
-    """Sort key: by kind, then changes from the outside first, then the most pairs first."""
+def _display_order(change: Change) -> tuple[object, ...]:
+    """Return a key that sorts changes by kind, then with changes from the outside first, then with the most endpoint pairs first."""
     pairs = len(change.sources) * len(change.destinations)
     is_from_vm = bool(change.sources[0].id)
     return get_args(Kind).index(change.kind), is_from_vm, -pairs, change.cause.edit.text, min(change.destinations)

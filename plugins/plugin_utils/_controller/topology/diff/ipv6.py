@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What changed for IPv6. MidoNet does not route it, so only the filters of the VMs' ports are compared."""
+"""Compare the IPv6 connections of two snapshots. MidoNet does not route IPv6, so only the filters of VM ports are compared."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _GLOBAL_UNICAST = Prefix("2000::/3")
 
 
 class _Filter(Struct, frozen=True, order=True):
-    """One direction of one IPv6 address of a VM. is_inbound: from the VM into its network."""
+    """A VM's port filter, for one IPv6 address and one direction. Inbound means from the VM into its network."""
 
     port_id: str
     mac: str
@@ -39,82 +39,101 @@ class _Filter(Struct, frozen=True, order=True):
     is_inbound: bool
 
     def packet(self, remote: str, service: Service) -> Packet:
+        """Build the first packet of a connection between the VM and the address `remote`, in this filter's direction."""
         if self.is_inbound:
             return replace(first_packet(self.mac, REMOTE_MAC, self.address, remote, service), ether_type=IPV6)
         return replace(first_packet(REMOTE_MAC, self.mac, remote, self.address, service), ether_type=IPV6)
 
 
 class _Difference(Struct, frozen=True):
+    """The connections through one filter that changed in the same way for the same cause."""
+
     kind: Kind
     cause: Cause
     connections: Connections
 
 
 def filter_changes(before: SymbolicCloud, after: SymbolicCloud) -> list[Change]:
-    """The changes in the filters of ports, for the IPv6 addresses that VMs have in both versions."""
+    """Return the changes in the IPv6 traffic that port filters allow, for the addresses that running VMs have in both snapshots."""
     return _FilterComparison(before, after).changes()
 
 
 class _FilterComparison:
+    """A comparison of the IPv6 port filters that two snapshots have in common."""
+
     def __init__(self, before: SymbolicCloud, after: SymbolicCloud) -> None:
         self._before = before
         self._after = after
         self._space = space = before.space
         self._formatter = SetFormatter(space)
-        old, new = set(_filters(before)), set(_filters(after))
+        old, new = set(_ipv6_filters(before)), set(_ipv6_filters(after))
         self._filters = sorted(old & new)
-        self._by_network = group_by((one for one in self._filters if one.is_inbound), self._network_of)
-        came_or_went = frozenset(_addresses(before) ^ _addresses(after))
+        self._by_network = group_by((vm_filter for vm_filter in self._filters if vm_filter.is_inbound), self._network_of)
+        # Connections with an address that exists in only one snapshot do not count as a change.
+        came_or_went = frozenset(_ipv6_addresses(before) ^ _ipv6_addresses(after))
         self._remotes = ~space.remote_ipv6.within(came_or_went)
         subnets = (subnet.prefix for subnet in after.topology.neutron.subnets.values())
-        inside = frozenset(filter(ip.is_ipv6, subnets)) | _addresses(after)
+        inside = frozenset(filter(ip.is_ipv6, subnets)) | _ipv6_addresses(after)
         self._outside = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
     def changes(self) -> list[Change]:
-        """Filters with the same difference for the same reason are one change."""
+        """Compare all filters, and return one Change for each group of filters with the same direction, difference and cause."""
         classes: dict[tuple[object, ...], list[tuple[_Filter, _Difference]]] = defaultdict(list)
-        for one in tracked(self._filters, "comparing the filters for IPv6"):
-            for difference in self._differences(one):
-                classes[one.is_inbound, difference.kind, difference.cause.edit.text, difference.connections].append((one, difference))
-        return [self._change([one for one, _difference in members], members[0][1]) for members in classes.values()]
+        for vm_filter in tracked(self._filters, "comparing the filters for IPv6"):
+            for difference in self._differences(vm_filter):
+                key = (vm_filter.is_inbound, difference.kind, difference.cause.edit.text, difference.connections)
+                classes[key].append((vm_filter, difference))
+        changes = []
+        for members in classes.values():
+            _first_filter, shared_difference = members[0]
+            changes.append(self._describe([vm_filter for vm_filter, _difference in members], shared_difference))
+        return changes
 
-    def _differences(self, one: _Filter) -> Iterator[_Difference]:
+    def _differences(self, vm_filter: _Filter) -> Iterator[_Difference]:
+        """Yield the connections through one filter that can no longer be computed, then the lost and the gained connections."""
         space = self._space
         space.collect_garbage()
-        was_passing, was_unknown = self._run(self._before, one)
-        is_passing, is_unknown = self._run(self._after, one)
-        known = (space.valid & self._remotes) - space.union(was_unknown.values())
-        for reason, connections in is_unknown.items():
-            if connections & known:
-                yield _Difference("unknown", Cause(Edit("", reason), ""), connections & known)
-            known -= connections
+        old_passing, old_unknown = self._evaluate_filter(self._before, vm_filter)
+        new_passing, new_unknown = self._evaluate_filter(self._after, vm_filter)
+        comparable = (space.valid & self._remotes) - space.union(old_unknown.values())
+        for reason, connections in new_unknown.items():
+            if connections & comparable:
+                yield _Difference("unknown", Cause(Edit("", reason), ""), connections & comparable)
+            comparable -= connections
         versions = Versions(self._before.topology, self._after.topology, own_is_later=False)
-        yield from self._explain("lost", versions, one, (was_passing - is_passing) & known)
-        yield from self._explain("gained", versions.swapped(), one, (is_passing - was_passing) & known)
+        yield from self._split_by_cause("lost", versions, vm_filter, (old_passing - new_passing) & comparable)
+        yield from self._split_by_cause("gained", versions.swapped(), vm_filter, (new_passing - old_passing) & comparable)
 
-    def _run(self, cloud: SymbolicCloud, one: _Filter) -> tuple[Connections, dict[str, Connections]]:
-        """What passes, and what is unknown by reason."""
-        result = cloud.engine.port_filter(cloud.topology.ports[one.port_id], one.is_inbound, one.address, one.mac)
+    def _evaluate_filter(self, cloud: SymbolicCloud, vm_filter: _Filter) -> tuple[Connections, dict[str, Connections]]:
+        """Return (the connections that pass a filter in one snapshot, {reason: connections that could not be computed})."""
+        result = cloud.engine.port_filter(cloud.topology.ports[vm_filter.port_id], vm_filter.is_inbound, vm_filter.address, vm_filter.mac)
         return self._space.union(flow.connections for flow in result.passed), result.unknown
 
-    def _explain(self, kind: Kind, versions: Versions, one: _Filter, rest: Connections) -> Iterator[_Difference]:
-        """Split the connections in `rest` by cause: find the edit behind one example, take all that it can affect, and repeat."""
-        space, variable = self._space, self._space.remote_ipv6
-        while rest:
-            service = space.example(rest).service
-            remote = variable.text(variable.lowest(rest & space.of_service(service)))
-            packet = one.packet(remote, service)
-            found = _examine(versions, one, packet)
-            part = rest & headers_in_scope(space, found, variable.equal_to(remote) & space.of_service(service), [variable])
-            yield _Difference(kind, Cause(found.edit, f"{service} from {packet.source} to {packet.destination}"), part)
-            rest -= part
+    def _split_by_cause(self, kind: Kind, versions: Versions, vm_filter: _Filter, remaining: Connections) -> Iterator[_Difference]:
+        """Split a filter's changed connections by cause.
 
-    def _change(self, filters: list[_Filter], difference: _Difference) -> Change:
-        """Describe a difference that these filters share. Their VMs are the local end, and the addresses in the set the remote one."""
+        Each iteration simulates one example to find its edit, and attributes to that edit all remaining connections that it can affect.
+        """
+        space, variable = self._space, self._space.remote_ipv6
+        while remaining:
+            service = space.example(remaining).service
+            remote = variable.text(variable.lowest(remaining & space.of_service(service)))
+            packet = vm_filter.packet(remote, service)
+            located = _find_filter_edit(versions, vm_filter, packet)
+            part = remaining & headers_in_scope(space, located, variable.equal_to(remote) & space.of_service(service), [variable])
+            yield _Difference(kind, Cause(located.edit, f"{service} from {packet.source} to {packet.destination}"), part)
+            remaining -= part
+
+    def _describe(self, filters: list[_Filter], difference: _Difference) -> Change:
+        """Build the Change for a difference that several filters of the same direction share.
+
+        The filters' VMs are the local end. The remote end is shown as neighbouring VMs where possible, and otherwise as addresses.
+        Fragments are left out unless only they changed. New access to the VMs from outside the cloud has the kind "opened".
+        """
         space = self._space
         connections = (difference.connections & space.unfragmented) or difference.connections
         services = self._formatter.plain_services(space.remote_ipv6.forget(connections))
-        local = [self._endpoint(one.port_id, one.address) for one in filters]
+        local = [self._endpoint(vm_filter.port_id, vm_filter.address) for vm_filter in filters]
         classes = space.remote_ipv6.partition(connections)
         networks = (addresses for ranges in classes.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges))
         neighbours = self._neighbours(filters, connections)
@@ -128,30 +147,42 @@ class _FilterComparison:
         return Change(kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1)
 
     def _neighbours(self, filters: list[_Filter], connections: Connections) -> list[NamedEndpoint]:
-        """The VMs on the filters' networks that are at the far end. A single VM is not its own neighbour."""
-        ports = {one.port_id for one in filters}
-        candidates = (one for network in dict.fromkeys(map(self._network_of, filters)) for one in self._by_network[network])
-        concerned = (one for one in candidates if connections & self._space.remote_ipv6.equal_to(one.address))
-        return [self._endpoint(one.port_id, one.address) for one in concerned if ports != {one.port_id}]
+        """Return the VMs on the filters' networks that are at the remote end of `connections`.
 
-    def _network_of(self, one: _Filter) -> str:
-        return self._after.topology.ports[one.port_id].device_id
+        If all filters belong to one port, that port is left out: a VM is not its own neighbour.
+        """
+        ports = {vm_filter.port_id for vm_filter in filters}
+        neighbours = []
+        for network in dict.fromkeys(map(self._network_of, filters)):
+            for candidate in self._by_network[network]:
+                is_remote_end = bool(connections & self._space.remote_ipv6.equal_to(candidate.address))
+                if is_remote_end and ports != {candidate.port_id}:
+                    neighbours.append(self._endpoint(candidate.port_id, candidate.address))
+        return neighbours
+
+    def _network_of(self, vm_filter: _Filter) -> str:
+        return self._after.topology.ports[vm_filter.port_id].device_id
 
     def _endpoint(self, port_id: str, address: str) -> NamedEndpoint:
         name = names.port(self._after.topology, port_id).name
         return NamedEndpoint(name, port_id, Addresses((address,)), f"{name} at {address}")
 
 
-def _examine(versions: Versions, one: _Filter, packet: Packet) -> LocatedEdit:
-    passing = filter_outcome(versions.own, versions.own.ports[one.port_id], packet, one.is_inbound)
-    failing = filter_outcome(versions.other, versions.other.ports[one.port_id], packet, one.is_inbound)
+def _find_filter_edit(versions: Versions, vm_filter: _Filter, packet: Packet) -> LocatedEdit:
+    """Find the edit that makes a packet pass a port filter in `versions.own` and be dropped in `versions.other`.
+
+    The edit is CONTRADICTED if the simulator does not confirm the difference, and a generic one if no changed object is found.
+    """
+    passing = filter_outcome(versions.own, versions.own.ports[vm_filter.port_id], packet, vm_filter.is_inbound)
+    failing = filter_outcome(versions.other, versions.other.ports[vm_filter.port_id], packet, vm_filter.is_inbound)
     if (passing.disposition, failing.disposition) != (Disposition.DELIVERED, Disposition.DROPPED):
         return LocatedEdit(CONTRADICTED)
-    unexplained = Edit(one.port_id, f"the filter of {names.port(versions.later, one.port_id)} has changed")
+    unexplained = Edit(vm_filter.port_id, f"the filter of {names.port(versions.later, vm_filter.port_id)} has changed")
     return find_edit(versions, [passing], [failing]) or LocatedEdit(unexplained)
 
 
-def _filters(cloud: SymbolicCloud) -> Iterator[_Filter]:
+def _ipv6_filters(cloud: SymbolicCloud) -> Iterator[_Filter]:
+    """Yield an inbound and an outbound filter for each IPv6 address of each running VM."""
     for port in cloud.topology.neutron.ports.values():
         if port.mac and port.id in cloud.vms.by_port:
             for address in filter(ip.is_ipv6, port.addresses or ()):
@@ -159,5 +190,6 @@ def _filters(cloud: SymbolicCloud) -> Iterator[_Filter]:
                 yield _Filter(port.id, port.mac, address, is_inbound=False)
 
 
-def _addresses(cloud: SymbolicCloud) -> set[str]:
+def _ipv6_addresses(cloud: SymbolicCloud) -> set[str]:
+    """Return the IPv6 addresses of all Neutron ports."""
     return {address for port in cloud.topology.neutron.ports.values() for address in filter(ip.is_ipv6, port.addresses or ())}

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One connection of a difference, walked by the simulator in both versions. Sets decide what changed; this tells why."""
+"""Simulate one example of the changed connections, the witness, in both snapshots.
+
+The symbolic sets show which connections changed. Simulating a witness shows why.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +25,19 @@ from .edits.neutron import floating_ip_updates
 
 
 class Sender(Struct, frozen=True):
-    """A guest in the version in which its connections pass, and in that in which they fail. Both are None for the outside."""
+    """A sending VM in the snapshot where its connections pass, and in the snapshot where they fail. Both are None for the outside."""
 
     passing: RunningVm | None
     failing: RunningVm | None
 
 
 class Witness(Struct, frozen=True):
-    """One connection that stands for a set. receiver: a UUID, or OUTSIDE. connection: the example as a labelled set."""
+    """An example connection that represents a set of changed connections.
+
+    Attributes:
+        receiver: The UUID of the receiving port or router, or OUTSIDE.
+        connection: The example as a set, labelled with its receiver.
+    """
 
     example: Example
     receiver: str
@@ -37,7 +45,13 @@ class Witness(Struct, frozen=True):
 
 
 class Cause(Struct, frozen=True):
-    """An edit with one connection that it changed. command: empty if trace cannot follow that."""
+    """An edit, with an example of a connection that it changed.
+
+    Attributes:
+        example: The connection in words, such as "tcp/22 from 10.0.0.5 to 10.0.1.7".
+        command: The command that traces the connection, or "" if it cannot be traced.
+        question: The connection as input for the simulator, if available.
+    """
 
     edit: Edit
     example: str
@@ -46,12 +60,13 @@ class Cause(Struct, frozen=True):
 
     @classmethod
     def shown_by(cls, edit: Edit, question: Question, example: Example) -> Cause:
+        """Build the Cause for an edit, with the description and trace command of a connection that demonstrates it."""
         connection = f"{question.service} from {question.source.address} to {example.server}"
         return cls(edit, connection, trace_command(question, example.snat_port), question)
 
 
 def pick_witness(space: Space, labelled: Connections) -> Witness:
-    """The most ordinary connection of a labelled set that is not empty."""
+    """Pick the most typical connection from a non-empty set of connections that are labelled with their receivers."""
     example = space.example(labelled)
     connection = space.client.equal_to(example.client) & space.server.equal_to(example.server) & space.of_service(example.service)
     receiver = space.receiver.names[space.receiver.lowest(labelled & connection)]
@@ -59,25 +74,31 @@ def pick_witness(space: Space, labelled: Connections) -> Witness:
 
 
 def _source(running_vm: RunningVm | None, example: Example) -> Endpoint:
+    """Return the sending endpoint: the VM, or the example's client address outside the cloud if there is no VM."""
     return running_vm.endpoint() if running_vm else outside(example.client)
 
 
 def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: RunningVm | None, example: Example, reason: str) -> Cause:
-    """The reason for which a connection is no longer computed, with any edit on its path."""
+    """Build the Cause for a connection that can no longer be computed, naming the edit on its path if there is one.
+
+    Args:
+        sender: The sending VM, or None for the outside.
+        reason: Why the symbolic engine could not compute the connection.
+    """
     question = Question(_source(sender, example), address(example.server), example.service)
-    old, new = (worst(round_trips(side.topology, question, side.undecided, _assumptions(example))) for side in (before, after))
-    found = find_edit(Versions(before.topology, after.topology, own_is_later=False), old.outcomes, new.outcomes)
-    edit = Edit(found.edit.object_id, f"{found.edit.text}, and {reason}") if found else Edit("", reason)
+    old, new = (worst(round_trips(cloud.topology, question, cloud.undecided, _assumptions(example))) for cloud in (before, after))
+    located = find_edit(Versions(before.topology, after.topology, own_is_later=False), old.outcomes, new.outcomes)
+    edit = Edit(located.edit.object_id, f"{located.edit.text}, and {reason}") if located else Edit("", reason)
     return Cause.shown_by(edit, question, example)
 
 
 def _assumptions(example: Example) -> Assumptions:
-    """What the engine assumes."""
+    """Return the simulator settings that match the symbolic engine's assumptions for an example, so that their results agree."""
     return Assumptions(agent_metadata=False, snat_port=example.snat_port)
 
 
 class WitnessSimulator:
-    """Walks connections that pass in one snapshot, and fail in the other on some path or on all."""
+    """A simulator for connections that work in the snapshot `passing`, and fail on some or all paths in the snapshot `failing`."""
 
     def __init__(self, passing: SymbolicCloud, failing: SymbolicCloud, passing_is_later: bool) -> None:
         self.passing = passing
@@ -86,7 +107,13 @@ class WitnessSimulator:
         self._explainer = DropExplainer(failing.topology)
 
     def cause(self, edit: Edit, running_vm: RunningVm | None, witness: Witness) -> Cause:
-        """An edit with its example and trace command. A VIP is traced by address: a trace to one member fails if another is picked."""
+        """Build the Cause for an edit, with the witness as its example connection and trace command.
+
+        A load balancer's VIP is traced by address, because a trace to one pool member fails if another member is picked.
+
+        Args:
+            running_vm: The sender, or None for the outside.
+        """
         question = _question(self.passing, running_vm, witness)
         if witness.example.server in self._vip_addresses:
             question = replace(question, destination=address(witness.example.server))
@@ -94,26 +121,41 @@ class WitnessSimulator:
 
     @cached_property
     def _vip_addresses(self) -> set[str | None]:
+        """The addresses of all load balancer VIPs, and the floating IPs that lead to them."""
         topology = self.passing.topology
         fixed = {vip.address for vip in topology.vips.values()}
         return fixed | {floating.address for floating in topology.neutron.floating_ips.values() if floating.fixed_address in fixed}
 
     def examine(self, sender: Sender, witness: Witness) -> LocatedEdit | None:
-        """The edit that makes the difference; None if the simulator sees no difference."""
+        """Simulate an example connection in both snapshots, and find the edit that makes it fail in one.
+
+        An edit of the receiver itself is preferred to an edit on the path. If neither exists, the result only describes what blocks the
+        connection.
+
+        Returns:
+            The edit, or None if the simulator sees no difference.
+        """
         passed = [trip for trip in _simulate(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
         failed = [trip for trip in _simulate(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
-        if passed and sender.passing is None and not self.failing.topology.uplinks:  # there the simulator has nowhere to start
-            return next(map(LocatedEdit, presence_edits(self.versions, str(passed[0].outcomes[0].steps[0].port))), None)
+        if passed and sender.passing is None and not self.failing.topology.uplinks:
+            # Without an uplink, a packet from outside has nowhere to start. Look at the uplink that it used in the other snapshot.
+            uplink_id = str(passed[0].outcomes[0].steps[0].port)
+            edit = next(presence_edits(self.versions, uplink_id), None)
+            return LocatedEdit(edit) if edit else None
         if not passed or not failed:
             return None
-        # Port groups are on no path. But if both versions lack the same state, an edit on the path has made the reply depend on it.
+        # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
+        # But if both snapshots lack the same state, an edit on the path must have made the reply depend on that state.
         groups_differ = self.passing.undecided.flow_state.uninformed != self._explainer.flow_state.uninformed
-        on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
-        found = self._receiver_edit(witness) or self._path_edit(passed, on_path)
-        return found or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+        failed_on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
+        located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
+        return located or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
 
     def _receiver_edit(self, witness: Witness) -> LocatedEdit | None:
-        """The edit if the receiver itself came or went; it outranks edits on the path. If it went, prefer the edit of its floating IP."""
+        """Return an edit if the receiving port exists, is linked or is active in only one snapshot, otherwise None.
+
+        If the port has gone and the target address is a floating IP that was moved or disassociated, that edit is returned instead.
+        """
         port = self.passing.topology.ports.get(witness.receiver)
         if port is None:
             return None
@@ -124,41 +166,62 @@ class WitnessSimulator:
         return LocatedEdit(edit, segment) if edit else None
 
     def _path_edit(self, passed: Sequence[RoundTrip], failed: Sequence[RoundTrip]) -> LocatedEdit | None:
-        """The first edit on the paths. Round trips with the same uplink, route and pool member differ least, so they come first."""
+        """Compare successful round trips with failed ones, and return the first edit found on their paths, or None.
+
+        Pairs that use the same uplink, route and pool member differ least, so they are compared first.
+        """
         pairs = sorted(product(passed, failed), key=lambda pair: len(set(pair[0].conditions) ^ set(pair[1].conditions)))
-        return next(filter(None, (find_edit(self.versions, good.outcomes, bad.outcomes) for good, bad in pairs)), None)
+        for passed_trip, failed_trip in pairs:
+            located = find_edit(self.versions, passed_trip.outcomes, failed_trip.outcomes)
+            if located:
+                return located
+        return None
 
     def _blocker(self, question: Question, assumptions: Assumptions) -> Edit:
-        """The fallback if no object on the path differs: an Edit that only says what blocks the connection."""
+        """Build a fallback Edit that only describes what blocks a connection, for when no object on its path has changed."""
         explanation = ask(self.failing.topology, question, assumptions, self._explainer).round_trip.explanation
         text = explanation.text if explanation else "somebody else answers"
         return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
 
 
 def _question(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> Question:
+    """Convert an example connection into the simulator's input. `running_vm` is the sender, or None for the outside."""
     return Question(_source(running_vm, witness.example), _destination(cloud, witness), witness.example.service)
 
 
 def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
+    """Return the endpoint that receives an example connection: the outside, a running VM, a router's address or another port.
+
+    For a VM with several addresses, the entry for the target address is preferred.
+    """
     target_address = witness.example.server
     if witness.receiver == OUTSIDE:
         return outside(target_address)
     vms = cloud.vms.by_port.get(witness.receiver)
     if vms:
         return next((candidate for candidate in vms if candidate.address == target_address), vms[0]).endpoint(target_address)
-    return address(target_address) if witness.receiver in cloud.topology.routers else vm(cloud.topology, witness.receiver, target_address)
+    if witness.receiver in cloud.topology.routers:
+        return address(target_address)
+    return vm(cloud.topology, witness.receiver, target_address)
 
 
 def _simulate(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> list[RoundTrip]:
-    """The round trips that could be simulated."""
+    """Simulate an example connection from a VM or the outside (None), and return the round trips whose result is known."""
     trips = round_trips(cloud.topology, _question(cloud, running_vm, witness), cloud.undecided, _assumptions(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 
 def _reaches(trip: RoundTrip, receiver: str) -> bool:
-    """Whether a round trip succeeds with this receiver. Somebody else may answer for a router's address."""
+    """Return whether a round trip succeeds and is answered by the expected receiver.
+
+    Success alone is not enough, because another device may answer for a router's address.
+
+    Args:
+        receiver: The UUID of a port or router, or OUTSIDE, which accepts any port.
+    """
     if trip.verdict is not Reachability.REACHES or trip.request is None:
         return False
     if trip.arrival:
         return receiver in (OUTSIDE, trip.arrival.port)
+    # The request did not leave by any port, so a virtual device answered it.
     return trip.request.terminations[0].device == receiver

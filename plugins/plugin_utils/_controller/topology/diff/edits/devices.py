@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How the ports, devices, routes, table entries, balancers and announcements that a packet used differ in the other version."""
+"""Compare the ports, devices, routes, table entries, load balancers and BGP announcements that a packet used in two snapshots."""
 
 from __future__ import annotations
 
@@ -17,25 +17,30 @@ from ...relations import subnet_of
 from . import neutron
 from .versions import Edit, Versions
 
-_Part = LoadBalancer | Pool | PoolMember | Vip
+_BalancerPart = LoadBalancer | Pool | PoolMember | Vip
 
 
 def presence_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
-    """The edit, if any, by which a port exists, is linked or is active in only one version."""
-    own, other = versions.own.ports[port_id], versions.other.ports.get(port_id)
-    name = _port_name(versions.own, own)
-    by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, own.peer_id)))
-    if other is None:
+    """Yield an edit if a port of `versions.own` is missing in the other snapshot, lacks its link there, or is active in only one.
+
+    The edit is attributed to Neutron if Neutron has the port or its peer in only one snapshot, or if a Neutron port became active.
+    """
+    port = versions.own.ports[port_id]
+    other_port = versions.other.ports.get(port_id)
+    name = _port_name(versions.own, port)
+    by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, port.peer_id)))
+    if other_port is None:
         yield Edit(port_id, f"{name} {versions.only_in_own}", by_neutron)
-    elif own.peer_id and own.peer_id != other.peer_id:
+    elif port.peer_id and port.peer_id != other_port.peer_id:
         yield Edit(port_id, f"the link of {name} {versions.only_in_own}", by_neutron)
-    elif own.is_active != other.is_active:
+    elif port.is_active != other_port.is_active:
         is_active = versions.later.ports[port_id].is_active
         was_started = is_active and port_id in versions.later.neutron.ports
-        yield Edit(port_id, f"{name} is {'now' if is_active else 'no longer'} active", was_started)
+        yield Edit(port_id, f"{name} is {'now' if is_active else 'no longer'} active", by_neutron=was_started)
 
 
 def port_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+    """Yield the changes to a port between two snapshots: its presence, port security, administrative state, filters and addresses."""
     yield from presence_edits(versions, port_id)
     old, new = versions.read(lambda topology: topology.ports.get(port_id))
     if old is None or new is None:
@@ -49,6 +54,7 @@ def port_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
 
 
 def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
+    """Yield the changes to a bridge or router between two snapshots: its existence, administrative state and filters."""
     name = names.device(versions.own, device_id)
     old, new = versions.read(lambda topology: topology.routers.get(device_id) or topology.bridges.get(device_id))
     if old and new:
@@ -59,10 +65,14 @@ def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
 
 
 def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
-    """The edits of a route and of its port. A route that both versions have is out of use while its port is down."""
+    """Yield the edits that explain why a route of `versions.own` is not used in the other snapshot.
+
+    Changes to the route's port come first, because even an unchanged route is out of use while its port is down. The route itself counts as
+    unchanged if only its UUID or its `learned` flag differs.
+    """
     others = [other for other in versions.other.routers.resolve(route.router_id).routes.known if other.destination == route.destination]
     if route.port_id and route.port_id in versions.own.ports:
-        yield from _state_edits(versions, route.port_id)
+        yield from _port_state_edits(versions, route.port_id)
     if any(replace(other, id=route.id, learned=route.learned) == route for other in others):
         return
     is_altered = route.id is not None and route.id in versions.other.routes_by_id
@@ -73,50 +83,72 @@ def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
 
 
 def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
-    """The edits of the ARP and MAC table entries by which a bridge delivers a packet. Raises NotRead."""
+    """Yield the changes to the ARP and MAC table entries that a bridge uses to deliver a packet.
+
+    Args:
+        next_hop: The IP address that is looked up in the ARP table. If it is a floating IP that has changed, that edit comes first.
+
+    Raises:
+        NotRead: A table was not read.
+    """
     network = names.device(versions.own, bridge_id)
     macs = versions.read(lambda topology: topology.bridges.resolve(bridge_id).mac_of_address(next_hop))
     if macs[0] != macs[1]:
         yield from neutron.floating_ip_updates(versions, next_hop)
-        by_neutron = macs == versions.read(lambda topology: _neutrons_mac(topology, bridge_id, next_hop))
-        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_entry_change(*macs)}", by_neutron, (next_hop,))
+        by_neutron = macs == versions.read(lambda topology: _mac_in_neutron(topology, bridge_id, next_hop))
+        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_describe_entry_change(*macs)}", by_neutron, (next_hop,))
     old, new = versions.read(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
-    is_routers = versions.own.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # found without the table
-    if old != new and not is_routers:
+    router_port = versions.own.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # router ports need no MAC entry
+    if old != new and not router_port:
         prefixes = (next_hop,) if packet.destination_mac in macs else ()
-        change = _entry_change(old, new and str(names.port(versions.later, new)))
+        new_port_name = str(names.port(versions.later, new)) if new else new
+        change = _describe_entry_change(old, new_port_name)
         yield Edit(bridge_id, f"the MAC entry for {packet.destination_mac} of {network} {change}", prefixes=prefixes)
 
 
 def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edit]:
-    """An edit if DHCP gives the VM with this address another gateway or other routes. Raises MalformedAddress."""
+    """Yield an edit if the gateway or routes that DHCP gives to the VM with this address differ between two snapshots.
 
-    def routes(topology: Topology) -> list[object]:
+    Raises:
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
+
+    def dhcp_settings(topology: Topology) -> list[object]:
+        """Return (prefix, gateway, host routes) for each of the bridge's subnets that contains the address."""
         subnets = topology.bridges.resolve(bridge_id).subnets.known
         return [(subnet.network, subnet.gateway, subnet.routes) for subnet in subnets if contains(subnet.network, address)]
 
-    if versions.differ(routes):
+    if versions.differ(dhcp_settings):
         by_neutron = versions.differ(lambda topology: subnet_of(topology, bridge_id, address))
         yield Edit(bridge_id, f"DHCP of {names.device(versions.own, bridge_id)} gives another gateway or other routes", by_neutron)
 
 
 def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterator[Edit]:
-    """The edits of the balancer, pool, VIPs and member that served a packet. packet: as it was sent to the member."""
+    """Yield the changes to the load balancer, pool, VIPs and pool member that served a packet in `versions.own`.
+
+    Args:
+        packet: The packet after load balancing, whose destination identifies the member.
+    """
     own, other = versions.own, versions.other
     for member in own.pool_members.values():
         is_picked = (member.address, member.port) == (packet.destination, packet.destination_port)
         if not is_picked or own.pool_routers.get(member.pool_id) != router_id:
             continue
         pool = own.pools[str(member.pool_id)]
-        yield from _part_edits(versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers)
-        yield from _part_edits(versions, pool, f"pool {pool.id}", pool, other.pools)
-        for vip in (vip for vip in own.vips.values() if vip.pool_id == pool.id):
-            yield from _part_edits(versions, pool, f"VIP {vip.address}:{vip.port}", vip, other.vips)
-        yield from _part_edits(versions, pool, f"member {member.address}:{member.port} of pool {pool.id}", member, other.pool_members)
+        yield from _balancer_part_edits(versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers)
+        yield from _balancer_part_edits(versions, pool, f"pool {pool.id}", pool, other.pools)
+        for vip in own.vips.values():
+            if vip.pool_id == pool.id:
+                yield from _balancer_part_edits(versions, pool, f"VIP {vip.address}:{vip.port}", vip, other.vips)
+        yield from _balancer_part_edits(versions, pool, f"member {member.address}:{member.port} of pool {pool.id}", member, other.pool_members)
 
 
 def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterator[Edit]:
-    """The prefixes with this address that an edge announces only in `versions.own`. Raises MalformedAddress."""
+    """Yield an edit for each prefix containing `address` that an edge router announces by BGP only in `versions.own`.
+
+    Raises:
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     if not Announcements(versions.other).is_missing(edge_id, address):
         return
     edge = names.device(versions.own, edge_id)
@@ -125,12 +157,14 @@ def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterat
             yield Edit(edge_id, f"{edge} {'now' if versions.own_is_later else 'no longer'} announces {prefix}", prefixes=(prefix,))
 
 
-def _state_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
-    is_enabled_in_one = versions.differ(lambda topology: port_id in topology.ports and topology.ports[port_id].admin_up)
-    return port_edits(versions, port_id) if is_enabled_in_one else presence_edits(versions, port_id)
+def _port_state_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+    """Return all edits of a port if its administrative state differs, otherwise only changes to its existence, link or activity."""
+    admin_state_differs = versions.differ(lambda topology: port_id in topology.ports and topology.ports[port_id].admin_up)
+    return port_edits(versions, port_id) if admin_state_differs else presence_edits(versions, port_id)
 
 
 def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port | Device) -> Iterator[Edit]:
+    """Yield an edit if a port or device was enabled or disabled, and one for each filter chain that was attached or detached."""
     if old.admin_up != new.admin_up:
         by_neutron = versions.read(lambda topology: neutron.is_enabled(topology, new.id)) == (old.admin_up, new.admin_up)
         yield Edit(new.id, f"{name} was {'enabled' if new.admin_up else 'disabled'}", by_neutron)
@@ -140,8 +174,17 @@ def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port 
         yield Edit(new.id, f"{name} is no longer filtered by {names.chain(versions.earlier, chain)}")
 
 
-def _part_edits(versions: Versions, pool: Pool, name: str, part: _Part, others: Mapping[str, _Part]) -> Iterator[Edit]:
-    """The edit of one object of a load balancer. A deleted one has no last writer, so its pool's is used."""
+def _balancer_part_edits(versions: Versions, pool: Pool, name: str, part: _BalancerPart, others: Mapping[str, _BalancerPart]) -> Iterator[Edit]:
+    """Yield an edit if a load balancer, pool, VIP or member is missing or different in the other snapshot.
+
+    A change of `status` is never attributed to Neutron.
+
+    Args:
+        pool: The related pool. A deleted object has no last writer, so the pool's writer is used instead.
+        name: The object's display name.
+        part: The object in `versions.own`.
+        others: The objects of the same type in `versions.other`, by UUID.
+    """
     other = others.get(part.id)
     if other == part:
         return
@@ -156,16 +199,19 @@ def _part_edits(versions: Versions, pool: Pool, name: str, part: _Part, others: 
 
 
 def _port_name(topology: Topology, port: Port) -> str:
+    """Return a port's display name, which for a router port includes the router."""
     name = names.port(topology, port.id)
     return f"{name} of {names.device(topology, port.device_id)}" if port.kind == "router" else str(name)
 
 
-def _neutrons_mac(topology: Topology, network_id: str, address: str) -> str | None:
+def _mac_in_neutron(topology: Topology, network_id: str, address: str) -> str | None:
+    """Return the MAC address of the Neutron port that has an IP address on a network, or None if no port has it."""
     ports = (port for port in topology.neutron.ports.values() if port.network_id == network_id)
     return next((port.mac for port in ports if address in (port.addresses or ())), None)
 
 
-def _entry_change(old: str | None, new: str | None) -> str:
+def _describe_entry_change(old: str | None, new: str | None) -> str:
+    """Describe how the value of an ARP or MAC table entry changed. None means that there is no entry."""
     if new is None:
         return "is gone"
     return "is new" if old is None else f"now leads to {new}"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether Neutron's objects account for a difference in MidoNet's, and what was then asked of Neutron.
+"""Find the change in Neutron, if any, that explains a change in MidoNet's objects.
 
 A chain's role comes from its name: OS_PORT_* chains filter a Neutron port, and OS_FW_* chains belong to a firewall.
 """
@@ -16,7 +16,12 @@ from .versions import Edit, Versions
 
 
 def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> Iterator[Edit]:
-    """The updates of a port, floating IP or router for which Neutron makes or deletes such a rule. prefixes: those in the rule."""
+    """Yield the updates of a Neutron port, floating IP or router gateway that would have created or deleted a MidoNet rule.
+
+    Args:
+        rule: A rule that only `versions.own` has.
+        prefixes: The addresses and networks that the rule matches or translates to.
+    """
     role, owner = versions.own.chain_owner(rule.chain_id)
     if role.startswith("OS_PORT_"):
         yield from _port_updates(versions, owner, rule)
@@ -30,18 +35,21 @@ def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> 
 
 
 def accounts_for_rule(versions: Versions, rule: Rule) -> bool:
-    """Whether a change to a Neutron firewall or security group explains a rule that the other version lacks."""
+    """Return whether a change to a Neutron firewall or security group explains a rule that only `versions.own` has.
+
+    Neutron's firewall objects are not read, so for a firewall it is enough that Neutron was the last to write the chain.
+    """
     role, owner = versions.own.chain_owner(rule.chain_id)
     if role.startswith("OS_FW_") or versions.own.chain_owner(rule.jump_chain)[0].startswith("OS_FW_"):
         return versions.was_written_by_neutron(rule.chain_id)
-    own_rules = security_groups.rules_of(versions.own, owner)
-    only_own = {own.id for own in own_rules} - versions.other.neutron.security_group_rules.keys()
-    # A rule for ports has a twin for later fragments, with a UUID of its own.
-    return bool(only_own) if rule.condition.fragments == "nonheader" else rule.id in only_own
+    group_rules = security_groups.rules_of(versions.own, owner)
+    unshared_rule_ids = {group_rule.id for group_rule in group_rules} - versions.other.neutron.security_group_rules.keys()
+    # A rule that matches on ports has a companion for non-first fragments, whose UUID Neutron does not know.
+    return bool(unshared_rule_ids) if rule.condition.fragments == "nonheader" else rule.id in unshared_rule_ids
 
 
 def accounts_for_route(versions: Versions, route: Route) -> bool:
-    """Whether it is an extra route, or belongs to an interface, that only one version of Neutron has."""
+    """Return whether Neutron explains a changed route: it has the route's interface, or this extra route, in only one snapshot."""
     port = versions.own.ports.get(route.port_id or "")
     if port and versions.differ(lambda topology: port.peer_id in topology.neutron.ports):
         return True
@@ -49,26 +57,30 @@ def accounts_for_route(versions: Versions, route: Route) -> bool:
 
 
 def accounts_for_address(topology: Topology, group: str, address: str) -> bool:
-    """Whether an address in a security group's list belongs to a member, or was left there by a deleted port."""
+    """Return whether an address in a security group's address list belongs to a member, or was left behind by a deleted port."""
     return address in topology.neutron.addresses_by_group.get(group, ()) or address in topology.leftover_addresses.get(group, ())
 
 
 def is_enabled(topology: Topology, object_id: str | None) -> bool | None:
-    """Of Neutron's port, network or router; None if it has none with this UUID."""
+    """Return the administrative state of the Neutron port, network or router with this UUID, or None if there is none."""
     catalogs = (topology.neutron.ports, topology.neutron.networks, topology.neutron.routers)
-    return next((catalog[object_id].admin_up for catalog in catalogs if object_id and object_id in catalog), None)
+    for catalog in catalogs:
+        if object_id and object_id in catalog:
+            return catalog[object_id].admin_up
+    return None
 
 
 def floating_ip_updates(versions: Versions, address: str) -> Iterator[Edit]:
-    """An edit if the address is a floating IP that was associated, moved or disassociated."""
+    """Yield an edit if the address is a floating IP that was associated, moved or disassociated between two snapshots."""
     old, new = versions.read(lambda topology: topology.neutron.associated_floating_ips.get(address))
     if new and new != old:
-        yield Edit(new.id, f"floating IP {address} now belongs to {names.port(versions.later, str(new.port_id))}", True, (address,))
+        yield Edit(new.id, f"floating IP {address} now belongs to {names.port(versions.later, str(new.port_id))}", by_neutron=True, prefixes=(address,))
     elif old and not new:
-        yield Edit(old.id, f"floating IP {address} was taken from {names.port(versions.earlier, str(old.port_id))}", True, (address,))
+        yield Edit(old.id, f"floating IP {address} was taken from {names.port(versions.earlier, str(old.port_id))}", by_neutron=True, prefixes=(address,))
 
 
 def port_security_updates(versions: Versions, port_id: str) -> Iterator[Edit]:
+    """Yield an edit if port security was switched on or off for a Neutron port between two snapshots."""
     old, new = versions.read(lambda topology: topology.neutron.ports.get(port_id))
     if old and new and old.port_security != new.port_security:
         text = f"port security of {names.port(versions.later, port_id)} was switched {'on' if new.port_security else 'off'}"
@@ -76,21 +88,26 @@ def port_security_updates(versions: Versions, port_id: str) -> Iterator[Edit]:
 
 
 def _port_updates(versions: Versions, port_id: str, rule: Rule) -> Iterator[Edit]:
+    """Yield the updates of a Neutron port that explain why its filters have `rule` only in `versions.own`.
+
+    The candidates are a change of port security, of the security group that the rule jumps to, or of the source address that it matches.
+    """
     yield from port_security_updates(versions, port_id)
-    own, other = versions.own.neutron.ports.get(port_id), versions.other.neutron.ports.get(port_id)
-    if own is None or other is None:
+    port, other_port = versions.own.neutron.ports.get(port_id), versions.other.neutron.ports.get(port_id)
+    if port is None or other_port is None:
         return
-    port = names.port(versions.later, port_id)
+    port_name = names.port(versions.later, port_id)
     _role, group = versions.own.chain_owner(rule.jump_chain)
-    if group in set(own.security_groups or ()).difference(other.security_groups or ()):
-        yield Edit(port_id, f"{port} {'joined' if versions.own_is_later else 'left'} {names.group(versions.own, group)}", by_neutron=True)
+    if group in set(port.security_groups or ()).difference(other_port.security_groups or ()):
+        yield Edit(port_id, f"{port_name} {'joined' if versions.own_is_later else 'left'} {names.group(versions.own, group)}", by_neutron=True)
     address = _without_length(rule.condition.source or "")
-    if address in _addresses(own) - _addresses(other):
-        noun = "address" if address in (own.addresses or ()) else "allowed address pair"
-        yield Edit(port_id, f"the {noun} {address} of {port} {versions.only_in_own}", by_neutron=True)
+    if address in _allowed_addresses(port) - _allowed_addresses(other_port):
+        noun = "address" if address in (port.addresses or ()) else "allowed address pair"
+        yield Edit(port_id, f"the {noun} {address} of {port_name} {versions.only_in_own}", by_neutron=True)
 
 
-def _addresses(port: NeutronPort) -> set[str]:
+def _allowed_addresses(port: NeutronPort) -> set[str]:
+    """Return a port's fixed addresses and allowed address pairs, with single addresses written without a prefix length."""
     return {*(port.addresses or ()), *map(_without_length, port.address_pairs or ())}
 
 
@@ -100,6 +117,7 @@ def _without_length(prefix: str) -> str:
 
 
 def _gateway_updates(versions: Versions, router_id: str) -> Iterator[Edit]:
+    """Yield an edit if a Neutron router's external gateway was set or cleared, or else if its SNAT was switched on or off."""
     old, new = versions.read(lambda topology: topology.neutron.routers.get(router_id))
     if old is None or new is None:
         return
@@ -111,5 +129,6 @@ def _gateway_updates(versions: Versions, router_id: str) -> Iterator[Edit]:
 
 
 def _extra_routes(topology: Topology, router_id: str) -> list[tuple[str, str | None]]:
+    """Return (destination, next hop) for each extra route of a Neutron router, or [] if Neutron does not have the router."""
     router = topology.neutron.routers.get(router_id)
     return [(route.destination, route.gateway) for route in router.routes or ()] if router else []

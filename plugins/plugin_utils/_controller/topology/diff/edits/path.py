@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The edit that makes a packet pass in one version and fail in the other.
+"""Find the edit that makes a packet pass in one snapshot and fail in the other.
 
-In a live cloud many objects differ. So only those count that the packet used, and first those where its two paths end or part.
+Many objects differ between snapshots of a live cloud. Only the objects that the packet used are considered, starting where its two paths
+end or diverge.
 """
 
 from __future__ import annotations
@@ -32,7 +33,12 @@ class PathSegment(Struct, frozen=True):
 
 
 class _Hop(Struct):
-    """What happens to a packet at one stage. packet: as it arrives. next_hop: the address that it was last routed to."""
+    """The simulation steps of a packet in one segment of its path.
+
+    Attributes:
+        packet: The packet as it enters the segment.
+        next_hop: The address that the packet was last routed to.
+    """
 
     packet: Packet
     next_hop: str
@@ -40,11 +46,17 @@ class _Hop(Struct):
 
     @property
     def rules(self) -> list[Rule]:
+        """The rules that matched the packet in this segment."""
         return [step.rule for step in self.steps if step.rule]
 
 
 class LocatedEdit(Struct, frozen=True):
-    """An edit on a path. stage: None if it is not known. applied: the rules that the packet matched there, in either version."""
+    """An edit, with its position on a packet's path.
+
+    Attributes:
+        segment: Where the edit takes effect, or None if that is unknown.
+        applied: The rules that matched the packet in that segment, in either snapshot.
+    """
 
     edit: Edit
     segment: PathSegment | None = None
@@ -55,19 +67,27 @@ _Path = dict[PathSegment, _Hop]
 
 
 def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> LocatedEdit | None:
-    """The likeliest edit on two paths, or None. passing: request and reply in `versions.own`. failing: the same in the other, if sent."""
-    good, bad = _path(passing), _path(failing)
-    for segment in _suspects(good, bad):
-        # Another stage may tell what this one cannot.
+    """Return the edit that most likely makes a connection pass in one snapshot and fail in the other, or None if none is found.
+
+    Args:
+        passing: The simulated request and reply in `versions.own`.
+        failing: The request in `versions.other`, and the reply if one was sent.
+    """
+    passing_path, failing_path = _round_trip_path(passing), _round_trip_path(failing)
+    for segment in _segments_by_likelihood(passing_path, failing_path):
+        # If this segment cannot be compared, another may still reveal the edit.
         with suppress(NotRead, MalformedAddress):
-            for edit in _edits_at(versions, segment, good, bad):
-                return LocatedEdit(edit, segment, [*_rules_at(good, segment), *_rules_at(bad, segment)])
+            for edit in _edits_at(versions, segment, passing_path, failing_path):
+                return LocatedEdit(edit, segment, [*_rules_at(passing_path, segment), *_rules_at(failing_path, segment)])
     unmatched = chain(_unmatched_rule_edits(versions, passing), _unmatched_rule_edits(versions.swapped(), failing))
     return next(map(LocatedEdit, unmatched), None)
 
 
 def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
-    """The edits of rules that matter without matching the packet: they turn on connection tracking, decide ARP, or cannot be loaded."""
+    """Yield the changes to rules in the traversed chains that can affect a packet without matching it.
+
+    Such a rule turns on connection tracking, filters ARP, or cannot be loaded because it refers to a missing group.
+    """
     for chain_id in sorted({chain_id for outcome in outcomes for chain_id in outcome.chains}):
         for rule in versions.own.rules_of(chain_id).known:
             condition = rule.condition
@@ -76,14 +96,16 @@ def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> It
                 yield from rules.rule_edits(versions, rule)
 
 
-def _path(outcomes: Sequence[Outcome]) -> _Path:
+def _round_trip_path(outcomes: Sequence[Outcome]) -> _Path:
+    """Join the segments of a simulated request and of its reply, if any, into one path."""
     path: _Path = {}
     for is_reply, outcome in zip((False, True), outcomes, strict=False):
-        path.update(_hops(outcome, is_reply))
+        path.update(_one_way_path(outcome, is_reply))
     return path
 
 
-def _hops(outcome: Outcome, is_reply: bool) -> _Path:
+def _one_way_path(outcome: Outcome, is_reply: bool) -> _Path:
+    """Group the steps of one simulated packet by path segment (a port's filter, or the inside of a device), in travel order."""
     path: _Path = {}
     gateway = None
     is_inbound = True
@@ -94,61 +116,83 @@ def _hops(outcome: Outcome, is_reply: bool) -> _Path:
         if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
             is_inbound = step.kind is StepKind.INTO_PORT
         segment = PathSegment(step.device, step.port, is_reply, is_inbound and step.port is not None)
-        # A rule has matched the headers as they were before its NAT.
+        # A rule's step holds the packet after NAT, but the rule matched the headers of the previous step.
         matched = replace(step, packet=previous.packet) if step.rule else step
         path.setdefault(segment, _Hop(step.packet, next_hop)).steps.append(matched)
-        if step.kind is StepKind.INTO_PORT:  # a bridge without rules notes no step of its own
+        if step.kind is StepKind.INTO_PORT:  # a bridge without rules records no step of its own
             path.setdefault(PathSegment(step.device, None, is_reply), _Hop(step.packet, next_hop))
     return path
 
 
-def _suspects(good: _Path, bad: _Path) -> list[PathSegment]:
-    """All stages, the likeliest first: where the failing packet stops, and then those from where the paths part."""
-    common = 0
-    for (segment, hop), (other_stage, other_hop) in zip(good.items(), bad.items(), strict=False):
-        if (segment, hop.packet) != (other_stage, other_hop.packet):
+def _segments_by_likelihood(passing_path: _Path, failing_path: _Path) -> list[PathSegment]:
+    """Order the segments of two paths by how likely they are to contain the edit.
+
+    The place where the failing packet stops comes first. The passing path follows, forwards from the last segment that the paths share and
+    then backwards from there. The rest of the failing path comes last.
+    """
+    shared_count = 0
+    for (segment, hop), (other_segment, other_hop) in zip(passing_path.items(), failing_path.items(), strict=False):
+        if (segment, hop.packet) != (other_segment, other_hop.packet):
             break
-        common += 1
-    fork = max(common - 1, 0)
-    segments = list(good)
-    return list(dict.fromkeys([*_where_it_stops(segments, bad), *segments[fork:], *reversed(segments[:fork]), *bad]))
+        shared_count += 1
+    fork = max(shared_count - 1, 0)
+    segments = list(passing_path)
+    return list(dict.fromkeys([*_stopping_segments(segments, failing_path), *segments[fork:], *reversed(segments[:fork]), *failing_path]))
 
 
-def _where_it_stops(segments: list[PathSegment], bad: _Path) -> list[PathSegment]:
-    """The failing packet's last stage and, unless a rule drops it, the next of `stages`: a missing route or announcement leaves no step."""
-    last = next((segment for segment, hop in reversed(bad.items()) if hop.steps), None)
-    if last is None or last not in segments:
+def _stopping_segments(passing_segments: list[PathSegment], failing_path: _Path) -> list[PathSegment]:
+    """Return the segments of the passing path in which the failing packet may have been stopped.
+
+    These are the last segment in which it has a step and, unless a rule dropped it there, the next segment, because a missing route or BGP
+    announcement leaves no step. The list is empty if the packet ended off the passing path.
+    """
+    last = next((segment for segment, hop in reversed(failing_path.items()) if hop.steps), None)
+    if last is None or last not in passing_segments:
         return []
-    if any(rule.type in ("drop", "reject") for rule in bad[last].rules):
+    if any(rule.type in ("drop", "reject") for rule in failing_path[last].rules):
         return [last]
-    return segments[segments.index(last) :][:2]
+    index = passing_segments.index(last)
+    return passing_segments[index : index + 2]
 
 
 def _rules_at(path: _Path, segment: PathSegment) -> list[Rule]:
+    """Return the rules that matched the packet in a segment, or [] if the path does not include the segment."""
     return path[segment].rules if segment in path else []
 
 
-def _edits_at(versions: Versions, segment: PathSegment, good: _Path, bad: _Path) -> Iterator[Edit]:
-    """The edits at a stage, the likeliest first. A new rule that drops the packet outranks the rule that it no longer gets to."""
-    sides = [(side, path[segment]) for side, path in ((versions.swapped(), bad), (versions, good)) if segment in path]
+def _edits_at(versions: Versions, segment: PathSegment, passing_path: _Path, failing_path: _Path) -> Iterator[Edit]:
+    """Yield the edits in one segment of a connection's path, the most likely cause first.
+
+    The port or device itself comes first. Next is the failing packet's last step, because a new rule that drops the packet outranks the
+    rule that the packet no longer reaches. The other steps and table look-ups follow, and finally the order of rules.
+
+    Args:
+        passing_path: The path in `versions.own`.
+        failing_path: The path in `versions.other`.
+    """
+    sides = [(side, path[segment]) for side, path in ((versions.swapped(), failing_path), (versions, passing_path)) if segment in path]
     for side, _hop in sides:
-        yield from devices.port_edits(side, segment.port) if segment.port else devices.device_edits(side, segment.device)
-    if segment in bad:
-        yield from _step_edits(versions.swapped(), _effective(bad[segment].steps)[-1:])
+        if segment.port:
+            yield from devices.port_edits(side, segment.port)
+        else:
+            yield from devices.device_edits(side, segment.device)
+    if segment in failing_path:
+        yield from _step_edits(versions.swapped(), _effective_steps(failing_path[segment].steps)[-1:])
     for side, hop in reversed(sides):
-        yield from _step_edits(side, _effective(hop.steps))
+        yield from _step_edits(side, _effective_steps(hop.steps))
         yield from _look_up_edits(side, segment, hop)
-    for rule in _rules_at(good, segment):
-        yield from rules.order_edits(versions, rule, _rules_at(bad, segment))
+    for rule in _rules_at(passing_path, segment):
+        yield from rules.order_edits(versions, rule, _rules_at(failing_path, segment))
 
 
-def _effective(steps: Sequence[Step]) -> list[Step]:
-    """Without the jumps to chains in which no rule applied."""
-    used = {None, *(step.rule.chain_id for step in steps if step.rule)}
-    return [step for step in steps if step.rule is None or step.rule.jump_chain in used]
+def _effective_steps(steps: Sequence[Step]) -> list[Step]:
+    """Return the steps without the jumps to chains in which no rule matched."""
+    matched_chains = {None, *(step.rule.chain_id for step in steps if step.rule)}  # None keeps the rules that are not jumps
+    return [step for step in steps if step.rule is None or step.rule.jump_chain in matched_chains]
 
 
 def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
+    """Yield the changes to the rules, group members, routes and load balancers that these simulation steps used."""
     for step in steps:
         if step.rule:
             yield from rules.rule_edits(versions, step.rule)
@@ -160,7 +204,11 @@ def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
 
 
 def _look_up_edits(versions: Versions, segment: PathSegment, hop: _Hop) -> Iterator[Edit]:
-    """The edits of ARP and MAC tables, announcements and DHCP routes, which steer a packet without leaving a step."""
+    """Yield the changes to data that steers a packet in a segment without leaving a simulation step.
+
+    Inside a bridge, that is the ARP and MAC tables. Where the packet enters by an uplink, it is the BGP announcements, and where it enters
+    from a VM, the routes from DHCP.
+    """
     if segment.port is None and segment.device in versions.own.bridges:
         yield from devices.table_edits(versions, segment.device, hop.packet, hop.next_hop)
     if not segment.is_inbound:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a rule applies to a packet in one version only: it is new, gone, altered or moved, or a group has other members."""
+"""Find out why a rule matches a packet in only one snapshot: it was added, deleted, altered or moved, or a group's members changed."""
 
 from __future__ import annotations
 
@@ -19,22 +19,29 @@ _CONDITION_FIELDS = attrgetter(*(field.name for field in fields(Condition)))
 
 
 def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
-    """The edits that added, deleted or altered a rule; none if the other version has an equal rule in the same chain."""
+    """Yield the edits that added, deleted or altered a rule of `versions.own`.
+
+    Any Neutron updates that explain the rule come first, followed by the change to the rule itself. Nothing is yielded if the other
+    snapshot has an equivalent rule in the same chain.
+    """
     if _counterpart(versions.other, rule):
         return
     prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
-    for requested in neutron.requests_behind(versions, rule, prefixes):
-        yield replace(requested, prefixes=prefixes, rule=rule)
-    text = f"{_name(versions.own, rule)} {versions.only_in_own}"
+    for neutron_edit in neutron.requests_behind(versions, rule, prefixes):
+        yield replace(neutron_edit, prefixes=prefixes, rule=rule)
+    text = f"{_rule_name(versions.own, rule)} {versions.only_in_own}"
     for other in versions.other.rules_of(rule.chain_id).known:
         if other.id == rule.id:
             later = rule if versions.own_is_later else other
-            text = f"{_name(versions.later, later)} was altered to: {names.effect(versions.later, later)}"
+            text = f"{_rule_name(versions.later, later)} was altered to: {names.effect(versions.later, later)}"
     yield Edit(rule.id, text, neutron.accounts_for_rule(versions, rule), prefixes, rule)
 
 
 def member_edits(versions: Versions, rule: Rule, packet: Packet) -> Iterator[Edit]:
-    """The groups that a rule names, and that the packet's addresses or a port have joined or left."""
+    """Yield the membership changes in the groups that a rule refers to.
+
+    For an address group, only the packet's own address counts. For a port group, every port that joined or left counts.
+    """
     condition = rule.condition
     if condition.source_group:
         yield from _address_edits(versions, rule, condition.source_group, packet.source)
@@ -49,18 +56,26 @@ def member_edits(versions: Versions, rule: Rule, packet: Packet) -> Iterator[Edi
 
 
 def order_edits(versions: Versions, rule: Rule, rivals: Sequence[Rule]) -> Iterator[Edit]:
-    """An edit for each rival that precedes the rule only in the other version. rivals: the rules that applied to the packet there."""
-    moved = _counterpart(versions.other, rule)
+    """Yield an edit for each rule of the same chain that follows `rule` in `versions.own`, but precedes it in the other snapshot.
+
+    Args:
+        rivals: The rules to consider, which matched the packet in the other snapshot.
+    """
+    other_rule = _counterpart(versions.other, rule)
     for rival in rivals:
         own_rival = _counterpart(versions.own, rival)
-        if moved is None or own_rival is None or rival.chain_id != rule.chain_id:
+        if other_rule is None or own_rival is None or rival.chain_id != rule.chain_id:
             continue
-        if rule.position < own_rival.position and moved.position > rival.position:
-            text = f"{_name(versions.own, rule)} now comes {'before' if versions.own_is_later else 'after'} rule {rival.id}"
+        if rule.position < own_rival.position and other_rule.position > rival.position:
+            text = f"{_rule_name(versions.own, rule)} now comes {'before' if versions.own_is_later else 'after'} rule {rival.id}"
             yield Edit(rule.id, text, versions.was_written_by_neutron(rule.chain_id), rule=rule)
 
 
 def _address_edits(versions: Versions, rule: Rule, group: str, address: str) -> Iterator[Edit]:
+    """Yield an edit if an address joined or left an address group that `rule` refers to.
+
+    The edit is attributed to Neutron if the security group's membership changed in the same way.
+    """
     was_member, is_member = versions.read(lambda topology: address in topology.address_groups.resolve(group).members.known)
     if was_member == is_member:
         return
@@ -71,17 +86,21 @@ def _address_edits(versions: Versions, rule: Rule, group: str, address: str) -> 
 
 
 def _counterpart(topology: Topology, rule: Rule) -> Rule | None:
-    """The rule with the same content in the same chain. Neutron gives all rules of a port or firewall new UUIDs when it updates one."""
+    """Find the rule in `topology` that has the same content and chain as a rule from another snapshot, or return None.
+
+    UUIDs cannot be compared, because all rules of a port or firewall get new UUIDs whenever Neutron updates it.
+    """
     content = _content(rule)
     return next((other for other in topology.rules_of(rule.chain_id).known if _content(other) == content), None)
 
 
 def _content(rule: Rule) -> tuple[object, ...]:
+    """Return the fields that determine a rule's behaviour, for comparing rules regardless of UUID and position."""
     return rule.type, rule.action, rule.jump_chain, tuple(rule.nat_targets), _CONDITION_FIELDS(rule.condition)
 
 
-def _name(topology: Topology, rule: Rule) -> str:
-    """A security group's rules all accept, so only other rules are given their type."""
+def _rule_name(topology: Topology, rule: Rule) -> str:
+    """Return a rule's display name. The type is omitted for a security group's accept rules, because that is their normal type."""
     chain = names.chain(topology, rule.chain_id)
     if chain.kind == "security group" and rule.type == "accept":
         return f"rule {rule.id} of {chain}"

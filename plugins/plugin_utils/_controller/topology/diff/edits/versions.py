@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Two versions of one topology, and one difference between them."""
+"""The types for a pair of topology snapshots, and for one difference between them."""
 
 from __future__ import annotations
 
@@ -15,13 +15,15 @@ T = TypeVar("T")
 
 
 class Edit(Struct, frozen=True):
-    """An object that differs between two versions.
+    """A change to one object between two snapshots.
 
-    text        a clause, such as "router edge was disabled"
-    by_neutron  Neutron's objects changed accordingly
-    prefixes    the addresses and networks that it is about; none if it concerns all that pass there. They must stem from an object
-                and not just from the packet, or each address of the internet would get a walk of its own
-    rule        the rule through which it takes effect
+    Attributes:
+        object_id: The object's UUID, or "" if no changed object was identified.
+        text: A clause, such as "router edge was disabled".
+        by_neutron: Whether Neutron's objects changed accordingly.
+        prefixes: The addresses and networks that the edit affects, or none if it affects all traffic through the object. They must come
+            from an object and not just from the packet, or every address on the internet would need its own simulation.
+        rule: The rule through which the edit takes effect, if any.
     """
 
     object_id: str
@@ -32,7 +34,12 @@ class Edit(Struct, frozen=True):
 
 
 class Versions(Struct, frozen=True):
-    """own: the version in which a packet met an object. other: the version that it is compared with."""
+    """Two snapshots of a topology, from the point of view of one of them.
+
+    Attributes:
+        own: The snapshot in which a packet used the object that is being examined.
+        other: The snapshot to compare it with.
+    """
 
     own: Topology
     other: Topology
@@ -40,28 +47,35 @@ class Versions(Struct, frozen=True):
 
     @property
     def earlier(self) -> Topology:
+        """The older snapshot."""
         return self.other if self.own_is_later else self.own
 
     @property
     def later(self) -> Topology:
+        """The newer snapshot."""
         return self.own if self.own_is_later else self.other
 
     @property
     def only_in_own(self) -> str:
-        """The words for an object that the other version lacks."""
+        """The phrase for an object that exists in the snapshot `own` but not in `other`."""
         return "is new" if self.own_is_later else "is gone"
 
     def swapped(self) -> Versions:
+        """Return the same pair of snapshots from the other snapshot's point of view."""
         return Versions(self.other, self.own, not self.own_is_later)
 
     def read(self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
-        """The earlier and the later value."""
+        """Apply `look_up` to both snapshots, and return (earlier value, later value)."""
         return look_up(self.earlier), look_up(self.later)
 
     def differ(self, look_up: Callable[[Topology], object]) -> bool:
+        """Return whether `look_up` gives different values for the two snapshots."""
         return look_up(self.own) != look_up(self.other)
 
     def was_written_by_neutron(self, object_id: str | None) -> bool:
-        """Whether Neutron wrote an object last; only 5.x records that. For firewalls and balancers, whose Neutron objects are not read."""
+        """Return whether Neutron was the last to write an object in the later snapshot. Only MidoNet 5.x records the writer.
+
+        This is used for firewalls and load balancers, whose Neutron objects are not read and so cannot be compared.
+        """
         change = self.later.last_changes.get(object_id)
         return change is not None and change.writer == "neutron"
