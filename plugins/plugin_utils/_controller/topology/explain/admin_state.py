@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fixes for the administrative state of a port, network or router.
+"""Write fixes for the administrative state of a port, network or router.
 
-What Neutron has disabled is enabled in Neutron. Otherwise the two sides would differ, and Neutron's next update would undo the fix.
+An object that was disabled in Neutron must be enabled in Neutron. Otherwise the two sides would differ, and Neutron's next update would
+undo the fix.
 """
 
 from __future__ import annotations
@@ -15,59 +16,81 @@ from .remedies import Command, midonet_cli, remedy
 
 Noun = Literal["port", "network", "router"]
 
-_IN_MIDONET = {"port": "port", "network": "bridge", "router": "router"}
+_MIDONET_NOUNS = {"port": "port", "network": "bridge", "router": "router"}
 
 
 def enable(topology: Topology, noun: Noun, uuid: str) -> str:
-    """The fix for an object that is down in MidoNet."""
-    wanted, copied = _states(topology, noun, uuid)
-    if wanted is False:
+    """Write the fix for a port, network or router that is administratively down in MidoNet.
+
+    The fix applies where the object was disabled: in Neutron, in MidoNet's outdated copy of the Neutron object, or in MidoNet alone. If
+    Neutron's state could not be read, the commands for both Neutron and MidoNet are offered.
+    """
+    up_in_neutron, up_in_copy = _admin_states(topology, noun, uuid)
+    if up_in_neutron is False:
         return remedy("Unless it was disabled on purpose, run `{}`.", enable_in_neutron(noun, uuid))
-    if copied is False:
+    if up_in_copy is False:
         # The client sends nothing for --enable if Neutron already has it enabled.
         return resend(noun, [uuid])
-    in_midonet = _set_in_midonet(noun, uuid, "up")
-    is_owner_unknown = wanted is None and (not topology.ports.was_read or topology.neutron_copy_failed)
+    midonet_command = _set_in_midonet(noun, uuid, "up")
+    is_owner_unknown = up_in_neutron is None and (not topology.ports.was_read or topology.neutron_copy_failed)
     if is_owner_unknown:
         return remedy(
             "Unless it was disabled on purpose, enable it. If Neutron has it disabled, run `{}`, otherwise `{}` on an API host.",
             enable_in_neutron(noun, uuid),
-            in_midonet,
+            midonet_command,
         )
-    return remedy("Unless it was disabled on purpose, run `{}` on an API host.", in_midonet)
+    return remedy("Unless it was disabled on purpose, run `{}` on an API host.", midonet_command)
 
 
 def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
-    """The fix for an object that is up in MidoNet, but down in MidoNet's copy of Neutron's objects."""
-    wanted, _copied = _states(topology, noun, uuid)
-    if wanted:
+    """Write the fix for an object that is up in MidoNet, but down in MidoNet's copy of Neutron's objects.
+
+    If Neutron itself has the object up, only the copy needs refreshing. Otherwise the operator has to choose which side is right.
+    """
+    up_in_neutron, _up_in_copy = _admin_states(topology, noun, uuid)
+    if up_in_neutron:
         return resend(noun, [uuid])
     disable = remedy("Disable it in MidoNet too: `{}` on an API host.", _set_in_midonet(noun, uuid, "down"))
     return keep_or_cut(enable_in_neutron(noun, uuid), f"all traffic through the {noun}", disable)
 
 
 def keep_or_cut(keep: Command, traffic: str, cut: str) -> str:
-    """A fix with two ways to make Neutron and MidoNet agree: the harmless command `keep`, then the advice `cut`, which stops `traffic`."""
+    """Write a fix that offers two ways to make Neutron and MidoNet agree, the harmless way first.
+
+    Args:
+        keep: The command that keeps traffic flowing.
+        traffic: The traffic that the alternative stops, such as "all traffic through the port".
+        cut: The alternative, in whole sentences.
+    """
     first = remedy("To keep traffic flowing, run `{}`.", keep)
     return f"{first} Only if you want to cut {traffic}, {cut[0].lower()}{cut[1:]}"
 
 
 def enable_in_neutron(noun: str, uuid: str) -> Command:
+    """Build the openstack command that enables an object. `noun` is its type, such as "port"."""
     return Command.of("openstack", noun, "set", "--enable", uuid)
 
 
 def is_up_in(side: NeutronObjects, noun: Noun, uuid: str) -> bool | None:
-    """The state in Neutron's lists or in MidoNet's copy of them; None if the object is not listed."""
+    """Return whether an object is administratively up, or None if it is not listed.
+
+    Args:
+        side: Either Neutron's own objects, or MidoNet's copy of them.
+    """
     listed = side.catalogs[f"{noun}s"].get(uuid)
     return listed.admin_up if listed else None
 
 
-def _states(topology: Topology, noun: Noun, uuid: str) -> tuple[bool | None, bool | None]:
-    """Whether the object is up (in Neutron, in MidoNet's copy); None if unlisted. If Neutron did not list it, both are the copy's."""
-    wanted = is_up_in(topology.neutrons_own, noun, uuid)
-    copied = is_up_in(topology.neutron, noun, uuid)
-    return (copied if wanted is None else wanted), copied
+def _admin_states(topology: Topology, noun: Noun, uuid: str) -> tuple[bool | None, bool | None]:
+    """Return whether an object is up, as (in Neutron, in MidoNet's copy of Neutron's objects), with None for unlisted.
+
+    If Neutron did not list the object, the copy's state is used for both.
+    """
+    up_in_neutron = is_up_in(topology.neutrons_own, noun, uuid)
+    up_in_copy = is_up_in(topology.neutron, noun, uuid)
+    return (up_in_copy if up_in_neutron is None else up_in_neutron), up_in_copy
 
 
 def _set_in_midonet(noun: Noun, uuid: str, state: str) -> Command:
-    return midonet_cli((_IN_MIDONET[noun], uuid, "set", "state", state))
+    """Build the midonet-cli command that sets an object's administrative state to "up" or "down"."""
+    return midonet_cli((_MIDONET_NOUNS[noun], uuid, "set", "state", state))

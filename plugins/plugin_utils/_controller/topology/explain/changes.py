@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""When an object was last written, and by whom. Beyond ZooKeeper's log, only the last write to an existing object is known."""
+"""Describe when objects were last written, and by whom.
+
+For the time before ZooKeeper's transaction log begins, only the last write to each existing object is known.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from . import events, names
 from .events import Event
 from .names import NamedObject
 
-# NSDB's classes that are a part of the object with the same ID.
+# Display names for the NSDB classes that are part of another object, and share that object's ID.
 _PARTS = {
     "Binding": "a binding",
     "ZoneMember": "a member",
@@ -24,7 +27,14 @@ _PARTS = {
 
 
 def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = "") -> str:
-    """The change to one of these objects that the log shows, or else the newest write, as a clause; empty if NSDB does not tell."""
+    """Describe the change that most likely caused a problem, as a clause, or return "" if NSDB has no record of one.
+
+    A transaction from ZooKeeper's log is preferred. Otherwise the newest write to any of the objects is described.
+
+    Args:
+        nodes: The UUIDs of the objects involved.
+        problem: The text of the problem, which helps to choose among transactions.
+    """
     nodes = list(nodes)
     if logged := events.likeliest(topology, nodes, problem):
         return logged.text
@@ -32,18 +42,28 @@ def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = 
     if not changes:
         return ""
     change = min(changes, key=lambda change: change.age_s)
-    what = f"the {change.kind.lower()}" if change.kind in ("Rule", "Route") else _describe(topology, change)[1]
-    return _clause(topology, what, change)
+    object_name = f"the {change.kind.lower()}" if change.kind in ("Rule", "Route") else _owner_and_name(topology, change)[1]
+    return _describe_write(topology, object_name, change)
 
 
 def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
-    """Return `nodes`, which listed a lost route or address, so their last write dates the loss. Empty up to 2015.06: no such lists."""
+    """Return `nodes` if their last write can date the loss of a route or address, otherwise ().
+
+    In MidoNet 5.x, a port lists its routes and a group its addresses, so a deletion rewrites that object. Up to 2015.06 there are no such
+    lists.
+
+    Args:
+        *nodes: The UUIDs of the ports or groups that the lost route or address belonged to.
+    """
     is_nsdb_v5 = any(change.writer for change in topology.changes)  # only 5.x records writers
     return nodes if is_nsdb_v5 else ()
 
 
 def behind_missing_rule(topology: Topology, chains: Sequence[str | None], packet: Packet) -> Sequence[str | None]:
-    """The nodes that date the lack of a rule for the packet: deleted rules for its service, and the chains that the log does not show."""
+    """Return the UUIDs of the objects whose last change may explain why no rule in `chains` allows a packet.
+
+    These are the deleted rules in ZooKeeper's log that covered the packet's service, and the chains that the log does not mention.
+    """
     history = topology.history
     if history is None:
         return chains
@@ -54,47 +74,55 @@ def behind_missing_rule(topology: Topology, chains: Sequence[str | None], packet
 
 
 def _is_for_service(topology: Topology, rule: Rule, packet: Packet) -> bool:
+    """Return whether a rule matches a packet's fragment type, EtherType, protocol and destination port, regardless of addresses."""
     match = compile_rule(rule, rule.condition)
-    if packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:  # each rule of Neutron has a twin for later fragments
+    if packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:  # Neutron's rules have companions for non-first fragments
         return False
     tests = (test for test in match.tests if test.attribute in ("ether_type", "protocol", "destination_port"))
     return all(getattr(packet, test.attribute) in test.values(topology) for test in tests)
 
 
-def last_write(topology: Topology, identity: str | None, noun: str) -> str:
-    """Like last_change(), for a port or router that the sentence has already named."""
-    if logged := events.likeliest(topology, [identity]):
+def last_write(topology: Topology, uuid: str | None, noun: str) -> str:
+    """Describe the last change to a port or router that the message has already named, or return "" if it is unknown.
+
+    Args:
+        noun: The word that refers to the object, such as "port" in "the port last changed ...".
+    """
+    if logged := events.likeliest(topology, [uuid]):
         return logged.text
-    change = topology.last_changes.get(identity)
-    return _clause(topology, f"the {noun}", change) if change else ""
+    change = topology.last_changes.get(uuid)
+    return _describe_write(topology, f"the {noun}", change) if change else ""
 
 
 def recent(topology: Topology, within_s: int) -> list[Event]:
-    """The changes within `within_s`, newest first.
+    """Return the topology changes of the last `within_s` seconds.
 
-    Before the log begins, there is one per owner and writer, because Neutron writes a dozen objects for one port. Of these,
-    the ones through MidoNet's own API come first.
+    Events from ZooKeeper's log come first, newest first. Older changes follow, known only from each object's last write. They are reduced
+    to one per owner and writer, because Neutron writes a dozen objects for one port, and changes through MidoNet's own API are listed
+    before the others.
     """
     history = topology.history
-    logged_s = (history.until_ms - history.since_ms) / 1000 if history else -1
-    written: dict[tuple[str, str | None], Event] = {}
+    log_span_s = (history.until_ms - history.since_ms) / 1000 if history else -1
+    older_events: dict[tuple[str, str | None], Event] = {}
     for change in topology.changes:
-        # A host is written again with each binding.
-        if not logged_s < change.age_s <= within_s or (change.kind == "Host" and not change.created):
+        if not log_span_s < change.age_s <= within_s:
             continue
-        owner, what = _describe(topology, change)
-        written.setdefault((owner.id, change.writer), Event(owner, change.age_s, change.writer, _clause(topology, what, change)))
+        if change.kind == "Host" and not change.created:  # every binding rewrites its host
+            continue
+        owner, object_name = _owner_and_name(topology, change)
+        older_events.setdefault((owner.id, change.writer), Event(owner, change.age_s, change.writer, _describe_write(topology, object_name, change)))
     logged = [event for event in events.timeline(topology) if event.age_s <= within_s]
-    return logged + sorted(written.values(), key=lambda event: (event.writer != "api", event.age_s))
+    return logged + sorted(older_events.values(), key=lambda event: (event.writer != "api", event.age_s))
 
 
-def _clause(topology: Topology, what: str, change: Change) -> str:
+def _describe_write(topology: Topology, object_name: str, change: Change) -> str:
+    """Describe when an object was created or last changed, and by whom if that is known, in a clause that starts with its name."""
     when = f"{duration(change.age_s)} ago"
-    text = f"{what} last changed {when}"
+    text = f"{object_name} last changed {when}"
     if change.created:
-        text = f"{what} was created {when}"
+        text = f"{object_name} was created {when}"
     elif change.written in ("reference", "either"):
-        text = f"{what}, or a reference to it, last changed {when}"
+        text = f"{object_name}, or a reference to it, last changed {when}"
     if change.writer not in events.WRITERS:
         return text
     if _may_be_connectivity_test(topology, change):
@@ -104,29 +132,35 @@ def _clause(topology: Topology, what: str, change: Change) -> str:
 
 
 def _may_be_connectivity_test(topology: Topology, change: Change) -> bool:
-    """Whether the API changed a reference to an external network, which is the only trace that a test's removed port leaves."""
+    """Return whether a write may come from our own connectivity test.
+
+    Once the test has removed its port, its only trace is a reference on an external network that was changed through MidoNet's API.
+    """
     is_reference_by_api = change.writer == "api" and change.written == "reference"
     return is_reference_by_api and change.id in topology.neutron.external_networks
 
 
-def _describe(topology: Topology, change: Change) -> tuple[NamedObject, str]:
-    """The owner of the object that was written, and a name for the object."""
-    identity, kind = change.id, change.kind
+def _owner_and_name(topology: Topology, change: Change) -> tuple[NamedObject, str]:
+    """Return (owner, display name) for the NSDB object that a change wrote.
+
+    The owner is the object that an operator would recognise, such as the router for a route, or the security group for a rule.
+    """
+    uuid, kind = change.id, change.kind
     if kind in ("Chain", "RuleList"):
-        return names.describe_chain(topology, identity)
-    if kind == "Rule" and identity in topology.rules_by_id:
-        rule = topology.rules_by_id[identity]
+        return names.describe_chain(topology, uuid)
+    if kind == "Rule" and uuid in topology.rules_by_id:
+        rule = topology.rules_by_id[uuid]
         owner, chain = names.describe_chain(topology, rule.chain_id)
         return owner, f"rule {rule.position} of {chain}"
-    if identity in topology.routes_by_id:
-        route = topology.routes_by_id[identity]
+    if uuid in topology.routes_by_id:
+        route = topology.routes_by_id[uuid]
         router = names.device(topology, route.router_id)
         return router, f"the route to {names.route(route)} of {router}"
-    owner = names.of_kind(topology, identity, kind)
+    owner = names.of_kind(topology, uuid, kind)
     if kind == "Dhcp":
         return owner, f"DHCP of {owner}"
-    if kind == "Port" and identity in topology.ports and identity not in topology.neutron.ports:
-        device = names.device(topology, topology.ports[identity].device_id)
+    if kind == "Port" and uuid in topology.ports and uuid not in topology.neutron.ports:
+        device = names.device(topology, topology.ports[uuid].device_id)
         return device, f"{owner} of {device}"
     name = f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
     return owner, name

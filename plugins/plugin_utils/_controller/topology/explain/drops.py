@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why the simulation dropped a packet, in the operator's words, with the object that decides and what would change it."""
+"""Explain to the operator why the simulation dropped a packet, which object is responsible, and how to fix it."""
 
 from __future__ import annotations
 
@@ -22,12 +22,13 @@ from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, r
 
 
 class DropExplanation(Struct, frozen=True):
-    """What decides a packet's fate.
+    """The reason why a packet is dropped, with the responsible object and a fix.
 
-    text       a clause that names the subject
-    fix        whole sentences, with commands in backticks; empty if there is nothing to change
-    is_fault   MidoNet does not do what Neutron asked for; otherwise somebody configured it so
-    nodes      UUIDs of the objects whose last change may have brought it about
+    Attributes:
+        text: A clause that gives the reason and names the subject.
+        fix: Advice in whole sentences, with commands in backticks. Empty if there is nothing to change.
+        is_fault: True if MidoNet deviates from Neutron's configuration, and False if somebody configured the drop.
+        nodes: The UUIDs of the objects whose last change may have caused the drop.
     """
 
     subject: NamedObject
@@ -37,8 +38,8 @@ class DropExplanation(Struct, frozen=True):
     nodes: Sequence[str | None] = ()
 
 
-# For the reasons that need nothing but the device. {device} is its name, {detail} the ending's.
-_PLAIN = {
+# Texts for the drop reasons that need no further analysis. {device} is the device's name, and {detail} is Termination.detail.
+_TEXT_BY_REASON = {
     DropReason.TOO_MANY_DEVICES: "the packet circles at {device} until it has entered twelve devices",
     DropReason.MULTICAST_SOURCE: "{device} drops frames from a multicast address",
     DropReason.SAME_PORT: "{device} has the destination's MAC address on the sender's own port",
@@ -56,18 +57,26 @@ _PLAIN = {
 
 
 def explain(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
-    """The decision of a dropped packet, as the agent sees it. Whether Neutron wanted it so is left to drop_explainer.py.
+    """Explain why a simulated packet was dropped, from the agent's point of view.
 
-    Raises NotSimulated or MalformedAddress.
+    Whether Neutron intended the drop is left to traceroute/drop_explainer.py.
+
+    Args:
+        termination: Where and why the simulation ended.
+        steps: The packet's path up to that point.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
     """
     reason = termination.reason
     device = names.device(topology, termination.device)
     if reason is DropReason.PORT_DOWN:
         return disabled_port(topology, str(termination.port))
     if leads_nowhere(topology, termination):
-        return _unbound_port(topology, termination)
+        return _explain_unbound_port(topology, termination)
     if termination.rule is not None:
-        return _rule(topology, termination, termination.rule)
+        return _explain_rule_drop(topology, termination, termination.rule)
     if reason in (DropReason.BRIDGE_DOWN, DropReason.ROUTER_DOWN):
         return disabled_device(topology, termination.device)
     if reason is DropReason.NO_POOL_MEMBER:
@@ -78,16 +87,20 @@ def explain(topology: Topology, termination: Termination, steps: Sequence[Step])
         return DropExplanation(
             device, f"{termination.packet.destination} belongs to {device}, which answers only its listeners' ports, and no pings"
         )
-    if reason in _PLAIN:
+    if reason in _TEXT_BY_REASON:
         return DropExplanation(
-            device, _PLAIN[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination)
+            device, _TEXT_BY_REASON[reason].format(device=device, detail=termination.detail, destination=termination.packet.destination)
         )
-    return _route(topology, termination, steps)
+    return _explain_routing_drop(topology, termination, steps)
 
 
-def _unbound_port(topology: Topology, termination: Termination) -> DropExplanation:
-    """Explain a drop at an unbound port. One that only reserves a shared address (VRRP) should stay unbound, and gets another fix."""
-    port, address = names.port(topology, str(termination.port)), termination.packet.destination
+def _explain_unbound_port(topology: Topology, termination: Termination) -> DropExplanation:
+    """Explain a drop at a port that is not bound to any host.
+
+    A port that only reserves a shared address, as with VRRP, should stay unbound, and gets a different fix.
+    """
+    port = names.port(topology, str(termination.port))
+    address = termination.packet.destination
     if holders := sharing_ports(topology, port.id, address):
         return unclaimed_address(topology, port.id, address, holders)
     text = f"packets for {address} go to {port}, which is not bound to any host"
@@ -95,7 +108,12 @@ def _unbound_port(topology: Topology, termination: Termination) -> DropExplanati
 
 
 def unclaimed_address(topology: Topology, reserving: str, address: str, holders: Sequence[str]) -> DropExplanation:
-    """Why a failover address is dead. reserving, holders: UUIDs of ports."""
+    """Explain that a shared failover address is unreachable because the ARP table still points to the port that reserves it.
+
+    Args:
+        reserving: The UUID of the unbound port that reserves the address.
+        holders: The UUIDs of the VM ports that may use the address.
+    """
     port = names.port(topology, reserving)
     listed = names.listing(names.port(topology, holder).name for holder in holders)
     text = f"{address} is shared by {listed}, but the network's ARP table leads to {port}, which only reserves it"
@@ -104,23 +122,26 @@ def unclaimed_address(topology: Topology, reserving: str, address: str, holders:
 
 
 def leads_nowhere(topology: Topology, termination: Termination) -> bool:
-    """Whether a packet ended while leaving a port that is neither bound nor linked. Then the port's rules do not matter."""
+    """Return whether a packet was dropped while leaving a port that is neither bound nor linked.
+
+    A drop by the port's outbound filter counts too, because the packet would have been lost anyway.
+    """
     port = topology.ports.get(termination.port or "")
     if port is None or port.is_bound or port.peer_id:
         return False
-    return termination.reason is DropReason.PORT_UNPLUGGED or (
-        termination.rule is not None and termination.rule.chain_id == port.out_filter
-    )
+    if termination.reason is DropReason.PORT_UNPLUGGED:
+        return True
+    return termination.rule is not None and termination.rule.chain_id == port.out_filter
 
 
-def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
-    """Explain a drop by routing: no route matches, or the one that matches does not forward, such as a blackhole."""
+def _explain_routing_drop(topology: Topology, termination: Termination, steps: Sequence[Step]) -> DropExplanation:
+    """Explain a drop by routing: either no route matches, or the matching route does not forward, such as a blackhole."""
     router = names.device(topology, termination.device)
     route = steps[-1].route if steps and steps[-1].kind is StepKind.ROUTE else None
     if route is None:
         fix = _missing_route_fix(topology, termination.device)
         if has_static_uplinks(topology, termination.device):
-            return _no_static_route(topology, termination)
+            return _explain_missing_static_route(topology, termination)
         return DropExplanation(router, f"{router} has no route to {termination.packet.destination}", fix)
     subject = names.of_route(route)
     fix = delete_route(route)
@@ -128,6 +149,7 @@ def _route(topology: Topology, termination: Termination, steps: Sequence[Step]) 
 
 
 def _missing_route_fix(topology: Topology, router: str) -> str:
+    """Write the fix for a missing route on an edge router with uplinks, an edge router without any, or a tenant's router."""
     if any(port.is_uplink for port in topology.device(router).ports.all()):
         return "Check its uplinks and BGP sessions: the routes of a port that is not active do not count."
     if router in topology.neutron.edge_routers:
@@ -136,25 +158,30 @@ def _missing_route_fix(topology: Topology, router: str) -> str:
     return remedy("Attach the destination's subnet, or set a gateway: `{}`.", command)
 
 
-def _no_static_route(topology: Topology, termination: Termination) -> DropExplanation:
+def _explain_missing_static_route(topology: Topology, termination: Termination) -> DropExplanation:
+    """Explain a missing route on an edge router that does not use BGP, and suggest a default route through its first uplink."""
     router = names.device(topology, termination.device)
     uplinks = [uplink.id for uplink in topology.uplinks[termination.device]]
     text = f"{router} has no route to {termination.packet.destination}, and no BGP peer to learn one from"
-    fix = _add_default_route(topology, router.id, uplinks[0])
+    fix = _default_route_fix(topology, router.id, uplinks[0])
     return DropExplanation(router, text, fix, nodes=listed_in(topology, *uplinks))
 
 
-def _add_default_route(topology: Topology, router: str, uplink: str) -> str:
-    """The fix that adds a default route: in Neutron if that made the uplink, else with midonet-cli, as Neutron would refuse the hop."""
+def _default_route_fix(topology: Topology, router: str, uplink: str) -> str:
+    """Write the fix that adds a default route through an uplink.
+
+    The route is added in Neutron if Neutron created the uplink. Otherwise Neutron would refuse the next hop, so midonet-cli is used.
+    """
     address = topology.ports[uplink].address
-    is_neutrons = any(port.device_id == router and address in (port.addresses or ()) for port in topology.neutron.ports.values())
+    is_neutron_uplink = any(port.device_id == router and address in (port.addresses or ()) for port in topology.neutron.ports.values())
     purpose = "Make sure that the upstream router has a route back. Add a default route, with the upstream router's address"
-    if is_neutrons:
+    if is_neutron_uplink:
         return purpose + remedy(": `openstack router set --route destination=0.0.0.0/0,gateway=ADDRESS {}`.", router)
     return purpose + remedy(": `{}` on an API host.", midonet_cli(route_addition(router, "0.0.0.0/0", uplink, "ADDRESS")))
 
 
 def disabled_device(topology: Topology, device_id: str) -> DropExplanation:
+    """Explain a drop at a network or router that is administratively down. It is a fault if Neutron has the device up."""
     device = names.device(topology, device_id)
     noun: admin_state.Noun = "router" if device_id in topology.routers else "network"
     is_fault = admin_state.is_up_in(topology.neutron, noun, device_id) is True
@@ -166,6 +193,7 @@ def disabled_device(topology: Topology, device_id: str) -> DropExplanation:
 
 
 def disabled_port(topology: Topology, port_id: str) -> DropExplanation:
+    """Explain a drop at a port that is administratively down."""
     port = names.port(topology, port_id)
     device = names.device(topology, topology.ports[port_id].device_id)
     fix = admin_state.enable(topology, "port", port_id)
@@ -173,7 +201,12 @@ def disabled_port(topology: Topology, port_id: str) -> DropExplanation:
 
 
 def dhcp_beside_ipv6(topology: Topology, bridge: str) -> DropExplanation:
-    """Why a network with an IPv6 subnet gets no DHCP answer. Raises NotSimulated or MalformedAddress."""
+    """Explain that agents answer no DHCP request on a network because it also has an IPv6 subnet.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+        MalformedAddress: An address or prefix cannot be parsed.
+    """
     network = names.device(topology, bridge)
     prefixes = names.listing(str(parse_network(subnet.network)) for subnet in topology.bridges.resolve(bridge).ipv6_subnets())
     text = f"agents answer no DHCP request on {network}, because it has an IPv6 subnet ({prefixes})"
@@ -182,6 +215,12 @@ def dhcp_beside_ipv6(topology: Topology, bridge: str) -> DropExplanation:
 
 
 def empty_pool(pool: str, vip: str) -> DropExplanation:
+    """Explain a drop at a load balancer pool that is disabled or has no member that is up.
+
+    Args:
+        pool: The pool's UUID.
+        vip: The VIP, as "address:port".
+    """
     subject = NamedObject("pool", pool, pool)
     return DropExplanation(
         subject, f"{subject} behind {vip} is disabled or has no member that is up", remedy("See `neutron lbaas-member-list {}`.", pool)
@@ -189,7 +228,11 @@ def empty_pool(pool: str, vip: str) -> DropExplanation:
 
 
 def is_disabled_firewall(topology: Topology, chain: str) -> bool:
-    """Whether the chain is a disabled firewall's, which has an unconditional drop in front of its rules. Raises NotSimulated."""
+    """Return whether a chain belongs to a disabled firewall, which has an unconditional drop in front of its other rules.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
+    """
     role, _owner = topology.chain_owner(chain)
     if not role.startswith("OS_FW_"):
         return False
@@ -198,26 +241,30 @@ def is_disabled_firewall(topology: Topology, chain: str) -> bool:
 
 
 def disabled_firewall(topology: Topology, chain: str, router: str) -> DropExplanation:
+    """Explain a drop by a firewall that is administratively down, given the UUIDs of its chain and its router."""
     firewall = names.chain(topology, chain)
     text = f"{firewall} of {names.device(topology, router)} is administratively down, and drops everything"
     command = Command.of("neutron", "firewall-update", "--admin-state-up", "True", firewall.id)
     return DropExplanation(firewall, text, remedy("Unless it was disabled on purpose, run `{}`.", command), nodes=[chain])
 
 
-def _rule(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
-    """Explain a drop by a rule. `role` comes from the chain's name (OS_ is OpenStack); a port's OUTBOUND chain is the VM's ingress."""
+def _explain_rule_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
+    """Explain a drop by a rule in terms of the Neutron feature that the rule implements, or else by quoting the rule.
+
+    The chain's name gives its role, in which OS_ means OpenStack. A port's OUTBOUND chain filters the VM's ingress.
+    """
     role, owner = topology.chain_owner(rule.chain_id)
     neutron_port = topology.neutron.ports.get(owner)
     if neutron_port and neutron_port.kind in ("network:router_interface", "network:router_gateway"):
-        return _filtered_interface(topology, neutron_port)
+        return _explain_filtered_interface(topology, neutron_port)
     if role == "OS_PORT_ANTI_SPOOF":
-        return _anti_spoofing(topology, termination, owner)
+        return _explain_anti_spoofing_drop(topology, termination, owner)
     if is_default_deny(topology, rule):
-        return _no_group_rule(topology, termination, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
+        return _explain_security_group_drop(topology, termination, owner, "ingress" if role == "OS_PORT_OUTBOUND" else "egress")
     if role.startswith("OS_FW_"):
-        return _firewall(topology, termination, rule)
+        return _explain_firewall_drop(topology, termination, rule)
     if guards_snat(topology, rule):
-        return _beside_snat(topology, termination, role)
+        return _explain_snat_drop(topology, termination, role)
     chain = names.chain(topology, rule.chain_id)
     place = names.port(topology, termination.port) if termination.port else names.device(topology, termination.device)
     text = f"rule {rule.position} of {chain} on {place} {rule.type}s {names.conditions(topology, rule)} (rule {rule.id})"
@@ -225,10 +272,11 @@ def _rule(topology: Topology, termination: Termination, rule: Rule) -> DropExpla
     return DropExplanation(NamedObject("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
 
 
-def _filtered_interface(topology: Topology, interface: NeutronPort) -> DropExplanation:
+def _explain_filtered_interface(topology: Topology, interface: NeutronPort) -> DropExplanation:
     """Explain a drop at a router interface that used to be a VM's port, and on which MidoNet has left the VM's filters."""
     port = names.port(topology, interface.id)
-    router, network = names.device(topology, str(interface.device_id)), names.device(topology, str(interface.network_id))
+    router = names.device(topology, str(interface.device_id))
+    network = names.device(topology, str(interface.network_id))
     text = f"{port} of {router} on {network} has the filters of a VM's port, which drop routed traffic"
     command = midonet_cli(("port", port.id, "clear", "infilter"), ("port", port.id, "clear", "outfilter"))
     fix = remedy("Detach them: `{}` on an API host.", command)
@@ -236,24 +284,33 @@ def _filtered_interface(topology: Topology, interface: NeutronPort) -> DropExpla
 
 
 def lost_tracking(topology: Topology, port: Port) -> DropExplanation | None:
-    """The decision if only one of a port's two filters accepts replies; else None. Agents need both rules to track connections.
+    """Explain broken connection tracking if only one of a port's two filters accepts replies, otherwise return None.
 
-    Raises NotSimulated.
+    Agents need such a rule in both filters to track connections.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read.
     """
-    lacking = [chain for chain in port.filters if not any(map(accepts_replies, topology.rules_reached([chain])))]
-    if len(lacking) != 1 or lacking == port.filters:
+    chains_without_rule = [chain for chain in port.filters if not any(map(accepts_replies, topology.rules_reached([chain])))]
+    if len(chains_without_rule) != 1 or chains_without_rule == port.filters:
         return None
     subject = names.port(topology, port.id)
-    text = f"{names.chain(topology, lacking[0])} of {subject} has no rule that accepts replies"
+    text = f"{names.chain(topology, chains_without_rule[0])} of {subject} has no rule that accepts replies"
     fix = "Add a rule that accepts return flow to that chain, behind its anti-spoofing and in front of its other drops."
-    return DropExplanation(subject, text, fix, nodes=lacking)
+    return DropExplanation(subject, text, fix, nodes=chains_without_rule)
 
 
 def accepts_replies(rule: Rule) -> bool:
+    """Return whether a rule accepts the return flow of tracked connections."""
     return rule.type == "accept" and rule.condition.return_flow
 
 
-def _beside_snat(topology: Topology, termination: Termination, role: str) -> DropExplanation:
+def _explain_snat_drop(topology: Topology, termination: Termination, role: str) -> DropExplanation:
+    """Explain a drop by one of the rules that Neutron adds to a router with SNAT.
+
+    Args:
+        role: The role of the rule's chain: OS_PRE_ROUTING for incoming packets, or OS_POST_ROUTING for outgoing packets.
+    """
     router = names.device(topology, termination.device)
     text = f"{router} drops what its SNAT does not translate, which is all but unfragmented TCP, UDP and pings"
     if role == "OS_PRE_ROUTING":
@@ -262,7 +319,11 @@ def _beside_snat(topology: Topology, termination: Termination, role: str) -> Dro
 
 
 def guards_snat(topology: Topology, rule: Rule) -> bool:
-    """Whether it is a drop that Neutron adds with SNAT: of untranslated outgoing packets, or of unsolicited ones to the SNAT address."""
+    """Return whether a rule has the conditions of one of the two drop rules that Neutron adds with SNAT.
+
+    After routing, one drops outgoing packets whose source was not translated. Before routing, the other drops unsolicited packets to the
+    SNAT address, except ICMP. Each is recognised by the condition that it negates.
+    """
     role, _owner = topology.chain_owner(rule.chain_id)
     if role == "OS_POST_ROUTING":
         return bool(rule.condition.out_ports) and rule.condition.inverted == ["source"]
@@ -270,19 +331,23 @@ def guards_snat(topology: Topology, rule: Rule) -> bool:
 
 
 def is_default_deny(topology: Topology, rule: Rule) -> bool:
-    """Whether this is the drop of all but ARP with which the filters of a Neutron port end."""
+    """Return whether a rule is the "drop everything but ARP" that ends each filter of a Neutron port.
+
+    The rule is recognised by its only condition, a negated EtherType.
+    """
     role, _owner = topology.chain_owner(rule.chain_id)
     return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule.condition)) == rule.condition.inverted == ["ether_type"]
 
 
-def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -> DropExplanation:
+def _explain_anti_spoofing_drop(topology: Topology, termination: Termination, port_id: str) -> DropExplanation:
+    """Explain a drop by a port's anti-spoofing chain. It is a fault if Neutron allows the port to use the packet's source."""
     port = names.port(topology, port_id)
     packet = termination.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"
     neutron_port = topology.neutron.ports.get(port_id)
     # An allowed address pair may have its own MAC address, so pairs count only for ARP, whose MAC address MidoNet does not check.
-    is_own = neutron_port and packet.source in (neutron_port.addresses or ()) and packet.source_mac == neutron_port.mac
-    if is_own or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
+    is_own_address = neutron_port is not None and packet.source in (neutron_port.addresses or ()) and packet.source_mac == neutron_port.mac
+    if is_own_address or (neutron_port and packet.ether_type == ARP and neutron_port.may_use(packet.source)):
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return DropExplanation(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
@@ -291,7 +356,12 @@ def _anti_spoofing(topology: Topology, termination: Termination, port_id: str) -
     )
 
 
-def _no_group_rule(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:
+def _explain_security_group_drop(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:
+    """Explain that no security group rule of a port allows a packet, and suggest a rule or group to add.
+
+    Args:
+        direction: "ingress" or "egress", from the VM's point of view.
+    """
     port = names.port(topology, port_id)
     packet = termination.packet
     groups = [names.group(topology, group) for group in security_groups.groups_of(topology, port_id)]
@@ -311,13 +381,14 @@ def _no_group_rule(topology: Topology, termination: Termination, port_id: str, d
     return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
 
 
-def _firewall(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
+def _explain_firewall_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:
+    """Explain a drop by a Neutron firewall: it is disabled, the packet reached its final default drop, or a rule denies the packet."""
     chain = rule.chain_id
     if is_disabled_firewall(topology, chain):
         return disabled_firewall(topology, chain, termination.device)
     firewall = names.chain(topology, chain)
-    where = f"{firewall} of {names.device(topology, termination.device)}"
+    firewall_name = f"{firewall} of {names.device(topology, termination.device)}"
     fix = remedy("To allow it, add a rule to the firewall's policy: see `neutron firewall-show {}`.", firewall.id)
     if rule == topology.rules_of(chain).all()[-1]:
-        return DropExplanation(firewall, f"no rule of {where} allows {names.headers(termination.packet)}", fix, nodes=[chain])
-    return DropExplanation(firewall, f"{where} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])
+        return DropExplanation(firewall, f"no rule of {firewall_name} allows {names.headers(termination.packet)}", fix, nodes=[chain])
+    return DropExplanation(firewall, f"{firewall_name} denies {names.conditions(topology, rule)} (rule {rule.id})", fix, nodes=[rule.id])
