@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a connectivity test creates, which hosts exchange packets, and the parameters of its commands (roles/connectivity/commands.yml)."""
+"""Plan a connectivity test: the objects to create, the hosts that exchange packets, and the parameters of its commands.
+
+The commands are in roles/connectivity/commands.yml.
+"""
 
 from __future__ import annotations
 
@@ -21,23 +24,26 @@ from ..record.record import COLLECTED
 from ..texts import t
 from ..topology.model import Port, group_by
 
-# So that the only host of a small rack need not serve every host of a large one.
+# Without this limit, the only host of a small rack would be paired with every host of a large rack.
 _MAX_PEERS_PER_RACK = 4
 
-# As in roles/connectivity/files/objects.py.
+# The gateway of each test network. Keep in step with roles/connectivity/files/objects.py.
 _GATEWAYS = {"a": ip.parse_address("198.18.0.1"), "b": ip.parse_address("198.19.0.1")}
 _PREFIX_LENGTH = 16
-NONE = "none"  # the collector takes no empty parameter
+NONE = "none"  # a placeholder, because the collector rejects empty parameters
 
 
 class CannotTest(Exception):
-    """The message is one line for the operator."""
+    """Raised when the test cannot run. The message is one line for the operator."""
 
 
 class Agent(Struct, frozen=True):
-    """A host in the test, with an endpoint on each of the test networks (sides) "a" and "b".
+    """A host in the test, with an endpoint on each of the two test networks, called sides "a" and "b".
 
-    number: the offset of its test addresses from the gateway's. subnets: the network of each of the host's own addresses.
+    Attributes:
+        host_id: The host's UUID in NSDB.
+        number: The offset of its test addresses from the gateway's address.
+        subnets: The subnet of each of the host's real IPv4 addresses, by address.
     """
 
     host_id: str
@@ -45,15 +51,25 @@ class Agent(Struct, frozen=True):
     subnets: dict[str, str]
 
     def address(self, side: str) -> str:
+        """Return the host's IP address on test network "a" or "b"."""
         return str(_GATEWAYS[side] + self.number)
 
     @property
     def addresses(self) -> str:
+        """Both test addresses as one parameter, such as "198.18.0.2@198.19.0.2"."""
         return f"{self.address('a')}@{self.address('b')}"
 
 
 class ExternalPort(Struct, frozen=True):
-    """The port on the external network, the host that gets it, and the interfaces of the router's uplinks by host ID."""
+    """The test port on the cloud's external network.
+
+    Attributes:
+        host: The inventory name of the host to bind the port to.
+        bridge: The UUID of the external network's bridge.
+        router: The UUID of the edge router.
+        gateway: The router's address on the external network.
+        uplinks: The interface names of the router's uplinks, by host ID.
+    """
 
     host: str
     bridge: str
@@ -65,7 +81,14 @@ class ExternalPort(Struct, frozen=True):
 
 
 class Plan(Struct, frozen=True):
-    """run: seven hexadecimal digits, which are in all names and IDs. api_host: empty if none answered."""
+    """The hosts and objects of one connectivity test.
+
+    Attributes:
+        run: Seven hexadecimal digits that appear in the names and IDs of all test objects.
+        api_host: The host that creates the objects; empty if no API host responded.
+        agents: The participating hosts, by inventory name.
+        external: None if external connectivity is not tested.
+    """
 
     run: str
     api_host: str
@@ -73,14 +96,19 @@ class Plan(Struct, frozen=True):
     external: ExternalPort | None
 
     def hosts_parameter(self) -> list[str]:
+        """Return HOST_ID@ADDRESS_A@ADDRESS_B for each participating host."""
         return [f"{agent.host_id}@{agent.addresses}" for agent in self.agents.values()]
 
     def external_parameter(self) -> str:
+        """Return HOST_ID@BRIDGE@ROUTER@ADDRESS for the external port, or "none" if the test has no such port."""
         port = self.external
         return f"{self.agents[port.host].host_id}@{port.bridge}@{port.router}@{port.address}" if port else NONE
 
     def endpoints_parameter(self, host: str) -> list[str]:
-        """SIDE@ADDRESS@PREFIX_LENGTH@GATEWAY for each of the host's endpoints. Side "x" is the external network."""
+        """Return SIDE@ADDRESS@PREFIX_LENGTH@GATEWAY for each of the host's endpoints.
+
+        Sides "a" and "b" are the test networks, and "x" is the external network.
+        """
         endpoints = [f"{side}@{self.agents[host].address(side)}@{_PREFIX_LENGTH}@{gateway}" for side, gateway in _GATEWAYS.items()]
         port = self.external
         if port and port.host == host:
@@ -88,14 +116,27 @@ class Plan(Struct, frozen=True):
         return endpoints
 
     def uplinks_parameter(self, host: str) -> list[str]:
-        """Return INTERFACE@EXTERNAL_ADDRESS for each uplink that the host observes."""
+        """Return INTERFACE@EXTERNAL_ADDRESS for each uplink that the host must observe, or ["none"] if it has none."""
         port = self.external
-        uplinks = [f"{interface}@{port.address}" for interface in port.uplinks.get(self.agents[host].host_id, ())] if port else []
-        return uplinks or [NONE]
+        if not port:
+            return [NONE]
+        interfaces = port.uplinks.get(self.agents[host].host_id, ())
+        return [f"{interface}@{port.address}" for interface in interfaces] or [NONE]
 
 
 def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()) -> tuple[Plan, dict[str, str]]:
-    """The plan from the facts of round 1, and for each agent host that cannot take part, the reason. Raises CannotTest."""
+    """Plan a connectivity test from the facts of the first collection round.
+
+    Args:
+        external_address: The IP address for a test port on the external network; empty to skip that part of the test.
+        left_out: The names of hosts that are out of service.
+
+    Returns:
+        The plan, and a map from each agent host that cannot take part to the reason.
+
+    Raises:
+        CannotTest: No host can take part, or the external address is unusable.
+    """
     in_service = [host for host in fleet.agents if host.name not in left_out]
     blockers = {host.name: blocker for host in in_service if (blocker := _blocker(fleet, host))}
     usable = [host for host in in_service if host.name not in blockers]
@@ -107,7 +148,10 @@ def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()
 
 
 def _api_host(fleet: Fleet) -> str:
-    """The host that makes the test's objects: if possible, one whose API has accepted our login. Empty if none answered."""
+    """Choose the API host that creates the test's objects, or return "" if none responded.
+
+    Prefer a host whose API accepted our login, and then the host that read the topology.
+    """
     responsive = [host for host in fleet.in_group("api") if host.info["answer"] in COLLECTED]
     if not responsive:
         return ""
@@ -115,19 +159,20 @@ def _api_host(fleet: Fleet) -> str:
 
 
 def _can_use_api(host: Host) -> bool:
+    """Return whether the host's MidoNet API accepted our login and can read NSDB."""
     login = host.api["login"]
     return bool(login and login["accepted"] and host.api["reads_database"])
 
 
 def _blocker(fleet: Fleet, host: Host) -> str:
-    """Why the host cannot take part in the test; empty if it can."""
+    """Return the reason why the host cannot take part in the test, or "" if it can."""
     if host.info["answer"] not in COLLECTED:
         return t("connectivity.silent")
-    if host.info["uid"]:
+    if host.info["uid"]:  # the commands did not run as root
         return t("connectivity.needs_root")
     if not host.host_id or not UUID.fullmatch(host.host_id):
         return t("connectivity.no_host_id")
-    if fleet.member(host.host_id) != host.name:
+    if fleet.member(host.host_id) != host.name:  # the ID is not unique to this host
         return t("connectivity.no_identity")
     return ""
 
@@ -137,6 +182,11 @@ def _subnets(host: Host) -> dict[str, str]:
 
 
 def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPort:
+    """Plan a test port with this address on the external network, and choose one of the usable hosts for it.
+
+    Raises:
+        CannotTest: No external network contains the address, or a router on that network already uses it.
+    """
     ports = list(fleet.topology.ports.values())
     bridge_of = {port.id: port.device_id for port in ports if port.kind == "bridge"}
     gateway = _external_gateway(ports, bridge_of, address)
@@ -151,6 +201,7 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
 
 
 def _uplinks_by_host(ports: list[Port], router: str) -> dict[str, list[str]]:
+    """Return the interface names of a router's uplinks by host ID, skipping names that are unsafe as command parameters."""
     uplinks: dict[str, list[str]] = {}
     for port in filter(_is_uplink, ports):
         if port.device_id == router and port.interface and is_word(port.interface):
@@ -159,7 +210,13 @@ def _uplinks_by_host(ports: list[Port], router: str) -> dict[str, list[str]]:
 
 
 def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: str) -> Port:
-    """The router port that is the gateway for `address`. Only routers with an uplink count, because tenants may use the same range."""
+    """Find the router port that is the gateway for `address` and is linked to one of `bridge_ports` (UUIDs).
+
+    Only routers with an uplink count, because tenants may use the same address range.
+
+    Raises:
+        CannotTest: There is no such port.
+    """
     edge_routers = {port.device_id for port in filter(_is_uplink, ports)}
     for port in ports:
         if port.device_id in edge_routers and port.peer_id in bridge_ports and _is_gateway_of(port, address):
@@ -168,14 +225,17 @@ def _external_gateway(ports: list[Port], bridge_ports: Container[str], address: 
 
 
 def _is_uplink(port: Port) -> bool:
+    """Return whether the port is a router port that is bound to a host and does not belong to a service container."""
     return port.kind == "router" and bool(port.host_id) and not port.container_id
 
 
 def _is_gateway_of(port: Port, address: str) -> bool:
-    subnet, number = ip.ipv4_range(port.network or ""), ip.ipv4(address)
+    """Return whether the router port's subnet contains both the port's own address and `address` as a host address."""
+    subnet = ip.ipv4_range(port.network or "")
+    number = ip.ipv4(address)
     if subnet is None or number is None:
         return False
-    host_addresses = subnet[1:-1]
+    host_addresses = subnet[1:-1]  # without the network and broadcast addresses
     return ip.is_in_network(port.network, port.address) and number in host_addresses
 
 
@@ -188,22 +248,30 @@ class Member(Struct, frozen=True, order=True):
 
 
 def choose_peers(members: Iterable[Member], gateways: Container[str] = ()) -> dict[str, list[str]]:
-    """Choose each host's peers: all in a small zone; in a large one every gateway, two in its own rack and one in each other rack.
+    """Choose the hosts with which each host exchanges test packets.
 
-    Both hosts of a pair send to each other.
+    A small tunnel zone is tested as a full mesh. In a large zone, a host is paired with every gateway, two hosts in its own rack and
+    usually one in each other rack.
+
+    Returns:
+        The sorted peers of each host, by inventory name. Both hosts of a pair send, so each lists the other.
     """
     distinct = sorted(set(members))
     peers: dict[str, set[str]] = {member.host: set() for member in distinct}
     for zone_members in group_by(distinct, lambda member: member.zone).values():
         hosts = [member.host for member in zone_members]
         to_gateways = product(hosts, [host for host in hosts if host in gateways])
-        for one, other in (*_pairs(zone_members), *to_gateways):
-            peers[one].add(other)
-            peers[other].add(one)
+        for first, second in (*_pairs_in_zone(zone_members), *to_gateways):
+            peers[first].add(second)
+            peers[second].add(first)
     return {host: sorted(others - {host}) for host, others in peers.items()}
 
 
-def _pairs(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
+def _pairs_in_zone(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
+    """Yield the host pairs to test in one tunnel zone.
+
+    A small zone yields all pairs. A large zone yields a ring within each rack, plus pairs between racks.
+    """
     if len(members) <= FULL_MESH:
         yield from combinations([member.host for member in members], 2)
         return
@@ -215,10 +283,13 @@ def _pairs(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
         hosts = racks[rack]
         yield from zip(hosts, [*hosts[1:], hosts[0]], strict=True)
         for other_rack in other_racks:
-            yield from _across(hosts, racks[other_rack])
+            yield from _pairs_across_racks(hosts, racks[other_rack])
 
 
-def _across(one: Sequence[str], other: Sequence[str]) -> Iterator[tuple[str, str]]:
-    """Pair the hosts of two racks. A host of the smaller one gets at most _MAX_PEERS_PER_RACK peers; any surplus stays unpaired."""
-    smaller, larger = sorted((one, other), key=len)
+def _pairs_across_racks(rack: Sequence[str], other_rack: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Pair the hosts of two racks.
+
+    Each host of the smaller rack gets at most _MAX_PEERS_PER_RACK peers. Any further hosts of the larger rack stay unpaired.
+    """
+    smaller, larger = sorted((rack, other_rack), key=len)
     return zip(list(smaller) * _MAX_PEERS_PER_RACK, larger, strict=False)
