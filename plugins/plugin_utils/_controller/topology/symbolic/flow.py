@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A set of connections whose packets have come the same way."""
+"""Symbolic flows: sets of connections whose packets have taken the same path. They are unrelated to datapath flows."""
 
 from __future__ import annotations
 
@@ -21,19 +21,26 @@ T = TypeVar("T")
 
 
 class Socket(Struct, frozen=True):
+    """An IP address and a port. Each is a constant, or an Expression whose value depends on the connection."""
+
     address: Address
     port: PortNumber
 
     def where_equal(self, space: Space, other: Socket) -> Connections:
+        """Return the connections for which the two sockets are equal. For packets without ports, only the addresses count."""
         same_port = where_equal(space, self.port, other.port) | ~space.with_ports
         return where_equal(space, self.address, other.address) & same_port
 
 
 class Binding(Struct, frozen=True):
-    """What dynamic NAT remembers.
+    """A dynamic NAT mapping, kept so that replies can be translated back.
 
-    kind                 the type of rule that undoes it: rev_snat or rev_dnat
-    source, destination  of the request after the translation
+    Attributes:
+        kind: The type of rule that reverses the mapping, "rev_snat" or "rev_dnat".
+        device: The UUID of the device or load balancer that owns the mapping.
+        source: The request's source after the translation.
+        destination: The request's destination after the translation.
+        original: The source (SNAT) or destination (DNAT) before the translation.
     """
 
     kind: str
@@ -44,12 +51,17 @@ class Binding(Struct, frozen=True):
 
 
 class State(Struct, frozen=True):
-    """The counterpart of the simulator's Walk. It has every attribute that simulation/conditions.py names.
+    """The current headers and the path history that all packets of a flow share.
 
-    learned_port  where the answer to ARP for destination_mac came from; the bridge prefers that to its MAC table
-    choices       how many of Space.choices are used up
-    informed      of a request, FlowState.gateways_informed_by() its sender
-    lacks_state   it is a reply that entered at a gateway without the connection's flow state
+    This is the symbolic counterpart of the simulator's PacketContext. It has every attribute that simulation/conditions.py tests.
+
+    Attributes:
+        learned_port: The port that sent the ARP reply for destination_mac. The bridge prefers this port to its MAC table.
+        passed: The UUIDs of the ports and devices traversed so far, if any rule tests for them.
+        direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
+        informed: For a request, the gateways that get its flow state only through the sender's port (FlowState.gateways_informed_by).
+        lacks_state: Whether this is a reply that entered at a gateway without the connection's flow state.
+        choices: How many variables of Space.choices the path has used so far.
     """
 
     source: Address
@@ -88,14 +100,19 @@ class State(Struct, frozen=True):
         return Socket(self.destination, self.destination_port.port)
 
     def where_reply_to(self, space: Space, source: Socket, destination: Socket) -> Connections:
-        """The connections in which these headers are the mirror image of a request's."""
+        """Return the connections for which these headers are a reply to a request from `source` to `destination`."""
         if (self.source_socket, self.destination_socket) == (destination, source):
             return space.everything
         return self.source_socket.where_equal(space, destination) & self.destination_socket.where_equal(space, source)
 
 
 class Flow(Struct, frozen=True):
-    """A packet set on its way: the connections as they were sent, and their present headers. It is false if it is empty."""
+    """A set of packets at one point of their path. An empty flow is false.
+
+    Attributes:
+        connections: The connections, identified by the headers that their clients originally sent.
+        state: The current headers, after any NAT.
+    """
 
     connections: Connections
     state: State
@@ -104,25 +121,39 @@ class Flow(Struct, frozen=True):
         return self.connections.diagram.satisfiable()
 
     def only(self, connections: Connections) -> Flow:
+        """Return the part of the flow that is in `connections`."""
         return Flow(self.connections & connections, self.state)
 
     def without(self, connections: Connections) -> Flow:
+        """Return the part of the flow that is not in `connections`."""
         return Flow(self.connections - connections, self.state)
 
     def rewrite(self, **fields: Any) -> Flow:
+        """Return a copy of the flow with these fields of its State replaced."""
         return Flow(self.connections, replace(self.state, **fields))
 
     def split_by(self, choice: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
-        """Each option, with the part in which the variable has its index. The last gets all further values. Raises NotSimulated."""
+        """Split the flow among options that MidoNet picks from at random, such as equal routes or pool members.
+
+        Args:
+            choice: The variable that models the pick. Value n selects option n, and all surplus values select the last option.
+
+        Returns:
+            For each option, (option, the part of the flow that takes it).
+
+        Raises:
+            NotSimulated: There are more options than the variable has values.
+        """
         if len(options) > choice.size:
             raise NotSimulated(f"MidoNet picks at random from more than {choice.size} options")
         last = len(options) - 1
-        picks = [*map(choice.equal_to, range(last)), choice.within(range(last, choice.size))]
+        picks = [choice.equal_to(index) for index in range(last)]
+        picks.append(choice.within(range(last, choice.size)))
         return list(zip(options, map(self.only, picks), strict=False))
 
 
 def merge(flows: list[Flow]) -> list[Flow]:
-    """One flow for each state."""
+    """Combine flows that have the same state, so that each state is processed only once."""
     if len(flows) < 2:
         return flows
     by_state: dict[State, Flow] = {}

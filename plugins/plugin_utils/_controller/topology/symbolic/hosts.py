@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What VMs and the hosts outside do: route, ask by ARP, take a frame, reply. traceroute/round_trip.py does that for one packet."""
+"""Model how VMs and external hosts route, resolve next hops by ARP, accept frames and reply.
+
+This module works on sets of connections; traceroute/round_trip.py does the same for a single packet.
+"""
 
 from __future__ import annotations
 
@@ -23,25 +26,33 @@ from .sets import Connections
 
 
 def send_from_vm(leg: Leg, vm: RunningVm, flow: Flow) -> None:
-    """Send a flow by a VM's own routes, after ARP for each next hop. Raises NotSimulated or MalformedAddress."""
+    """Route a flow by the VM's own routing table, resolve each next hop by ARP, and send the flow into the VM's port.
+
+    Raises NotSimulated or MalformedAddress.
+    """
     port = leg.topology.port(vm.port_id)
-    for gateway, routed in _route(leg, vm.endpoint(), flow).items():
+    for gateway, routed in _split_by_gateway(leg, vm.endpoint(), flow).items():
         leg.attempt(partial(_send_after_arp, leg, gateway), port, Flow(routed, flow.state))
 
 
-def _route(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
-    """Split a flow by the gateway that the VM's routes pick, or ON_LINK."""
+def _split_by_gateway(leg: Leg, vm: Endpoint, flow: Flow) -> dict[str, Connections]:
+    """Group a flow's connections by the gateway (or ON_LINK) that the VM's routes select. Unroutable ones are left out."""
     unrouted = flow.connections
     by_gateway: dict[str, Connections] = {}
     for prefix, gateway in routes_of(leg.topology, vm):
-        fitting = unrouted & having(leg.space, flow.state.destination, Prefix(prefix))
-        unrouted -= fitting
-        by_gateway[gateway] = by_gateway.get(gateway, fitting) | fitting
+        matching = unrouted & having(leg.space, flow.state.destination, Prefix(prefix))
+        unrouted -= matching
+        by_gateway[gateway] = by_gateway.get(gateway, matching) | matching
     return by_gateway
 
 
 def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
-    """Send the part of a flow whose ARP request for the next hop passes the filters and is answered."""
+    """Simulate a VM's ARP request for its next hop, then send the connections for which the request is answered.
+
+    Args:
+        gateway: The next hop's address, or ON_LINK if the VM resolves the destination itself.
+        port: The sending VM's port.
+    """
     next_hop = flow.state.destination if gateway == ON_LINK else gateway
     no_port = leg.context.transport_field(0, 0)
     arp = flow.rewrite(
@@ -56,43 +67,55 @@ def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
     table = leg.context.neighbour_table(bridge)
     if table.shadows_others(port):
         table = leg.context.neighbour_table(bridge, port)
-    requests = [request for admitted in leg.admit(port, arp) for request in leg.run_filters(bridge.id, [bridge.in_filter], admitted)]
-    heard = leg.space.union(request.connections - _unheard(leg, table, request) for request in requests)
-    leg.attempt(leg.enter, port, leg.resolve(table, next_hop, flow.only(heard)))
+    requests: list[Flow] = []
+    for admitted in leg.admit(port, arp):
+        requests += leg.run_filters(bridge.id, [bridge.in_filter], admitted)
+    delivered = leg.space.union(request.connections - _with_dropped_arp(leg, table, request) for request in requests)
+    leg.attempt(leg.enter, port, leg.resolve(table, next_hop, flow.only(delivered)))
 
 
-def _unheard(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections:
-    """The connections whose ARP request is flooded, and then dropped on its way to the VM that would answer."""
-    unheard = leg.space.nothing
+def _with_dropped_arp(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections:
+    """Return the connections whose flooded ARP request an outbound filter drops before it reaches the VM that would answer."""
+    dropped = leg.space.nothing
     bridge = table.bridge
-    for connections, holder in table.holders(arp.state.destination) if leg.context.filters_arp(bridge) else ():
+    if not leg.context.filters_arp(bridge):
+        return dropped
+    for connections, holder in table.holders(arp.state.destination):
         flooded = leg.run_filters(bridge.id, [bridge.out_filter], arp.only(connections))
-        heard = [copy for part in flooded for copy in leg.run_filters(bridge.id, [holder.out_filter], part.rewrite(out_port=holder.id))]
-        unheard |= connections - leg.space.union(copy.connections for copy in heard)
-    return unheard
+        delivered: list[Flow] = []
+        for part in flooded:
+            delivered += leg.run_filters(bridge.id, [holder.out_filter], part.rewrite(out_port=holder.id))
+        dropped |= connections - leg.space.union(copy.connections for copy in delivered)
+    return dropped
 
 
 def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
-    """Into a bound router port. Upstream routers send only what they have a route for. Raises NotSimulated or MalformedAddress."""
+    """Send a flow from the physical network into a bound router port.
+
+    At an uplink, destinations that the edge router fails to announce are left out, because the upstream routers have no route to them. The
+    uplink's own address needs no announcement. Raises NotSimulated or MalformedAddress.
+    """
     if port.is_uplink:
         destination = flow.state.destination
-        for_port = leg.context.within_any(destination, [port.address] if port.address else [])
-        flow = flow.without(leg.context.unannounced(port.device_id, destination) - for_port)
+        to_uplink_itself = leg.context.within_any(destination, [port.address] if port.address else [])
+        flow = flow.without(leg.context.unannounced(port.device_id, destination) - to_uplink_itself)
     leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=REMOTE_MAC, destination_mac=port.mac))
 
 
 def receiver_at(topology: Topology, port: Port, state: State) -> str:
-    """Who gets a frame that has left a bound port: the port's UUID, or OUTSIDE."""
+    """Return the receiver of a frame that has left a bound port: OUTSIDE if it leaves the cloud, otherwise the port's UUID."""
     is_physical_network = port.kind == "bridge" and port.id not in topology.neutron.ports
-    # The bridge has made the destination a constant if it is a neighbour's own address. Any other goes on through a physical router.
-    is_routed_on = is_physical_network and not isinstance(state.destination, str)
-    return OUTSIDE if port.is_uplink or is_routed_on else port.id
+    # The bridge turns the destination into a string if a host on this network has that address.
+    # Any other destination is therefore behind a physical router.
+    is_behind_physical_router = is_physical_network and not isinstance(state.destination, str)
+    return OUTSIDE if port.is_uplink or is_behind_physical_router else port.id
 
 
 def send_reply(leg: Leg, port: Port, request: Flow) -> None:
-    """A VM replies through its own gateway, and else to the MAC address that the request came from.
+    """Send the replies to requests that were delivered at `port`.
 
-    Raises NotSimulated or MalformedAddress.
+    A VM replies through its own gateway if its routes select a virtual router, and otherwise to the MAC address that the request came from.
+    Behind a router port, an external host replies. Raises NotSimulated or MalformedAddress.
     """
     reply = Flow(request.connections, leg.context.reply_to(request.state))
     if port.kind == "router":
@@ -106,10 +129,15 @@ def send_reply(leg: Leg, port: Port, request: Flow) -> None:
 
 
 def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> None:
-    """Send replies into each uplink that attracts them, with the flow state that its gateway has."""
-    is_for = partial(leg.context.within_any, reply.state.destination)
+    """Send replies from outside into each uplink that the upstream routers may choose.
+
+    Space.return_path models that choice: value n selects the n-th alternative uplink. All other replies, including those to the subnet of
+    `egress` itself, return by `egress`, the port that the request left by. A gateway that did not receive the connection's flow state
+    neither recognises the reply as return traffic nor has its NAT bindings.
+    """
+    addressed_to = partial(leg.context.within_any, reply.state.destination)
     for number, path in enumerate(leg.context.flow_state.return_paths.get(egress.id, ()), 1):
-        attracted = is_for(path.prefixes) - is_for([egress.network] if egress.network else [])
+        attracted = addressed_to(path.prefixes) - addressed_to([egress.network] if egress.network else [])
         diverted = reply.only(attracted & leg.space.return_path.equal_to(number))
         reply = reply.without(diverted.connections)
         if not path.shares_state and path.uplink.host_id not in request.informed:
@@ -119,16 +147,21 @@ def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> 
 
 
 def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
+    """Yield the replies that the VM on `port` routes through a virtual router, addressed to that router's MAC address."""
     bridge = leg.topology.bridges.resolve(port.device_id)
     for address, part in _split_by_subnet(leg, port, reply):
-        for gateway, routed in _route(leg, Endpoint("vm", "", address, port.id), part).items():
+        for gateway, routed in _split_by_gateway(leg, Endpoint("vm", "", address, port.id), part).items():
             router_port = bridge.router_port_with(gateway)
             if router_port and routed:
                 yield Flow(routed, reply.state).rewrite(destination_mac=router_port.mac)
 
 
 def _split_by_subnet(leg: Leg, port: Port, reply: Flow) -> list[tuple[str, Flow]]:
-    """Split replies by source subnet, which decides the VM's routes. Returns (an address in the subnet, its replies) for each."""
+    """Split replies by their source subnet, which determines the replying VM's routes.
+
+    Returns:
+        For each subnet, (an address in the subnet, the replies from it).
+    """
     source = reply.state.source
     if isinstance(source, str):
         return [(source, reply)]

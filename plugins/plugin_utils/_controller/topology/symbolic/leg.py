@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One direction of a round trip through ports and devices. simulation/ports.py says what agents do."""
+"""Follow one direction of a round trip through ports and devices. simulation/ports.py documents the agent's behaviour."""
 
 from __future__ import annotations
 
@@ -24,9 +24,12 @@ Target = TypeVar("Target")
 
 
 class Leg(ABC):
-    """Passes flows from port to port. Subclasses say what happens inside devices, and on delivery.
+    """One direction of a round trip, which passes flows from port to port.
 
-    request  the state in which the requests begin
+    Subclasses define what happens inside devices and on delivery.
+
+    Attributes:
+        request: The initial state of the round trip's requests.
     """
 
     def __init__(self, context: Context, request: State) -> None:
@@ -37,22 +40,22 @@ class Leg(ABC):
 
     @abstractmethod
     def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
-        """Note what has become of some connections."""
+        """Record the outcome of some connections. The location is a receiver, a rule or a reason: see Disposition."""
 
     @abstractmethod
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
-        """Go on with a flow that a device has admitted."""
+        """Forward a flow through the bridge or router that it has just entered."""
 
     @abstractmethod
     def deliver(self, port: Port, flow: Flow) -> None:
-        """Go on with a flow that has left a bound port."""
+        """Handle a flow that has left the virtual topology through a bound port."""
 
     @abstractmethod
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
-        """Go on with a flow for one of a router's own addresses."""
+        """Handle a flow that is addressed to the router itself."""
 
     def attempt(self, step: Callable[[Target, Flow], None], target: Target, flow: Flow) -> None:
-        """Take a step unless the flow is empty. If the step cannot be computed, the flow is recorded as UNKNOWN."""
+        """Call step(target, flow) unless the flow is empty. If the step cannot be simulated, record the flow as UNKNOWN."""
         try:
             if flow:
                 step(target, flow)
@@ -60,12 +63,16 @@ class Leg(ABC):
             self.record(Disposition.UNKNOWN, flow.connections, why_not_simulated(error))
 
     def enter(self, port: Port, flow: Flow) -> None:
-        """Into a port, and on through its device. Raises NotSimulated or MalformedAddress."""
+        """Send a flow into a port and on through the port's device. Raises NotSimulated or MalformedAddress."""
         for admitted in self.admit(port, flow):
             self.attempt(self.cross, listed_device(self.topology, port.device_id), admitted)
 
     def admit(self, port: Port, flow: Flow) -> list[Flow]:
-        """What gets through a port into its device. Raises NotSimulated."""
+        """Return the parts of a flow that pass a port's inbound filter and enter its device.
+
+        Nothing enters a disabled port or device, and a router port accepts only frames for its own MAC address. An agent cannot load a
+        device that refers to a missing chain or group, so such a device works only until the agent restarts. Raises NotSimulated.
+        """
         state = flow.state
         is_for_other_mac = port.kind == "router" and state.destination_mac != port.mac
         if not _can_pass(port, flow) or is_for_other_mac or port.device.admin_up is False:
@@ -73,51 +80,63 @@ class Leg(ABC):
         flow = flow.rewrite(devices_entered=state.devices_entered + 1, in_port=port.id, out_port=None, destination_rewritten=False)
         if self.context.cannot_be_loaded(port.device_id):
             flow = flow.without(self.space.agent_restarted)
-        return [self._note_passed(port.device_id, part) for part in self._filter_at(port, port.in_filter, flow)]
+        return [self._mark_traversed(port.device_id, part) for part in self._filter_at(port, port.in_filter, flow)]
 
     def leave(self, port: Port, flow: Flow) -> None:
-        """Out of a port: to its host, or into its peer. Raises NotSimulated."""
+        """Send a flow through a port's outbound filter, then deliver it or pass it to the peer port. Raises NotSimulated."""
         if not _can_pass(port, flow):
             return
         for accepted in self._filter_at(port, port.out_filter, flow):
             if port.is_bound:
-                self.attempt(self.deliver, port, self._taken_at(port, accepted))
+                self.attempt(self.deliver, port, self._accepted_by_receiver(port, accepted))
             elif port.peer_id:
                 self.attempt(self.enter, self.topology.port(port.peer_id), accepted)
 
     def _filter_at(self, port: Port, chain: str | None, flow: Flow) -> list[Flow]:
-        flow = self._note_passed(port.id, flow)
+        """Mark the port as traversed, and return the parts of the flow that pass its filter `chain` (a UUID, or None)."""
+        flow = self._mark_traversed(port.id, flow)
         return self._run_filter(port.device_id, chain, flow) if chain else [flow]
 
-    def _taken_at(self, port: Port, flow: Flow) -> Flow:
-        """Without the frames that the host behind a bound port ignores."""
+    def _accepted_by_receiver(self, port: Port, flow: Flow) -> Flow:
+        """Return the part of a flow that the VM or host behind a bound port accepts. An inactive port accepts nothing."""
         prefixes = accepted_destinations(self.topology, port, str(flow.state.destination_mac)) if port.is_active else []
         return flow if prefixes is None else flow.only(self.context.within_any(flow.state.destination, prefixes))
 
     def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
-        """The parts of a flow that pass all the chains in turn. Records the FILTERED and UNKNOWN parts."""
+        """Return the parts of a flow that pass all the chains in turn, and record the FILTERED and UNKNOWN parts.
+
+        Args:
+            device: The UUID of the device that the flow is in.
+            chains: Chain UUIDs. None is skipped.
+        """
         flows = [flow]
         for chain in filter(self.context.has_effect, filter(None, chains)):
             flows = merge([accepted for part in flows for accepted in self._run_filter(device, chain, part)])
         return flows
 
     def _run_filter(self, device: str, chain: str, flow: Flow) -> list[Flow]:
+        """Run a flow through one chain, record the FILTERED and UNKNOWN parts, and return the parts that pass."""
         result = Filter(self.context, device, chain, flow)
         for reason, connections in result.unknown.items():
             self.record(Disposition.UNKNOWN, connections, reason)
         for rule, connections in result.dropped:
-            # Nobody chose to filter a reply that only lacks its state.
+            # FILTERED means deliberate filtering, which excludes Neutron's built-in drops and replies that only lack flow state.
             if not self.context.is_fixed_drop(rule) and not flow.state.lacks_state:
                 self.record(Disposition.FILTERED, connections, rule.id)
         return result.passed
 
     def resolve(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
-        """The part of a flow whose next hop answers ARP, addressed to it. Raises NotSimulated or MalformedAddress."""
+        """Return the part of a flow whose next hop answers ARP, with the destination MAC address set from the answer.
+
+        If the bridge has ports that Neutron does not know, an unknown host might answer, so the rest is recorded as UNKNOWN. Raises
+        NotSimulated or MalformedAddress.
+        """
         if isinstance(next_hop, str):
             neighbour = table.find(next_hop)
             mac = neighbour.mac if neighbour else None
             holder = neighbour.holder if neighbour else None
-            answered = (flow if mac else flow.only(self.space.nothing)).rewrite(destination_mac=mac, learned_port=holder)
+            answered = flow if mac else flow.only(self.space.nothing)
+            answered = answered.rewrite(destination_mac=mac, learned_port=holder)
         else:
             resolved = table.resolve(next_hop)
             answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)
@@ -125,11 +144,16 @@ class Leg(ABC):
             self.record(Disposition.UNKNOWN, flow.connections - answered.connections, UNKNOWN_ARP_ANSWER)
         return answered
 
-    def _note_passed(self, uuid: str, flow: Flow) -> Flow:
+    def _mark_traversed(self, uuid: str, flow: Flow) -> Flow:
+        """Add a port or device to the flow's history, but only if some rule tests whether packets have traversed it."""
         return flow.rewrite(passed=flow.state.passed | {uuid}) if uuid in self.context.named_devices else flow
 
 
 def _can_pass(port: Port, flow: Flow) -> bool:
+    """Return whether the port is enabled and the flow is below the agent's limit on devices, which ends loops.
+
+    Raises NotSimulated if the port is not modelled.
+    """
     if flow.state.devices_entered >= MAX_DEVICES:
         return False
     require_modelled(port)

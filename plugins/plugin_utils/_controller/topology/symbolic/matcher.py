@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the conditions of rules match, as sets. simulation/conditions.py says what agents do."""
+"""Compute the sets of connections that rule conditions match. simulation/conditions.py documents the agent's behaviour."""
 
 from __future__ import annotations
 
@@ -20,14 +20,19 @@ from .space import Space
 
 
 class Matched(Struct, frozen=True, gc=False):
-    """connections: those that one of the conditions matches. unknown: with its reason, each part that first meets an impossible test."""
+    """The result of evaluating the conditions of consecutive rules.
+
+    Attributes:
+        connections: The connections that at least one condition matches.
+        unknown: (reason, connections) for the connections that reach a test which cannot be simulated before any condition matches.
+    """
 
     connections: Connections
     unknown: Sequence[tuple[str, Connections]]
 
 
 class Matcher:
-    """The conditions of consecutive rules. They are evaluated once for all states that agree in the headers that they test."""
+    """The conditions of consecutive rules, evaluated once for all states that agree in the tested headers."""
 
     __slots__ = ("_matches", "_results", "_space", "_tested_headers", "_topology")
 
@@ -39,34 +44,47 @@ class Matcher:
         self._results: dict[object, Matched] = {}
 
     def matched(self, state: State) -> Matched:
-        """Never raises."""
+        """Return the connections that the conditions match, given the headers in `state`. Caches the result, and never raises."""
         headers = self._tested_headers(state)
         result = self._results.get(headers)
         if result is None:
-            result = self._results[headers] = self._evaluate(state)
+            result = self._evaluate(state)
+            self._results[headers] = result
         return result
 
     def _evaluate(self, state: State) -> Matched:
-        matching = undecidable = self._space.nothing
+        """Evaluate the conditions in rule order, and unite the connections that they match.
+
+        Once a connection reaches a test that cannot be simulated, it stays unknown even if a later rule matches it.
+        """
+        matching = self._space.nothing
+        undecidable = self._space.nothing
         unknown = []
         for match in self._matches:
-            admitted = self._admitted(match, state)
-            passing, reason = self._test(match, state, admitted)
+            admitted = self._allowed_by_fragment_policy(match, state)
+            passing, reason = self._apply_tests(match, state, admitted)
             if reason:
                 unknown.append((reason, passing - matching))
                 undecidable |= passing
-            wanted = admitted - passing if match.is_inverted else passing
-            if wanted is not self._space.nothing:
-                matching |= wanted - undecidable if unknown else wanted
+            matched_by_rule = admitted - passing if match.is_inverted else passing
+            if matched_by_rule is not self._space.nothing:
+                if unknown:
+                    matched_by_rule -= undecidable
+                matching |= matched_by_rule
         return Matched(matching, tuple(unknown))
 
-    def _admitted(self, match: Match, state: State) -> Connections:
+    def _allowed_by_fragment_policy(self, match: Match, state: State) -> Connections:
+        """Return the connections that a condition's fragment policy applies to."""
         if state.ether_type == ARP:  # an ARP request is unfragmented, even if it is sent for a fragment
             return self._space.all_if(match.fragment_policy != "nonheader")
         return self._space.admitted_by_policy[match.fragment_policy]
 
-    def _test(self, match: Match, state: State, passing: Connections) -> tuple[Connections, str]:
-        """Returns (the part of `passing` that passes all tests, ""), or (the part that reaches a test that cannot be made, why)."""
+    def _apply_tests(self, match: Match, state: State, passing: Connections) -> tuple[Connections, str]:
+        """Narrow `passing` by each header test of one condition.
+
+        Returns:
+            (the connections that pass every test, ""), or (the connections that reach a test which cannot be simulated, the reason).
+        """
         try:
             for test in match.tests:
                 field = getattr(state, test.attribute)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""NAT on sets. simulation/nat.py says what agents do."""
+"""Apply NAT to sets of connections. simulation/nat.py documents the agent's behaviour."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from .tables import TRANSLATED_FIELD, CompiledRule
 
 
 def apply(context: Context, device: str, compiled: CompiledRule, flow: Flow) -> list[Flow]:
-    """The parts of a matching flow that a NAT rule can be applied to, rewritten. Raises NotSimulated."""
+    """Apply a NAT or reverse NAT rule to a flow that matches its condition, and return the translated parts.
+
+    Connections that the rule cannot translate are left out. `device` is the UUID of the device that the flow is in. Raises NotSimulated.
+    """
     rule = compiled.rule
     if rule.type not in TRANSLATED_FIELD:
         return reverse(context, rule.type, device, flow)
@@ -24,10 +27,15 @@ def apply(context: Context, device: str, compiled: CompiledRule, flow: Flow) -> 
 
 
 def _apply_static(compiled: CompiledRule, flow: Flow) -> list[Flow]:
+    """Rewrite the source or destination address by a static NAT rule, or by a table of such rules.
+
+    Returns:
+        The translated flow as the only element, or an empty list if no connection is translated.
+    """
     rule, table = compiled.rule, compiled.table
     if table:
-        listed, address = table.translate(getattr(flow.state, TRANSLATED_FIELD[rule.type]))
-        flow = flow.only(listed)
+        in_table, address = table.translate(getattr(flow.state, TRANSLATED_FIELD[rule.type]))
+        flow = flow.only(in_table)
     else:
         address = rule.nat_targets[0].first_address
     if not flow:
@@ -38,13 +46,18 @@ def _apply_static(compiled: CompiledRule, flow: Flow) -> list[Flow]:
 
 
 def _apply_dynamic(context: Context, device: str, rule: Rule, flow: Flow) -> list[Flow]:
+    """Translate a flow by a dynamic NAT rule, and store the bindings that its replies need.
+
+    The agent picks at random, so the result has one flow for each NAT target and, for DNAT, for each of the target's ports. Raises
+    NotSimulated.
+    """
     translated = []
     for target, chosen in context.choose(flow, rule.nat_targets):
         if target.addresses != target.first_address:
             raise NotSimulated(f"NAT rule {rule.id} picks from a range of addresses, which is not modelled")
         if rule.type == "snat":
             source = Socket(target.first_address, context.picked_port(ports_of(target)))
-            translated.append(_bind(context.with_source(chosen, source), "rev_snat", device, flow.state.source_socket))
+            translated.append(_add_binding(context.with_source(chosen, source), "rev_snat", device, flow.state.source_socket))
             continue
         for port, to_port in context.choose(chosen, ports_of(target)):
             translated.append(apply_dynamic_dnat(context, device, to_port, Socket(target.first_address, port)))
@@ -52,18 +65,30 @@ def _apply_dynamic(context: Context, device: str, rule: Rule, flow: Flow) -> lis
 
 
 def apply_dynamic_dnat(context: Context, device: str, flow: Flow, destination: Socket) -> Flow:
-    """Rewrite the destination, and add a binding for the reply. device: the binding's owner, a load balancer or the current device."""
-    return _bind(context.with_destination(flow, destination), "rev_dnat", device, flow.state.destination_socket)
+    """Return the flow with a new destination, and with a binding that translates the replies back.
+
+    Args:
+        device: The UUID of the binding's owner, which is a load balancer or the current device.
+    """
+    return _add_binding(context.with_destination(flow, destination), "rev_dnat", device, flow.state.destination_socket)
 
 
-def _bind(translated: Flow, kind: str, device: str, original: Socket) -> Flow:
+def _add_binding(translated: Flow, kind: str, device: str, original: Socket) -> Flow:
+    """Return a translated flow with a NAT binding that lets a rule of type `kind` restore `original` in its replies."""
     state = translated.state
     binding = Binding(kind, device, state.source_socket, state.destination_socket, original)
     return translated.rewrite(bindings=(binding, *state.bindings))
 
 
 def reverse(context: Context, kind: str, device: str, flow: Flow) -> list[Flow]:
-    """The parts of a flow that reply to one of a device's bindings, translated back. kind: rev_snat or rev_dnat."""
+    """Undo a device's dynamic NAT, and return the parts of the flow that were translated back.
+
+    Connections that are not replies to one of the device's bindings are left out.
+
+    Args:
+        kind: "rev_snat", which restores the destination, or "rev_dnat", which restores the source.
+        device: The UUID of the device or load balancer that owns the bindings.
+    """
     restore = context.with_destination if kind == "rev_snat" else context.with_source
     restored = []
     for binding in flow.state.bindings:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who has which address on a bridge: the outcome of ARP, for all addresses at once."""
+"""Work out which MAC address answers ARP for each IP address on a bridge, for all addresses at once."""
 
 from __future__ import annotations
 
@@ -23,38 +23,52 @@ UNKNOWN_MAC_OWNER = "a frame is flooded, and the topology does not tell who has 
 
 
 class Neighbour(Struct, frozen=True):
-    """An answer to ARP. holder: the port of the VM that gives it, which the bridge learns from that; None if the bridge answers."""
+    """An answer to an ARP request.
+
+    Attributes:
+        holder: The port of the VM that answers, where the bridge then learns the MAC address. None if the bridge itself answers.
+    """
 
     mac: str
     holder: Port | None = None
 
 
 class NeighbourTable:
-    """The addresses of one bridge. Raises NotSimulated if its ports or its ARP table were not read, and MalformedAddress.
+    """The ARP answers for all addresses on one bridge.
 
-    asker        a port that does not answer, because the requests are its own
-    is_complete  nobody else answers ARP, because Neutron knows all who hear it
+    Args:
+        requester: The port that sends the ARP requests, and therefore does not answer them.
+
+    Attributes:
+        resolve: A cached function that maps an address expression to its ResolvedMac.
+        is_complete: Whether Neutron knows every port that receives ARP requests, so that no unknown host can answer.
+
+    Raises:
+        NotSimulated: The bridge's ports or ARP table were not read.
+        MalformedAddress: An address cannot be parsed.
     """
 
-    def __init__(self, topology: Topology, space: Space, bridge: Bridge, asker: Port | None = None) -> None:
+    def __init__(self, topology: Topology, space: Space, bridge: Bridge, requester: Port | None = None) -> None:
         self._topology = topology
         self.space = space
         self.bridge = bridge
         self.resolve = cache(partial(ResolvedMac, self))
-        # The bridge answers for its routers and from its table. Otherwise the owner answers, or else the first VM that may.
+        # The bridge itself answers for router ports and for the entries of its ARP table. For any other address, the VM that has
+        # it as a fixed IP answers, or failing that the first VM that is allowed to use it.
         self._by_address = {entry.address: Neighbour(entry.mac) for entry in bridge.arp_table.all()}
         for port in reversed(bridge.router_ports.all()):
             if port.address and port.mac:
                 self._by_address[port.address] = Neighbour(port.mac)
         self._by_prefix: dict[str, Neighbour] = {}
-        listeners = [port for port in arp_listeners(bridge) if port is not asker]
+        listeners = [port for port in arp_listeners(bridge) if port is not requester]
         claims = [(port, prefix, mac) for port in listeners for prefix, mac in claimed_addresses(topology, port)]
-        owned = [(port, prefix, mac) for port, prefix, mac in claims if prefix in fixed_addresses(topology, port.id)]
-        for port, prefix, mac in (*owned, *claims):
+        fixed_ip_claims = [(port, prefix, mac) for port, prefix, mac in claims if prefix in fixed_addresses(topology, port.id)]
+        for port, prefix, mac in (*fixed_ip_claims, *claims):
             self._add_claim(prefix, Neighbour(mac, port))
         self.is_complete = all(port.id in topology.neutron.ports for port in listeners)
 
     def _add_claim(self, prefix: str, neighbour: Neighbour) -> None:
+        """Register that a VM answers ARP for an IPv4 address or prefix. Earlier entries take precedence."""
         if not is_ipv4(prefix):
             return
         if parse_network(prefix).size > 1:
@@ -64,29 +78,51 @@ class NeighbourTable:
         self._by_address[address] = self.find(address) or neighbour
 
     def find(self, address: str) -> Neighbour | None:
-        in_prefixes = (neighbour for prefix, neighbour in self._by_prefix.items() if contains(prefix, address))
-        return self._by_address.get(address) or next(in_prefixes, None)
+        """Return the ARP answer for an IP address, or None if no known port answers."""
+        if exact_match := self._by_address.get(address):
+            return exact_match
+        for prefix, neighbour in self._by_prefix.items():
+            if contains(prefix, address):
+                return neighbour
+        return None
 
     def neighbours(self, address: AddressVariable | Piecewise) -> Iterator[tuple[Connections, Address, Neighbour]]:
-        """Each neighbour, with the connections that are addressed to it, and their address: a constant if there is only one."""
+        """Split the possible values of an address field by the neighbour that answers ARP for them.
+
+        Single addresses take precedence over prefixes (allowed address pairs), and earlier prefixes over later ones.
+
+        Yields:
+            (the connections addressed to the neighbour, their address, the neighbour). The address is a string for an entry with a single
+            address, and the unchanged field for a prefix.
+        """
         candidates = address.pieces if isinstance(address, Piecewise) else self._by_address
-        listed = sorted(filter(self._by_address.__contains__, candidates))
-        for constant in listed:
+        known_addresses = sorted(filter(self._by_address.__contains__, candidates))
+        for constant in known_addresses:
             yield address.equal_to(constant), constant, self._by_address[constant]
-        taken = self.space.union(map(address.equal_to, listed) if self._by_prefix else ())
+        already_answered = self.space.union(map(address.equal_to, known_addresses) if self._by_prefix else ())
         for prefix, neighbour in self._by_prefix.items():
-            yield address.within(Prefix(prefix)) - taken, address, neighbour
-            taken |= address.within(Prefix(prefix))
+            yield address.within(Prefix(prefix)) - already_answered, address, neighbour
+            already_answered |= address.within(Prefix(prefix))
 
     def shadows_others(self, port: Port) -> bool:
-        """Whether a VM's allowed pairs overlap another VM's. If so, that other VM answers when this one asks for such an address."""
-        own = self._shared_prefixes.get(port, [])
-        others = (prefixes for other, prefixes in self._shared_prefixes.items() if other is not port)
-        return bool(own) and any(overlap(one, theirs) for prefixes in others for theirs in prefixes for one in own)
+        """Return whether a port's allowed address pairs overlap another port's.
+
+        A VM does not answer its own ARP request for such an address, but the other VM does. It therefore needs a table of its own.
+        """
+        prefixes = self._shared_prefixes.get(port)
+        if not prefixes:
+            return False
+        for other_port, other_prefixes in self._shared_prefixes.items():
+            if other_port is port:
+                continue
+            for other_prefix in other_prefixes:
+                if any(overlap(prefix, other_prefix) for prefix in prefixes):
+                    return True
+        return False
 
     @cached_property
     def _shared_prefixes(self) -> dict[Port, list[str]]:
-        """By port, its allowed IPv4 address pairs that have no entry in the ARP table."""
+        """Each port's allowed IPv4 address pairs, except those in the bridge's ARP table."""
         shared = defaultdict(list)
         for port in self.owners.values():
             for pair in self._topology.neutron.ports[port.id].address_pairs or ():
@@ -95,22 +131,30 @@ class NeighbourTable:
         return shared
 
     def holders(self, address: Address) -> list[tuple[Connections, Port]]:
-        """The ports of the VMs that must answer ARP themselves, each with the connections that are addressed to it."""
+        """Find the VMs that must answer ARP for an address because the bridge does not answer for them.
+
+        Returns:
+            Pairs of (the connections addressed to a VM, the VM's port).
+        """
         if isinstance(address, str):
             neighbour = self.find(address)
             return [(self.space.everything, neighbour.holder)] if neighbour and neighbour.holder else []
         return self.resolve(address).holders
 
     def port_of(self, mac: str) -> Port | None:
-        """The port that frames for a MAC address are forwarded to; None if they are flooded. Raises NotSimulated."""
+        """Return the bridge port that frames for a MAC address leave by, or None if they are flooded. Raises NotSimulated."""
         router_port = self.bridge.router_port_with(mac)
         if router_port:
             return router_port.peer
-        listed = self.bridge.port_of_mac(mac)
-        return self._topology.port(listed) if listed else None
+        port_id = self.bridge.port_of_mac(mac)
+        return self._topology.port(port_id) if port_id else None
 
     def flooded_ports(self, mac: str) -> list[Port]:
-        """Those whose VMs take a flooded frame. Raises NotSimulated unless Neutron tells which they are."""
+        """Return the ports whose VMs accept a flooded frame for this MAC address.
+
+        Raises:
+            NotSimulated: The address may belong to an unknown host, behind a port that Neutron does not know or on a linked bridge.
+        """
         if mac in self.owners:
             return [self.owners[mac]]
         ports = self.bridge.ports.all()
@@ -126,7 +170,12 @@ class NeighbourTable:
 
 
 class ResolvedMac(Piecewise):
-    """The destination MAC address of packets that go straight to their destination, which differs among them."""
+    """A destination MAC address that varies within a flow, because each packet goes directly to its destination IP address.
+
+    Attributes:
+        holders: (connections, port) for the VMs that answer ARP themselves.
+        answered: The connections whose ARP request gets an answer.
+    """
 
     def __init__(self, table: NeighbourTable, address: AddressVariable | Piecewise) -> None:
         self.table = table
@@ -141,12 +190,17 @@ class ResolvedMac(Piecewise):
         self.answered = table.space.union(by_mac.values())
 
     def forwarded_to(self, port: Port) -> Connections:
-        """The connections that the bridge sends out of a port. Raises NotSimulated."""
+        """Return the connections that the bridge sends out of this port. Raises NotSimulated."""
         return self._by_port.get(port, self.table.space.nothing)
 
     @cached_property
     def _by_port(self) -> dict[Port | None, Connections]:
+        """The connections, grouped by the bridge port that they leave by; None if that port is unknown.
+
+        The port that answered ARP takes precedence, then the bridge's own forwarding, then the Neutron port with that MAC address.
+        """
         by_port = defaultdict(list)
         for connections, _address, neighbour in self.table.neighbours(self.address):
-            by_port[neighbour.holder or self.table.port_of(neighbour.mac) or self.table.owners.get(neighbour.mac)].append(connections)
+            out_port = neighbour.holder or self.table.port_of(neighbour.mac) or self.table.owners.get(neighbour.mac)
+            by_port[out_port].append(connections)
         return {port: self.table.space.union(sets) for port, sets in by_port.items()}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The engine's result: the disposition and location of each connection of one sender."""
+"""The result of the symbolic engine: how and where each connection of one sender ends."""
 
 from __future__ import annotations
 
@@ -19,29 +19,37 @@ from .expressions import PickedPort
 from .sets import Connections
 from .space import Space
 
-OUTSIDE = "outside"  # the receiver of what leaves by an uplink, or for a router on a physical network
+OUTSIDE = "outside"  # the receiver of traffic that leaves by an uplink, or goes to a router on a physical network
 
 
 class Disposition(Enum):
-    """How a round trip ends; simulation.Disposition is about a single packet. A connection that has none is lost."""
+    """The outcome of a round trip. A connection without a disposition is lost.
 
-    ARRIVED = "arrived"  # the request. Its location is the receiver: the UUID of a port or of a pinged router, or OUTSIDE
-    ANSWERED = "answered"  # it has ARRIVED, and the reply comes back too; never for Space.one_way
-    FILTERED = "filtered"  # request or reply, by a rule that is not one of Neutron's fixed drops. Its location is the rule's UUID
-    UNKNOWN = "unknown"  # the reason, as a clause, stands in for the location
+    Not to be confused with simulation.Disposition, which describes a single packet.
+    """
+
+    ARRIVED = "arrived"  # the request is delivered. Location: the UUID of the receiving port or pinged router, or OUTSIDE
+    ANSWERED = "answered"  # the request has ARRIVED and its reply comes back; never applies to Space.one_way
+    FILTERED = "filtered"  # a rule other than Neutron's built-in drops stops the request or reply. Location: the rule's UUID
+    UNKNOWN = "unknown"  # cannot be simulated. Location: the reason, as a clause
 
 
 class LazyIntersection(Struct, frozen=True):
-    """The intersection of two sets, kept apart. `servers` does not mention the client; `rest` is often the same for many servers."""
+    """The intersection of two sets, stored as its two operands.
+
+    Attributes:
+        servers: A set that does not depend on the client's address.
+        rest: The remaining constraints, which are often the same for many servers.
+    """
 
     servers: Connections
     rest: Connections
 
 
 class ClientUnion:
-    """A union of many sets, of which each sender needs its own share.
+    """A lazily built union of many sets, from which each sender needs only the part for its own address.
 
-    The whole union would tell apart every client that any rule names. So it is built for one block of clients at a time.
+    The full union would distinguish every client that any rule names, so it is built for one /8 block of clients at a time.
     """
 
     def __init__(self, space: Space, parts: Sequence[LazyIntersection]) -> None:
@@ -50,10 +58,11 @@ class ClientUnion:
         self._by_block: dict[int, Connections] = {}
 
     def of(self, client: str | None) -> Connections:
-        """What holds for one client address; all of it for None."""
+        """Return the part of the union that applies to one client address, or the full union if `client` is None."""
         if client is None:
             return self._whole
-        space, number = self._space, ipv4(client)
+        space = self._space
+        number = ipv4(client)
         if number is None:  # a NAT rule may name an IPv6 address
             return space.nothing
         block = prefix(number, len(space.client_block.levels))
@@ -66,14 +75,21 @@ class ClientUnion:
         return self._unite(lambda rest: rest)
 
     def _unite(self, narrow: Callable[[Connections], Connections]) -> Connections:
+        """Build the union, after applying `narrow` to the client-dependent operand of each part."""
         return self._space.union(part.servers & narrow(part.rest) for part in self._parts)
 
 
 class FanOut:
-    """The connections that get from one device to each location beyond it. Space.client is any sender's address at that device."""
+    """The connections that get from one device to each location beyond it, computed once for all senders.
+
+    In these sets, Space.client is the sender's address as that device sees it.
+
+    Attributes:
+        parts: The connections, by location (see Disposition).
+        united: Their union over all locations.
+    """
 
     def __init__(self, space: Space, parts: Mapping[str, Sequence[LazyIntersection]]) -> None:
-        """parts: by location."""
         self._space = space
         self.parts = parts
         self._all_parts = list(chain.from_iterable(parts.values()))
@@ -82,36 +98,45 @@ class FanOut:
 
     @cached_property
     def by_location(self) -> dict[str, Connections]:
+        """The connections that end at each location, for all clients."""
         return {location: ClientUnion(self._space, parts).of(None) for location, parts in self.parts.items()}
 
     @cached_property
     def clients(self) -> Connections:
+        """The set of client addresses that occur in any part."""
         return self._space.union(map(self._space.clients_of, {part.rest for part in self._all_parts}))
 
     @cached_property
     def labelled(self) -> ClientUnion:
-        """Like `united`, with each location as the value of Space.receiver."""
+        """The union over all locations, with each connection's location stored in Space.receiver."""
         label = self._space.receiver.equal_to
-        parts = [LazyIntersection(part.servers & label(location), part.rest) for location, parts in self.parts.items() for part in parts]
-        return ClientUnion(self._space, parts)
+        labelled_parts: list[LazyIntersection] = []
+        for location, parts in self.parts.items():
+            labelled_parts += [LazyIntersection(part.servers & label(location), part.rest) for part in parts]
+        return ClientUnion(self._space, labelled_parts)
 
     def behind_snat(self, port: PickedPort) -> FanOut:
-        """The same for clients whose port SNAT has replaced. Few rules test a client's port, so this is usually the same object."""
+        """Return this fan-out as it applies to clients whose source port SNAT has replaced with `port`.
+
+        Few rules test a client's port, so the result is usually this same object.
+        """
         if port not in self._behind_snat:
             translate = port.as_client_port
-            parts = {
-                location: [LazyIntersection(part.servers, translate(part.rest)) for part in parts] for location, parts in self.parts.items()
-            }
-            self._behind_snat[port] = self if parts == self.parts else FanOut(self._space, parts)
+            translated = {}
+            for location, parts in self.parts.items():
+                translated[location] = [LazyIntersection(part.servers, translate(part.rest)) for part in parts]
+            self._behind_snat[port] = self if translated == self.parts else FanOut(self._space, translated)
         return self._behind_snat[port]
 
 
 class Branch(Struct, frozen=True):
-    """Connections of one sender that have the same disposition, at one location or beyond one fan-out.
+    """Connections of one sender that have the same disposition, either at one location or beyond one fan-out.
 
-    location  empty if the locations are those of the fan-out
-    fan_out   only the connections that are in it too count. The intersection may be large, so Reach computes it on demand
-    seen_as   the sender's address at the fan-out, after any NAT; None if it is still Space.client
+    Attributes:
+        location: Where the connections end. Empty if the fan-out supplies the locations.
+        fan_out: If set, only connections that are also in the fan-out count. That intersection may be large, so SenderReachability computes
+            it on demand.
+        seen_as: The sender's address at the fan-out, after any NAT. None if it is still the variable Space.client.
     """
 
     connections: Connections
@@ -121,34 +146,50 @@ class Branch(Struct, frozen=True):
     seen_as: str | None = None
 
     def only(self, connections: Connections) -> Branch:
+        """Return a copy of the branch, restricted to `connections`."""
         return replace(self, connections=self.connections & connections)
 
 
 class SenderReachability:
-    """One sender's row of the reachability matrix. Its sets depend on chance, and are not limited to Space.valid."""
+    """One sender's row of the reachability matrix.
+
+    Its sets still depend on random choices (see Space.possibly), and are not limited to Space.valid.
+    """
 
     def __init__(self, space: Space, branches: Iterable[Branch]) -> None:
         self._space = space
         self.branches = list(branches)
 
     def connections(self, disposition: Disposition, among: Connections | None = None) -> Connections:
-        """The connections with a disposition, at any location. among: look only at these, which is fast if they are few."""
+        """Return the connections that have a disposition, at any location.
+
+        Args:
+            among: Consider only these connections, which is fast if they are few.
+        """
         return self._space.union(map(self._at_any_location, self._branches(disposition, among)))
 
     def at(self, disposition: Disposition, location: str) -> Connections:
-        """The connections with a disposition at one location, such as all that one port answers or one rule drops."""
+        """Return the connections that have a disposition at one location, such as all that one port answers or one rule drops."""
         return self._space.union(reduce(and_, factors) for factors in self._terms(disposition, location))
 
     def lacking(self, disposition: Disposition, wanted: Connections, location: str | None = None) -> Connections:
-        """The part of `wanted` without that disposition, at one location or at any. If that is empty, hardly any set is built."""
-        for factors in self._terms(disposition, location) if wanted else ():
+        """Return the connections in `wanted` that do not have the disposition at `location`, or anywhere if that is None.
+
+        If the result is empty, hardly any intermediate set is built.
+        """
+        if not wanted:
+            return wanted
+        for factors in self._terms(disposition, location):
             wanted = _without_intersection(wanted, factors)
             if not wanted:
                 break
         return wanted
 
     def _terms(self, disposition: Disposition, location: str | None) -> Iterator[tuple[Connections, ...]]:
-        """Sets whose intersections add up to the connections with a disposition."""
+        """Yield the connections that have a disposition at `location` (None: anywhere), as tuples of sets to be intersected.
+
+        The full result is the union of these intersections. They may be large, so the caller decides whether to compute them.
+        """
         for branch in self._branches(disposition):
             fan_out = branch.fan_out
             if location in (None, branch.location):
@@ -158,21 +199,26 @@ class SenderReachability:
                     yield branch.connections, part.servers, of_client(self._space, branch.seen_as, part.rest)
 
     def by_location(self, disposition: Disposition, among: Connections | None = None) -> dict[str, Connections]:
-        """The connections with a disposition, by receiver, dropping rule or reason. Slow if `among` leads to a large fan-out."""
-        found: dict[str, Connections] = defaultdict(lambda: self._space.nothing)
+        """Return the connections that have a disposition, grouped by receiver, dropping rule or reason.
+
+        Args:
+            among: Consider only these connections. The call is slow if they reach a large fan-out.
+        """
+        by_location: dict[str, Connections] = defaultdict(lambda: self._space.nothing)
         for branch in self._branches(disposition, among):
             if branch.fan_out and not branch.location:
-                for location, of_any_client in branch.fan_out.by_location.items():
-                    found[location] |= self._through_fan_out(branch, of_any_client)
+                for location, for_all_clients in branch.fan_out.by_location.items():
+                    by_location[location] |= self._through_fan_out(branch, for_all_clients)
             else:
-                found[branch.location] |= self._at_any_location(branch)
-        return {location: connections for location, connections in found.items() if connections}
+                by_location[branch.location] |= self._at_any_location(branch)
+        return {location: connections for location, connections in by_location.items() if connections}
 
     def labelled(self, disposition: Disposition, among: Connections | None = None) -> Connections:
-        """Like by_location(), but as one set in which Space.receiver holds the location. Only for ARRIVED and ANSWERED."""
+        """Return the result of by_location() as one set, with the location in Space.receiver. Use only for ARRIVED and ANSWERED."""
         return self._space.union(map(self._labelled, self._branches(disposition, among)))
 
     def _branches(self, disposition: Disposition, among: Connections | None = None) -> list[Branch]:
+        """Return the branches with this disposition, restricted to the connections in `among` if it is given."""
         branches = [branch for branch in self.branches if branch.disposition is disposition]
         if among is None:
             return branches
@@ -180,25 +226,32 @@ class SenderReachability:
         return [branch for branch in narrowed if branch.connections]
 
     def _at_any_location(self, branch: Branch) -> Connections:
+        """Return a branch's connections, keeping only those that also get through its fan-out if it has one."""
         return branch.connections & branch.fan_out.united.of(branch.seen_as) if branch.fan_out else branch.connections
 
     def _labelled(self, branch: Branch) -> Connections:
+        """Return a branch's connections, with the location at which each one ends stored in Space.receiver."""
         if branch.fan_out:
             return branch.connections & branch.fan_out.labelled.of(branch.seen_as)
         return branch.connections & self._space.receiver.equal_to(branch.location)
 
-    def _through_fan_out(self, branch: Branch, of_any_client: Connections) -> Connections:
-        return branch.connections & of_client(self._space, branch.seen_as, of_any_client)
+    def _through_fan_out(self, branch: Branch, for_all_clients: Connections) -> Connections:
+        """Intersect a branch's connections with a set from its fan-out, evaluated for the sender's address after NAT."""
+        return branch.connections & of_client(self._space, branch.seen_as, for_all_clients)
 
 
 def _without_intersection(wanted: Connections, factors: Sequence[Connections]) -> Connections:
-    left = wanted - factors[0]
+    """Subtract the intersection of `factors` from `wanted`, without building that possibly large intersection.
+
+    By De Morgan's law, W - (A & B) equals (W - A) | (W - B).
+    """
+    remainder = wanted - factors[0]
     for factor in factors[1:]:
-        if left != wanted:
-            left |= wanted - factor
-    return left
+        if remainder != wanted:
+            remainder |= wanted - factor
+    return remainder
 
 
-def of_client(space: Space, client: str | None, of_any_client: Connections) -> Connections:
-    """The part of a fan-out's set that holds for one client address; all of it for None."""
-    return space.client.given(of_any_client, client) if client else of_any_client
+def of_client(space: Space, client: str | None, for_all_clients: Connections) -> Connections:
+    """Evaluate a set that covers all clients for one client address. If `client` is None, return the set unchanged."""
+    return space.client.given(for_all_clients, client) if client else for_all_clients

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The two legs of a round trip: requests go until they are delivered, and there their replies begin."""
+"""The two legs of a symbolic round trip. Requests are followed until they are delivered, and their replies start there."""
 
 from __future__ import annotations
 
@@ -19,26 +19,28 @@ from .sets import Connections
 
 
 class RequestLeg(Leg):
-    """The way from the sender to the receivers."""
+    """The leg from the sender to the receivers."""
 
     @abstractmethod
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
-        """The leg for the replies to requests that have arrived in this state."""
+        """Create the leg for the replies to requests that reached `receiver` (a UUID or OUTSIDE) in the state `request`."""
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
+        """Forward requests through a router or bridge."""
         if isinstance(device, Router):
             router.forward(self, device, flow)
         else:
             bridge.forward(self, device, flow)
 
     def deliver(self, port: Port, flow: Flow) -> None:
+        """Record the requests as ARRIVED, then send replies to all but one-way traffic such as fragments."""
         receiver = hosts.receiver_at(self.topology, port, flow.state)
         self.record(Disposition.ARRIVED, flow.connections, receiver)
         replies = self.replies_from(receiver, flow.state)
         replies.attempt(partial(hosts.send_reply, replies), port, flow.without(self.space.one_way))
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
-        """A router answers pings, and its reply counts as return traffic."""
+        """Record pings to the router as ARRIVED, and send its replies, which count as return traffic. Other requests are lost."""
         pings = flow.connections & self.space.pings
         self.record(Disposition.ARRIVED, pings, router.id)
         reply = replace(self.context.reply_to(flow.state), is_made_by_router=True, is_return=self.context.if_trackable)
@@ -47,14 +49,14 @@ class RequestLeg(Leg):
 
 
 class ReplyLeg(Leg):
-    """The replies of a receiver to the requests of one RequestLeg."""
+    """The leg that carries one receiver's replies back to the sender."""
 
     def __init__(self, requests: RequestLeg, receiver: str) -> None:
         super().__init__(requests.context, requests.request)
         self.receiver = receiver
 
     def expected(self, flow: Flow) -> Connections:
-        """The connections whose reply the client accepts: it must come from the address and port that the client sent to."""
+        """Return the connections whose reply the client accepts: it must come from the address and port that the client sent to."""
         return flow.connections & flow.state.where_reply_to(self.space, self.request.source_socket, self.request.destination_socket)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
@@ -66,4 +68,4 @@ class ReplyLeg(Leg):
             bridge.forward(self, device, flow)
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
-        """A reply that is addressed to a router is lost."""
+        """Discard replies that are addressed to a router."""

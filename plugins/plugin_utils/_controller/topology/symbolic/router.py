@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A router and its load balancer on sets. simulation/router.py says what agents do."""
+"""Forward sets of connections through a router and its load balancer. simulation/router.py documents the agent's behaviour."""
 
 from __future__ import annotations
 
@@ -20,45 +20,65 @@ from .tables import NextHop
 
 
 def forward(leg: Leg, router: Router, flow: Flow) -> None:
-    """Inbound chains, route, outbound chains, next hop. Raises NotSimulated or MalformedAddress."""
+    """Pass a flow through a router's inbound chains, routing table and outbound chains, and send it to its next hops.
+
+    Raises NotSimulated or MalformedAddress.
+    """
     for accepted in _before_routing(leg, router, flow):
-        for next_hop, routed in _look_up(leg, router, accepted):
+        for next_hop, routed in _split_by_next_hop(leg, router, accepted):
             leg.attempt(partial(_follow_route, leg, router), next_hop, routed)
 
 
 def _before_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
-    """The flows to route, after load balancing or the inbound chains. The router's own packets skip both."""
+    """Load-balance traffic for VIPs, run the inbound chains on the rest, and return the flows to be routed.
+
+    Packets that the router itself generates skip both steps.
+    """
     if flow.state.is_made_by_router:
         return [flow.rewrite(is_made_by_router=False)]
     balanced, others = _balance(leg, router.balancer_id, flow) if router.balancer_id else ([], flow)
     return balanced + leg.run_filters(router.id, router.in_filters, others)
 
 
-def _balance(leg: Leg, balancer: str, flow: Flow) -> tuple[list[Flow], Flow]:
-    """Returns (the flows for VIPs, translated to pool members; the rest of the flow)."""
-    context, space, state = leg.context, leg.space, flow.state
+def _balance(leg: Leg, balancer_id: str, flow: Flow) -> tuple[list[Flow], Flow]:
+    """Translate TCP connections to the load balancer's VIPs into connections to its pool members.
+
+    Returns:
+        (a translated flow for each VIP and member, the part of the flow that is not addressed to a VIP).
+    """
+    context = leg.context
+    space = leg.space
+    state = flow.state
     balanced = []
-    for vip in context.vips(balancer):
+    for vip in context.vips(balancer_id):
         to_address = having(space, state.destination, Prefix(str(vip.address)))
         to_vip = flow.only(to_address & space.protocol.equal_to(TCP) & state.destination_port.equal_to(vip.port))
         flow = flow.without(to_vip.connections)
-        members = sorted(context.members(str(vip.pool_id)), key=lambda member: member.id) if to_vip else []
+        if not to_vip:
+            continue
+        members = sorted(context.members(str(vip.pool_id)), key=lambda member: member.id)
         for member, chosen in context.choose(to_vip, members):
-            balanced.append(nat.apply_dynamic_dnat(context, balancer, chosen, Socket(str(member.address), member.port)))
+            balanced.append(nat.apply_dynamic_dnat(context, balancer_id, chosen, Socket(str(member.address), member.port)))
     return balanced, flow
 
 
-def _look_up(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]:
-    """Each next hop, with what is routed to it."""
+def _split_by_next_hop(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]:
+    """Look a flow up in the routing table, and return (next hop, flow) pairs. Equal routes are a random choice."""
     by_next_hop: dict[NextHop, list[Flow]] = defaultdict(list)
     for next_hops, connections in leg.context.routing_table(router).look_up(flow.state.source, flow.state.destination).items():
         routed = flow.only(connections)
-        for next_hop, chosen in leg.context.choose(routed, next_hops) if routed else ():
+        if not routed:
+            continue
+        for next_hop, chosen in leg.context.choose(routed, next_hops):
             by_next_hop[next_hop].append(chosen)
     return [(next_hop, routed) for next_hop, flows in by_next_hop.items() for routed in merge(flows)]
 
 
 def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> None:
+    """Deliver a flow locally, discard it, or send it on through the outbound chains, depending on the type of its route.
+
+    Packets that a normal route would send to the outgoing port's own addresses are dropped.
+    """
     if next_hop.type == "local":
         leg.deliver_to_router(router, flow)
         return
@@ -69,11 +89,15 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     port = leg.topology.port(next_hop.port_id)
     flow = flow.without(leg.context.for_port_itself(port, flow.state.destination))
     for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):
-        _send(leg, port, _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac)))
+        addressed = _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac))
+        _send(leg, port, addressed)
 
 
 def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
-    """The flows that pass the outbound chains. Replies of a load balancer's members skip them, and get the VIP as their source."""
+    """Return the flows that pass the router's outbound chains.
+
+    Replies from a load balancer's members skip the chains, and get the VIP as their source.
+    """
     from_members = nat.reverse(leg.context, "rev_dnat", router.balancer_id, flow) if router.balancer_id else []
     for restored in from_members:
         flow = flow.without(restored.connections)
@@ -81,7 +105,10 @@ def _after_routing(leg: Leg, router: Router, flow: Flow) -> list[Flow]:
 
 
 def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) -> Flow:
-    """The part of a flow whose next hop answers ARP, with that MAC address. Beyond a bound port, its whole subnet is assumed to answer."""
+    """Set the destination MAC address of a flow that leaves by a router port, and drop the part whose next hop has none.
+
+    If the port has no peer, the hosts behind it are unknown, so every address in its subnet is assumed to answer ARP.
+    """
     address = next_hop.gateway or flow.state.destination
     if not port.peer_id:
         on_link = having(leg.space, address, Prefix(str(port.network)))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sets of connections in short words. The words are exact for all valid connections (Space.valid)."""
+"""Format sets of connections as short text, such as "tcp/22 from 10.0.0.0/24". The text is exact within Space.valid."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ EVERY_ADDRESS = Addresses((ALL,))
 
 
 class Block(Struct, frozen=True):
-    """Each of these clients with each of these servers and services."""
+    """All connections from any of these clients to any of these servers, for any of these services."""
 
     clients: Addresses
     servers: Addresses
@@ -50,9 +50,9 @@ class Block(Struct, frozen=True):
 
 
 class SetFormatter:
-    """Words for the sets of one space. It remembers them, because a cloud has few distinct sets of services.
+    """A formatter for the sets of one Space. It caches its results, because a cloud has few distinct sets of services.
 
-    A set must not mention the receiver. Of one that mentions chance, the words tell what is possible.
+    A set must not depend on Space.receiver. If it depends on random choices, the text covers every connection that is possible.
     """
 
     def __init__(self, space: Space) -> None:
@@ -65,8 +65,11 @@ class SetFormatter:
     def blocks(self, packets: Connections, all_clients: Connections | None = None, all_servers: Connections | None = None) -> list[Block]:
         """Split a set into disjoint blocks such as "tcp/22 from 10.0.0.0/24 to 10.0.1.5", by ascending address.
 
-        Clients that reach the same form an equivalence class. Within it, the servers with the same services form one block.
-        all_clients, all_servers: the addresses that "all" stands for. They shorten the words, and do not narrow the set.
+        Clients that reach the same servers and services form a group. Within a group, servers with the same services form one block.
+
+        Args:
+            all_clients: The client addresses that "all" means. This only shortens the text, and does not narrow the set.
+            all_servers: The same for server addresses.
         """
         space = self._space
         possible = space.possibly(packets) & space.valid
@@ -81,132 +84,164 @@ class SetFormatter:
     # Addresses
 
     def addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections | None = None) -> Addresses:
-        """One equivalence class of variable.partition(): its prefixes, or one prefix with exceptions if that is shorter.
+        """Express address ranges as a list of prefixes, or as one prefix with exceptions if that is shorter.
 
-        among  the addresses that the reader has in mind, such as those outside the cloud. No others are listed as exceptions
+        Args:
+            ranges: Ascending ranges of numeric addresses, as in one value of variable.partition().
+            among: The addresses that matter to the reader, such as those outside the cloud. No others are listed as exceptions.
         """
         return self._addresses(variable, tuple(ranges), among or self._space.everything)
 
     def _shortest_addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections) -> Addresses:
-        listed = _prefixes(variable, ranges)
-        if len(listed) <= 1:
-            return Addresses(listed)
+        """Express address ranges as prefixes or, if shorter, as their supernet except the gaps that lie within `among`."""
+        prefixes = _prefixes(variable, ranges)
+        if len(prefixes) <= 1:
+            return Addresses(prefixes)
         supernet = _supernet(ranges)
         missing = (variable.within(supernet) & among) - self._space.union(map(variable.within, ranges))
         excepted = _prefixes(variable, _ranges(variable, missing))
-        return Addresses(_prefixes(variable, [supernet]), excepted) if len(excepted) + 1 < len(listed) else Addresses(listed)
+        if len(excepted) + 1 < len(prefixes):
+            return Addresses(_prefixes(variable, [supernet]), excepted)
+        return Addresses(prefixes)
 
     # Services
 
     def services(self, connections: Connections) -> tuple[str, ...]:
-        """Such as ("icmp", "icmp/3/4", "tcp/22", "udp from port 53", "protocol 47", "their first fragments"), or ("all",).
+        """Return labels for the protocols and ports in a set.
 
-        "icmp" stands for pings, and "icmp/any" for all types. Words that do not mention fragments are about whole packets.
+        For example, ("icmp", "icmp/3/4", "tcp/22", "udp from port 53", "protocol 47", "their first fragments"), or ("all",). "icmp" means
+        pings, and "icmp/any" all ICMP types. A label that does not mention fragments refers to unfragmented packets.
 
-        Raises ValueError if the set mentions an address.
+        Raises:
+            ValueError: The set depends on an address.
         """
         if connections not in self._services:
-            self._services[connections] = tuple(self._by_fragment(self._space.possibly(connections) & self._space.valid))
+            self._services[connections] = tuple(self._service_labels(self._space.possibly(connections) & self._space.valid))
         return self._services[connections]
 
     def plain_services(self, services: Connections) -> tuple[str, ...]:
-        """Short words for services. Fragments are named only if no whole packet is concerned, and ICMP's types only if pings are not."""
+        """Return shorter, less exact labels than services() does.
+
+        Fragments are mentioned only if the set has no unfragmented packet, and ICMP types only if it has no pings.
+        """
         whole = services & self._space.unfragmented
         first = services & self._space.first_fragments
         if not whole and first and services & self._space.later_fragments:
-            return tuple(word.removeprefix("first ") for word in self.services(first))
+            return tuple(label.removeprefix("first ") for label in self.services(first))
         if not whole:
             return self.services(services)
         if whole & self._space.pings:
             whole |= self._space.icmp & self._space.unfragmented
-        return tuple(word.removesuffix("/any") for word in self.services(whole))
+        return tuple(label.removesuffix("/any") for label in self.services(whole))
 
-    def _by_fragment(self, connections: Connections) -> Iterator[str]:
+    def _service_labels(self, connections: Connections) -> Iterator[str]:
+        """Yield labels for a set's unfragmented packets, then for its first fragments, then for its later fragments.
+
+        Fragments of the same services as the unfragmented packets are shortened to "their fragments". Later fragments carry no ports, so
+        they are compared by protocol alone.
+        """
         space = self._space
         kinds = (space.unfragmented, space.first_fragments, space.later_fragments)
         whole, first, later = (space.fragment.forget(connections & kind) for kind in kinds)
-        yield from self._by_protocol(whole)
-        has_its_first = bool(whole) and first == whole
-        has_its_later = later == space.server_port.forget(space.client_port.forget(whole))
-        if has_its_first and has_its_later:
+        yield from self._protocol_labels(whole)
+        first_match_whole = bool(whole) and first == whole
+        later_match_whole = later == space.server_port.forget(space.client_port.forget(whole))
+        if first_match_whole and later_match_whole:
             yield "their fragments"
             return
-        if has_its_first:
+        if first_match_whole:
             yield "their first fragments"
         else:
-            yield from (f"first fragments of {word}" for word in self._by_protocol(first))
-        yield from (f"later fragments of {word}" for word in self._by_protocol(later))
+            yield from (f"first fragments of {label}" for label in self._protocol_labels(first))
+        yield from (f"later fragments of {label}" for label in self._protocol_labels(later))
 
-    def _by_protocol(self, connections: Connections) -> list[str]:
-        """Words for the protocols and ports of a set that no longer mentions the kind of fragment."""
+    def _protocol_labels(self, connections: Connections) -> list[str]:
+        """Return labels such as ["icmp", "tcp/22"], or ["all"], for a set that does not depend on fragmentation."""
         space = self._space
         if not (space.valid & space.unfragmented) - connections:
             return [ALL]
-        words = self._icmp_words(space.protocol.given(connections, ICMP))
+        labels = self._icmp_labels(space.protocol.given(connections, ICMP))
         for protocol in (TCP, UDP):
-            words += self._port_words(protocol, connections)
+            labels += self._port_labels(protocol, connections)
         numbers = {number for values in _ranges(space.protocol, connections) for number in values}
-        return words + _other_protocols(numbers, self._port_words(SCTP, connections))
+        return labels + _other_protocols(numbers, self._port_labels(SCTP, connections))
 
-    def _icmp_words(self, headers: Connections) -> list[str]:
+    def _icmp_labels(self, headers: Connections) -> list[str]:
+        """Return labels for a set of ICMP types and codes, such as ["icmp/3/4"], or ["icmp/any but 5"] if that is shorter.
+
+        An echo request (type 8, code 0) is written as plain "icmp".
+        """
         if headers == self._space.everything:
             return ["icmp/any"]
-        present, absent = self._icmp_types(headers), self._icmp_types(~headers)
+        present = self._icmp_types(headers)
+        absent = self._icmp_types(~headers)
         if 0 < len(absent) < len(present):
             return [f"icmp/any but {' and '.join(absent)}"]
-        return [f"icmp/{word}".removesuffix("/8/0") for word in present]
+        return [f"icmp/{label}".removesuffix("/8/0") for label in present]
 
     def _icmp_types(self, headers: Connections) -> list[str]:
-        """Such as ["0-2", "3/4"]."""
-        words = []
+        """List the ICMP types in a set as TYPE or TYPE/CODE ranges, such as ["0-2", "3/4"]."""
+        labels = []
         for types, cofactor in _ranges_with_cofactors(self._space.icmp_type, headers):
             for codes in _ranges(self._space.icmp_code, cofactor):
-                words.append(_span(types) if codes == _ICMP_VALUES else f"{_span(types)}/{_span(codes)}")  # noqa: PERF401
-        return words
+                labels.append(_format_range(types) if codes == _ICMP_VALUES else f"{_format_range(types)}/{_format_range(codes)}")  # noqa: PERF401
+        return labels
 
-    def _port_words(self, protocol: int, connections: Connections) -> list[str]:
+    def _port_labels(self, protocol: int, connections: Connections) -> list[str]:
+        """Return labels for one protocol's ports in a set, such as ["tcp/22", "tcp/80-90"]."""
         return self._ports(protocol, self._space.protocol.given(connections, protocol))
 
     def _port_ranges(self, protocol: int, ports: Connections) -> Iterator[str]:
+        """Yield a label for each range of destination ports in `ports`, such as "tcp/22" or "udp from port 53"."""
         space = self._space
         # Space.valid excludes DHCP's ports. Treat them like the next client port, so that they split no range.
         invalid = space.protocol.given(space.fragment.given(~space.valid, 0), protocol)
         ports |= invalid & space.client_port.given(ports, dhcp.CLIENT_PORT + 1)
         name = PROTOCOL_NAMES[protocol]
         for server_ports, cofactor in _ranges_with_cofactors(space.server_port, ports & self._nonzero_ports):
-            word = name if server_ports == _PORTS else f"{name}/{_span(server_ports)}"
+            label = name if server_ports == _PORTS else f"{name}/{_format_range(server_ports)}"
             client_ports = _ranges(space.client_port, cofactor)
-            yield word if client_ports == [_PORTS] else f"{word} from port {' or '.join(map(_span, client_ports))}"
+            yield label if client_ports == [_PORTS] else f"{label} from port {' or '.join(map(_format_range, client_ports))}"
 
 
-def _other_protocols(numbers: set[int], sctp_words: list[str]) -> list[str]:
-    """Words for all but ICMP, TCP and UDP. numbers: the protocols of which a set has anything."""
+def _other_protocols(numbers: set[int], sctp_labels: list[str]) -> list[str]:
+    """Return labels for the protocols other than ICMP, TCP and UDP, listing the absent ones instead if they are fewer.
+
+    Args:
+        numbers: The IP protocol numbers that occur in the set.
+        sctp_labels: The labels for the set's SCTP ports; ["sctp"] if it has them all.
+    """
     portless = set(_PROTOCOLS) - {ICMP, *PROTOCOLS_WITH_PORTS}
-    present, absent = sorted(portless & numbers), sorted(portless - numbers)
+    present = sorted(portless & numbers)
+    absent = sorted(portless - numbers)
     if len(present) <= len(absent):
-        return [*sctp_words, *(f"protocol {number}" for number in present)]
+        return [*sctp_labels, *(f"protocol {number}" for number in present)]
     exceptions = list(map(str, absent))
-    if sctp_words != ["sctp"]:
-        return [*sctp_words, f"other protocols but {' and '.join([*exceptions, 'sctp'])}"]
+    if sctp_labels != ["sctp"]:
+        return [*sctp_labels, f"other protocols but {' and '.join([*exceptions, 'sctp'])}"]
     return [f"other protocols but {' and '.join(exceptions)}" if exceptions else "other protocols"]
 
 
 def _ranges_with_cofactors(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
-    """The ranges of a set's top field in ascending order, each with the values of the lower fields that go with it."""
+    """Return the ranges of values that a field has in a set, ascending, each with the set's constraints on the other fields.
+
+    For example, a range of destination ports comes with its source ports. The set must not depend on a field before `variable`.
+    """
     pairs = [(values, cofactor) for cofactor, ranges in variable.partition(connections).items() for values in ranges]
     return sorted(pairs, key=lambda pair: pair[0].start)
 
 
 def _ranges(variable: Variable, connections: Connections) -> list[range]:
+    """Return the ranges of values that a field has in a set, in ascending order."""
     return [values for values, _rest in _ranges_with_cofactors(variable, connections)]
 
 
-def _span(values: range) -> str:
+def _format_range(values: range) -> str:
     return str(values[0]) if len(values) == 1 else f"{values[0]}-{values[-1]}"
 
 
 def _supernet(ranges: Sequence[range]) -> range:
-    """The smallest prefix that holds these ascending ranges."""
+    """Return the smallest CIDR block that contains these ascending ranges of numeric addresses."""
     first, last = ranges[0][0], ranges[-1][-1]
     size = 1 << (first ^ last).bit_length()
     start = first - first % size
@@ -214,6 +249,7 @@ def _supernet(ranges: Sequence[range]) -> range:
 
 
 def _prefixes(variable: AddressVariable, ranges: Iterable[range]) -> tuple[str, ...]:
+    """Convert ranges of numeric addresses to CIDR prefixes, or to ("all",) for the whole address space."""
     prefixes: list[str] = []
     for values in ranges:
         if values == range(variable.size):

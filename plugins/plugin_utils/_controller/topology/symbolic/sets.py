@@ -49,7 +49,10 @@ class Connections(Struct, frozen=True, gc=False):
 
 
 def unite(manager: BCDDManager, sets: Iterable[Connections]) -> Connections:
-    """The union, built in pairs: adding one set at a time would rebuild the top of a large diagram for each."""
+    """Return the union of the sets.
+
+    They are merged in pairs, because adding one set at a time would rebuild the top of a large decision diagram each time.
+    """
     diagrams = [connections.diagram for connections in sets] or [manager.false()]
     while len(diagrams) > 1:
         unpaired = diagrams[-1:] if len(diagrams) % 2 else []
@@ -64,21 +67,29 @@ class Expression:
         self._sets: dict[Values, Connections] = {}
 
     def within(self, values: Values) -> Connections:
-        """The connections in which this field has one of the values. Raises MalformedAddress."""
+        """Return the connections in which this field has one of the values. Caches the result. Raises MalformedAddress."""
         connections = self._sets.get(values)
         if connections is None:
             connections = self._sets[values] = self._build(values)
         return connections
 
     def equal_to(self, value: Any) -> Connections:
+        """Return the connections in which this field equals `value`."""
         return self.within(range(value, value + 1))
 
     def _build(self, values: Values) -> Connections:
+        """Compute the connections in which this field has one of the values. Subclasses implement this for within()."""
         raise NotImplementedError
 
 
 class Variable(Expression):
-    """A header field that is an unsigned number. levels: its bits in the diagrams, the most significant first."""
+    """A header field that is an unsigned integer.
+
+    Attributes:
+        levels: The positions of the field's bits in the decision diagrams, most significant bit first.
+        bits: For each bit, the diagram that is true where the bit is 1.
+        size: The number of possible values.
+    """
 
     def __init__(self, manager: BCDDManager, levels: range) -> None:
         super().__init__()
@@ -86,14 +97,15 @@ class Variable(Expression):
         self.levels = levels
         self.bits = [manager.var(level) for level in levels]
         self.size = 1 << len(levels)
-        self._literals = [(~bit, bit) for bit in self.bits]
+        self._literals = [(~bit, bit) for bit in self.bits]  # for each bit, the diagrams for (bit is 0, bit is 1)
         self._all_bits = self._starting_with(self.size - 1, len(levels)).diagram
 
     # Building sets
 
     def _build(self, values: Values) -> Connections:
+        """Compute the connections in which this field lies in a range or frozenset of integers."""
         if isinstance(values, range) and values.start + 1 == values.stop and 0 <= values.start < self.size:
-            return self._starting_with(values.start, len(self.levels))
+            return self._starting_with(values.start, len(self.levels))  # a shortcut for a single value
         if isinstance(values, range):
             return self._below(values.stop) - self._below(values.start)
         if isinstance(values, frozenset):
@@ -101,6 +113,11 @@ class Variable(Expression):
         raise TypeError(f"{values} are no values of this field")
 
     def _below(self, limit: int) -> Connections:
+        """Return the connections in which this field is less than `limit`.
+
+        The comparison is built from the least significant bit upwards. Where the limit has a 1, a 0 in the field makes it smaller whatever
+        the lower bits are. Where the limit has a 0, the field needs a 0 too, and the lower bits decide.
+        """
         if limit >= self.size:
             return Connections(self._manager.true())
         diagram = self._manager.false()
@@ -110,7 +127,7 @@ class Variable(Expression):
         return Connections(diagram)
 
     def _starting_with(self, leading: int, length: int) -> Connections:
-        """The values whose first `length` bits are the number `leading`."""
+        """Return the connections in which the first `length` bits of this field equal `leading`, as in a CIDR prefix match."""
         diagram = self._manager.true()
         for position, literals in enumerate(reversed(self._literals[:length])):
             diagram &= literals[leading >> position & 1]
@@ -119,27 +136,40 @@ class Variable(Expression):
     # Taking sets apart
 
     def forget(self, connections: Connections) -> Connections:
-        """What is in the set for some value of this field (existential quantification)."""
+        """Remove a set's constraint on this field (existential quantification).
+
+        For example, forgetting the destination port turns "tcp/22" into "tcp".
+        """
         return Connections(connections.diagram.exists(self._all_bits))
 
     def given(self, connections: Connections, value: Any) -> Connections:
-        """What is in the set if this field has this value (the cofactor). The result no longer mentions the field."""
+        """Return the set's constraints on the other fields when this field equals `value` (the cofactor).
+
+        For example, "tcp/22 or udp/53" given the protocol TCP is "port 22". The result no longer depends on this field.
+        """
         return Connections(connections.diagram.apply_exists(BooleanOperator.AND, self.equal_to(value).diagram, self._all_bits))
 
     def lowest(self, connections: Connections) -> int:
-        """The lowest value of this field in a set that is not empty."""
+        """Return the lowest value that this field has in a non-empty set, by choosing 0 for each bit wherever possible."""
         diagram = connections.diagram
         value = 0
         for is_zero, is_one in self._literals:
             can_be_zero = (diagram & is_zero).satisfiable()
             diagram &= is_zero if can_be_zero else is_one
-            value = 2 * value + (not can_be_zero)
+            bit = 0 if can_be_zero else 1
+            value = 2 * value + bit
         return value
 
     def partition(self, connections: Connections) -> dict[Connections, list[range]]:
-        """The equivalence classes of this field's values: for each cofactor that is not empty, the values that have it, ascending.
+        """Group this field's values by what the set allows in the remaining fields.
 
-        Raises ValueError if the set mentions a field above this one.
+        For example, partitioning by server address groups the servers that have the same services.
+
+        Returns:
+            A map from each non-empty set over the remaining fields (a cofactor) to the ascending ranges of values that have it.
+
+        Raises:
+            ValueError: The set depends on a field that comes before this one in the diagram.
         """
         top = connections.diagram.node_level()
         if top is not None and top < self.levels.start:
@@ -153,7 +183,15 @@ class Variable(Expression):
         return dict(classes)
 
     def _blocks(self, diagram: BCDDFunction, level: int, block: range) -> Iterator[tuple[range, Connections]]:
-        """Halve a block of values until the diagram no longer tells them apart."""
+        """Halve a range of this field's values recursively, until the decision diagram treats all values in each range alike.
+
+        Args:
+            diagram: The set, already restricted to the values in `block`.
+            level: The position of the bit that separates the two halves of `block`.
+
+        Yields:
+            (range of values, the set's constraints on the remaining fields), ascending. Ranges outside the set are skipped.
+        """
         if not diagram.satisfiable():
             return
         top = diagram.node_level()
@@ -167,26 +205,33 @@ class Variable(Expression):
         yield from self._blocks(upper, level + 1, range(middle, block.stop))
 
     def substitution(self, bits: Sequence[Connections]) -> Callable[[Connections], Connections]:
-        """A function that puts an expression in place of this field. bits: where each bit of the expression is 1."""
+        """Return a function that rewrites a set so that its constraints on this field apply to another expression.
+
+        Args:
+            bits: For each bit of that expression, most significant first, the connections in which the bit is 1.
+        """
         pairs = zip(self.levels, (bit.diagram for bit in bits), strict=True)
         substitution = BCDDFunction.make_substitution(pairs)  # oxidd reuses results only for the same object
         return lambda connections: Connections(connections.diagram.substitute(substitution))
 
 
 class AddressVariable(Variable):
-    """An IP address. Its values are given as text; a prefix of the other IP version holds none of them."""
+    """A header field that is an IP address. Values are given as text, and a prefix of the other IP version matches nothing."""
 
     @property
     def version(self) -> int:
         return 4 if len(self.levels) == IPV4_BITS else 6
 
     def equal_to(self, value: Any) -> Connections:
+        """Return the connections in which this field equals an address, given as text. Raises MalformedAddress."""
         return self.within(Prefix(value))
 
     def text(self, number: int) -> str:
+        """Format a numeric value of this field as an IP address."""
         return str(IPAddress(number, self.version))
 
     def _build(self, values: Values) -> Connections:
+        """Compute the connections in which this address lies in a prefix, or in a range or frozenset of values."""
         if not isinstance(values, Prefix):
             return super()._build(values)
         prefix = parse_network(values.text)
@@ -205,6 +250,7 @@ class NameVariable(Variable):
         self._by_name: dict[str, Connections] = {}
 
     def equal_to(self, value: Any) -> Connections:
+        """Return the connections in which this field equals a name. A new name is assigned the next free number."""
         if value not in self._by_name:
             self._by_name[value] = self._starting_with(len(self.names), len(self.levels))
             self.names.append(value)

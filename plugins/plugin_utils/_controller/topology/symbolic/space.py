@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The header space: the fields of a connection as its client sends it, and of the chances that it meets."""
+"""The header space: variables for a connection's headers as its client sends them, and for the random choices on its path."""
 
 from __future__ import annotations
 
@@ -21,27 +21,28 @@ from ..simulation.conditions import FRAGMENT_POLICIES
 from ..simulation.value_sets import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
 
-FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # by the value of Space.fragment
-_MAX_CHOICES = 8  # on one round trip
+FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # indexed by the value of Space.fragment
+_MAX_CHOICES = 8  # the most random choices that one round trip can make
 _CHOICE_BITS = 10
 # The capacity is only reserved. A node takes about 25 bytes once it is used.
 _NODES_FOR_ANY_CLOUD = 1 << 24
 _NODES_PER_PORT = 2000
 _CACHE_ENTRIES_PER_PORT = 64
 _MIN_CACHE_ENTRIES = 1 << 16
-_MIN_GARBAGE = 1_500_000  # nodes
+_MIN_GARBAGE = 1_500_000  # the number of new diagram nodes below which garbage collection is skipped
 _FAMILIAR_PORTS = (443, 80, 22, 53)
 _EPHEMERAL_PORTS = (range(49152, 65536), range(32768, 49152), range(1024, 32768))
 
 
 class NotComputed(Exception):
-    """No set can be computed. The message is one line for the operator."""
+    """Raised when the reachability sets cannot be computed. The message is one line for the operator."""
 
 
 class Example(Struct, frozen=True):
-    """One connection of a set. A field that the set does not mention has an ordinary value.
+    """One concrete connection from a set. Fields that the set does not constrain have typical values.
 
-    snat_port  the port that SNAT must pick (World.snat_port); None if that makes no difference
+    Attributes:
+        snat_port: The source port that SNAT must pick (Assumptions.snat_port), or None if the port makes no difference.
     """
 
     client: str
@@ -52,9 +53,10 @@ class Example(Struct, frozen=True):
 
 @contextmanager
 def header_space(*topologies: Topology) -> Iterator[Space]:
-    """A space that is large enough for these topologies. It does not survive a fork.
+    """Create a Space that is large enough for these topologies. It cannot be used across a fork.
 
-    Raises NotComputed if the body of the `with` statement uses up the space's memory.
+    Raises:
+        NotComputed: The body of the `with` statement used up the space's memory.
     """
     ports = sum(len(topology.ports) for topology in topologies)
     routers = sum(len(topology.routers) for topology in topologies)
@@ -67,20 +69,27 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
 
 
 class Space:
-    """The variables, and the sets that everybody needs. Sets of different spaces cannot be combined.
+    """The variables of the header space, and commonly used sets. Sets from different spaces cannot be combined.
 
-    client_block  the first byte of the client's address
-    server        the address that the client dials
-    remote_ipv6   the far end, where only a port's filter is computed
-    receiver      where a request arrives; only Reach.labelled() sets it
-    server_port   of ICMP, its two bytes are icmp_type and icmp_code. No set mentions the ports of a packet that has none
-    snat_port, uplink, return_path, choices, agent_restarted
-                  chance: what the client cannot choose. choices[n] decides the n-th pick among routes, members or targets.
-                  With return_path 0, a reply enters by the uplink that its request left by
-    valid         leaves out port 0, protocol 0, and DHCP, which agents take before any rule
-    one_way       what gets no reply of its own: fragments, and ICMP other than pings. An ICMP error belongs to no known connection
-    two_way       what agents track, so that its reply needs no rule: whole TCP and UDP packets, and pings
-    translatable  what dynamic NAT can carry, if it is not a fragment
+    snat_port, uplink, return_path, choices and agent_restarted model random choices, which the client cannot control.
+
+    Args:
+        receivers: The number of distinct names that `receiver` must be able to hold.
+
+    Attributes:
+        client_block: The first byte of the client's address.
+        server: The destination address that the client sends to.
+        remote_ipv6: The remote IPv6 address, used where only a port's filter is computed.
+        receiver: Where a request arrives. Only SenderReachability.labelled() sets it.
+        server_port: The destination port. For ICMP, its two bytes are icmp_type and icmp_code. No set constrains the ports of a packet that
+            has none.
+        return_path: The uplink that a reply enters by. 0 is the uplink that the request left by.
+        choices: choices[n] decides the n-th pick among routes, pool members or NAT targets.
+        valid: Everything except port 0, protocol 0, and DHCP, which agents handle before any rule.
+        one_way: Traffic that gets no reply of its own: fragments, and ICMP other than pings. An ICMP error is assumed to belong to no known
+            connection.
+        two_way: Traffic that agents track, so that its replies need no rule: unfragmented TCP, UDP and pings.
+        translatable: Traffic that dynamic NAT can translate, provided that it is not fragmented.
     """
 
     def __init__(self, manager: BCDDManager, receivers: int) -> None:
@@ -89,7 +98,7 @@ class Space:
         self.everything = Connections(manager.true())
         self.nothing = Connections(manager.false())
 
-        # With the client on top, one sender's part of a fan-out is a subtree of it, and costs no memory.
+        # The client comes first in the diagrams, so that one sender's part of a fan-out is an existing subtree and costs no memory.
         self.client = AddressVariable(manager, manager.add_vars(32))
         self.server = AddressVariable(manager, manager.add_vars(32))
         self.remote_ipv6 = AddressVariable(manager, manager.add_vars(128))
@@ -126,32 +135,37 @@ class Space:
         self.valid = ~self._invalid()
 
     def _invalid(self) -> Connections:
+        """Return the traffic that is not analysed: protocol 0, port 0, and DHCP, which agents handle before any rule."""
         port_zero = self.server_port.equal_to(0) | self.client_port.equal_to(0)
         dhcp_ports = frozenset([dhcp.CLIENT_PORT, dhcp.SERVER_PORT])
         is_dhcp = self.protocol.equal_to(UDP) & self.server_port.within(dhcp_ports) & self.client_port.within(dhcp_ports)
         return self.protocol.equal_to(0) | (self.with_ports & (port_zero | is_dhcp))
 
     def all_if(self, condition: bool) -> Connections:
+        """Return all connections if the condition is true, and otherwise the empty set."""
         return self.everything if condition else self.nothing
 
     def union(self, sets: Iterable[Connections]) -> Connections:
-        """Fastest if the sets are sorted by address."""
+        """Return the union of the sets. This is fastest if they are sorted by address."""
         return unite(self._manager, sets)
 
     def possibly(self, connections: Connections) -> Connections:
-        """The connections that are in the set for at least one uplink, route, pool member or other value of chance."""
+        """Return the connections that are in the set for at least one random choice of uplink, route, pool member and so on."""
         return self._random_choices.forget(connections)
 
     def certainly(self, connections: Connections) -> Connections:
-        """Those that are in the set whatever the chance. Forget the receiver first, unless it must be the same each time."""
+        """Return the connections that are in the set for every random choice of uplink, route, pool member and so on.
+
+        Call receiver.forget() on the set first, unless the receiver must also be the same for every choice.
+        """
         return ~self.possibly(~connections)
 
     def clients_of(self, connections: Connections) -> Connections:
-        """All connections of the clients that have any in the set."""
+        """Return the client addresses that occur in a set, as a set that constrains no other field."""
         return self._below_client.forget(connections)
 
     def of_service(self, service: Service) -> Connections:
-        """All connections of a service. A port that is None stands for any, and ICMP without a type for pings."""
+        """Return all connections of a service. A port of None means any port, and ICMP without a type means pings."""
         protocol = service.protocol or ICMP
         connections = self.protocol.equal_to(protocol)
         if service.fragment == "later":
@@ -167,7 +181,10 @@ class Space:
         return connections
 
     def collect_garbage(self) -> None:
-        """Free unused nodes, once there are enough to pay for it. oxidd itself waits until its capacity is nearly used up."""
+        """Free unused decision diagram nodes, once enough have accumulated to justify the cost.
+
+        Left to itself, the oxidd library waits until its capacity is nearly used up.
+        """
         garbage_limit = max(_MIN_GARBAGE, self._live_nodes // 2)
         if self._manager.approx_num_inner_nodes() > self._live_nodes + garbage_limit:
             self._manager.gc()
@@ -176,32 +193,42 @@ class Space:
     # Examples
 
     def example(self, connections: Connections) -> Example:
-        """The most ordinary connection of a set. Raises ValueError if the set has no valid one."""
+        """Pick a typical connection from a set, preferring unfragmented TCP to a well-known port.
+
+        Each field is fixed in turn, so that the combination stays within the set.
+
+        Raises:
+            ValueError: The set has no valid connection.
+        """
         connections &= self.valid
         if not connections:
             raise ValueError("an empty set has no example")
         connections = _prefer(connections, [self.unfragmented, self.first_fragments])
         connections = _prefer(connections, [self.protocol.equal_to(TCP), self.protocol.equal_to(UDP), self.pings])
-        client = self._ordinary_address(self.client, connections)
+        client = self._example_address(self.client, connections)
         connections = self.client.given(connections, client)
-        server = self._ordinary_address(self.server, connections)
+        server = self._example_address(self.server, connections)
         connections = self.server.given(connections, server)
-        service = self._ordinary_service(connections)
+        service = self._example_service(connections)
         connections &= self.of_service(service)
         if self.snat_port.forget(connections) == connections:
             return Example(client, server, service)
         return Example(client, server, service, _ephemeral_port(self.snat_port, connections))
 
-    def _ordinary_address(self, variable: AddressVariable, connections: Connections) -> str:
-        usual = variable.equal_to(outside().address)
-        connections = _prefer(connections, [usual, ~variable.within(Prefix("0.0.0.0/8"))])
+    def _example_address(self, variable: AddressVariable, connections: Connections) -> str:
+        """Pick a plausible host address for a field of a set: the default external address if possible, otherwise a low one."""
+        default_external = variable.equal_to(outside().address)
+        connections = _prefer(connections, [default_external, ~variable.within(Prefix("0.0.0.0/8"))])
         lowest = variable.lowest(connections)
         # The first address of a network is rarely a host's.
         starts_network = lowest % 4 == 0 and bool(connections & variable.equal_to(variable.text(lowest + 1)))
         return variable.text(lowest + 1 if starts_network else lowest)
 
-    def _ordinary_service(self, connections: Connections) -> Service:
-        """The most familiar protocol and ports of a set that has only one kind of fragment."""
+    def _example_service(self, connections: Connections) -> Service:
+        """Pick a protocol and ports from a set, preferring a well-known destination port and an ephemeral source port.
+
+        The set must hold only unfragmented packets, only first fragments or only later fragments.
+        """
         fragment = FRAGMENTS[self.fragment.lowest(connections)]
         protocol = self.protocol.lowest(connections)
         connections &= self.protocol.equal_to(protocol)
@@ -209,15 +236,20 @@ class Space:
             port = self.server_port.lowest(_prefer(connections, map(self.server_port.equal_to, _FAMILIAR_PORTS)))
             connections &= self.server_port.equal_to(port)
             return Service(protocol, port, _ephemeral_port(self.client_port, connections), fragment=fragment)
-        if connections & self.with_icmp_header - self.pings:
-            return Service(ICMP, icmp=divmod(self.server_port.lowest(connections), 256), fragment=fragment)
+        if connections & (self.with_icmp_header - self.pings):
+            type_and_code = divmod(self.server_port.lowest(connections), 256)  # they share the two bytes of server_port
+            return Service(ICMP, icmp=type_and_code, fragment=fragment)
         return Service(protocol, fragment=fragment)
 
 
 def _ephemeral_port(variable: Variable, connections: Connections) -> int:
+    """Pick a value of a port field from a set, preferring the usual ranges of ephemeral ports."""
     return variable.lowest(_prefer(connections, map(variable.within, _EPHEMERAL_PORTS)))
 
 
 def _prefer(connections: Connections, preferences: Iterable[Connections]) -> Connections:
-    """The part of a set that lies in the first preference that it overlaps; all of it if there is none."""
-    return next(filter(None, (connections & preferred for preferred in preferences)), connections)
+    """Narrow a set to the first preference that it overlaps. If it overlaps none, return it unchanged."""
+    for preferred in preferences:
+        if overlap := connections & preferred:
+            return overlap
+    return connections

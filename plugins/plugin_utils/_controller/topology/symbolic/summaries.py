@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What happens beyond a device where paths fan out, computed once for any client.
+"""Summarise what happens beyond a device where paths fan out, once for all clients.
 
-Walking from each sender to each destination would be quadratic. So requests are followed from such a device for any client, and
-their replies back to that device. Each sender then only has to get there, and to resume the replies with its own NAT bindings.
+Following each sender to each destination would take quadratic time. Instead, requests from an arbitrary client are followed onwards from
+such a device, and their replies back to it. Each sender then only needs to be followed as far as the device, and its replies from there,
+with its own NAT bindings.
 """
 
 from __future__ import annotations
@@ -26,12 +27,14 @@ _ByLocation = dict[str, list[LazyIntersection]]
 
 
 class Summary(Struct, frozen=True):
-    """All connections that enter a device in one state.
+    """The outcome of all connections that enter a device in one state.
 
-    by_disposition  all but ANSWERED, which depends on the way back to the sender
-    returning       by the state in which their replies are back at the device
-    unsettled       the sender must follow these itself: their replies take another way, or they fan out again at the next device
-    depth           the most devices beyond this one that a delivered request enters
+    Attributes:
+        by_disposition: The connections with each disposition except ANSWERED, which depends on the path back to the sender.
+        returning: The connections whose replies get back to the device, by the state of those replies.
+        unsettled: The connections that must be followed separately for each sender, because their replies take another path or because they
+            fan out again at the next device.
+        depth: The largest number of devices beyond this one that a delivered request enters.
     """
 
     by_disposition: dict[Disposition, FanOut]
@@ -41,74 +44,96 @@ class Summary(Struct, frozen=True):
 
 
 def summarise(context: Context, device: Bridge | Router, entry: State, pings_routers: bool) -> Summary:
-    """Follow all connections that enter a device in the state `entry`, whose source is Space.client. Never raises.
+    """Follow all connections from a device to their receivers and back, for reuse by every sender. Never raises.
 
-    pings_routers  if false, what is addressed to a router stays unsettled
+    Args:
+        entry: The state in which the requests enter the device. Its source must be Space.client.
+        pings_routers: Whether to follow pings to routers. If false, they are put into Summary.unsettled.
     """
     space = context.space
     requests = _Requests(context, device, entry, pings_routers)
     for flow in split_by_neighbour(Flow(space.everything, entry)):
         requests.follow(flow)
     return Summary(
-        by_disposition={disposition: FanOut(space, found) for disposition, found in requests.by_disposition.items()},
-        returning={state: FanOut(space, found) for state, found in requests.returning.items()},
+        by_disposition={disposition: FanOut(space, by_location) for disposition, by_location in requests.by_disposition.items()},
+        returning={state: FanOut(space, by_location) for state, by_location in requests.returning.items()},
         unsettled=FanOut(space, requests.unsettled),
         depth=requests.depth,
     )
 
 
 class _Requests(RequestLeg):
+    """The request leg that starts at the summarised device, and collects the contents of its Summary."""
+
     def __init__(self, context: Context, device: Bridge | Router, entry: State, pings_routers: bool) -> None:
         super().__init__(context, entry)
         self.device = device
         self.entry = entry
         self._pings_routers = pings_routers
-        self._servers = self.space.everything  # of the requests that are being followed
+        self._servers = self.space.everything  # the destinations of the current requests
         self.by_disposition: dict[Disposition, _ByLocation] = defaultdict(dict)
         self.returning: dict[State, _ByLocation] = defaultdict(dict)
         self.unsettled: _ByLocation = {}
         self.depth = 0
-        self.path: list[Bridge | Router] = []  # of the requests whose replies are being followed
+        self.path: list[Bridge | Router] = []  # the devices that the current requests have crossed
 
     def follow(self, flow: Flow) -> None:
-        """Once the destination is a constant, the sets need not name it. They are then small, and the same for many servers."""
+        """Follow a flow of requests onwards from the summarised device.
+
+        If the flow has a single destination, its address constraint is kept aside in self._servers. The sets computed along the path then
+        stay small, and are the same for many destinations.
+        """
         everything = self.space.everything
         has_one_server = isinstance(flow.state.destination, str)
-        self._servers, rest = (flow.connections, everything) if has_one_server else (everything, flow.connections)
+        if has_one_server:
+            self._servers = flow.connections
+            rest = everything
+        else:
+            self._servers = everything
+            rest = flow.connections
         self.request = flow.state
         self.attempt(self.cross, self.device, Flow(rest, flow.state))
 
-    def note(self, found: _ByLocation, location: str, connections: Connections) -> None:
+    def add_to(self, by_location: _ByLocation, location: str, connections: Connections) -> None:
+        """Add connections to one of the result tables, restricted to the destinations that are currently being followed."""
         if connections:
-            found.setdefault(location, []).append(LazyIntersection(self._servers, connections))
+            by_location.setdefault(location, []).append(LazyIntersection(self._servers, connections))
 
     def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         if connections:
-            self.note(self.by_disposition[disposition], location, connections)
+            self.add_to(self.by_disposition[disposition], location, connections)
 
     def deliver_to_router(self, router: Router, flow: Flow) -> None:
+        """Answer pings to a router if this summary covers them; otherwise leave them to be followed for each sender."""
         if self._pings_routers:
             super().deliver_to_router(router, flow)
         else:
-            self.note(self.unsettled, router.id, flow.connections & self.space.pings)
+            self.add_to(self.unsettled, router.id, flow.connections & self.space.pings)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
-        """Forward requests, unless they fan out again at the next device. An external network's own summary is too large to repeat."""
+        """Forward requests through a device, and keep track of the devices on their path.
+
+        If the very next device spreads them over many MAC addresses, they are left to be followed for each sender ("unsettled"). That
+        device may be an external network, whose own summary is too large to repeat in this one.
+        """
         is_next_device = flow.state.devices_entered == 1
         if is_next_device and isinstance(flow.state.destination_mac, ResolvedMac):
-            self.note(self.unsettled, device.id, flow.connections)
+            self.add_to(self.unsettled, device.id, flow.connections)
             return
         self.path.append(device)
         self.attempt(super().cross, device, flow)
         self.path.pop()
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
+        """Create the leg for a receiver's replies. Also update the length of the longest path, and free unused sets."""
         self.depth = max(self.depth, request.devices_entered)
         self.space.collect_garbage()
         return _Replies(self, receiver)
 
 
 class _Replies(ReplyLeg):
+    """The reply leg from one receiver back to the summarised device."""
+
     def __init__(self, requests: _Requests, receiver: str) -> None:
         super().__init__(requests, receiver)
         self._requests = requests
@@ -117,35 +142,49 @@ class _Replies(ReplyLeg):
         self._requests.record(disposition, connections, location)
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
-        """Forward replies until they are back at the summarised device. Replies that take another way are recorded as unsettled."""
+        """Forward replies until they are back at the summarised device.
+
+        Replies that take another path cannot be computed for all senders at once, so they are recorded as unsettled.
+        """
         if device is self._requests.device:
             flow = self._suspend(flow)
         elif isinstance(flow.state.destination_mac, ResolvedMac):
-            self._note_astray(flow)
+            self._mark_unsettled(flow)
         elif isinstance(device, Router) and device not in self._requests.path:
             # It may be the sender's router, whose NAT bindings are not known here.
-            self._requests.note(self._requests.unsettled, self.receiver, flow.connections)
+            self._requests.add_to(self._requests.unsettled, self.receiver, flow.connections)
             return
         if flow:
             super().cross(device, flow)
 
     def deliver(self, port: Port, flow: Flow) -> None:
-        self._note_astray(flow)
+        """Record replies that leave by a port before they are back at the summarised device, to be followed for each sender."""
+        self._mark_unsettled(flow)
 
     def _suspend(self, flow: Flow) -> Flow:
-        """Record the replies that the client expects in `returning`. Returns the others, which some router may still translate back."""
+        """Store the replies that are back at the summarised device, so that each sender can resume them from there.
+
+        Returns:
+            The replies that were not stored because their addresses or ports do not mirror the request's. Another router may still
+            translate them back.
+        """
         expected = self.expected(flow)
         if expected:
-            state = self.context.generalise(self._requests.device, as_reply_to(self.context, self._requests.entry, flow.state))
-            self._requests.note(self._requests.returning[state], self.receiver, expected)
+            reply = as_reply_to(self.context, self._requests.entry, flow.state)
+            state = self.context.generalise(self._requests.device, reply)
+            self._requests.add_to(self._requests.returning[state], self.receiver, expected)
         return flow.without(expected)
 
-    def _note_astray(self, flow: Flow) -> None:
-        self._requests.note(self._requests.unsettled, self.receiver, self.expected(flow))
+    def _mark_unsettled(self, flow: Flow) -> None:
+        """Mark valid replies that bypass the summarised device, so that their connections are followed for each sender."""
+        self._requests.add_to(self._requests.unsettled, self.receiver, self.expected(flow))
 
 
 def as_reply_to(context: Context, request: State, reply: State) -> State:
-    """A reply's state, with its addresses, ports and NAT bindings taken from the request."""
+    """Return `reply` with the request's addresses and ports, swapped, and with the request's NAT bindings.
+
+    A reply that entered at a gateway without the connection's flow state gets no bindings.
+    """
     mirrored = context.reply_to(request)
     return replace(
         reply,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Chains and routing tables, prepared once for the many flows that pass them."""
+"""Compile chains and routing tables once, for the many flows that pass through them."""
 
 from __future__ import annotations
 
@@ -30,11 +30,13 @@ TRANSLATED_FIELD = {"dnat": "destination", "snat": "source"}
 
 
 class CompiledRule(Struct, frozen=True):
-    """A rule, or a run of rules that act as one.
+    """A rule, or several consecutive rules that can be evaluated as one.
 
-    rule                the first of `rules`
-    asks_for_direction  it tests for forward or return flow
-    table               for a run of static NAT rules that differ only in their addresses. Then `matcher` has what they share
+    Attributes:
+        rule: The first of `rules`.
+        asks_for_direction: Whether the rule tests for forward or return flow.
+        table: The address mapping, if these are static NAT rules that differ only in their addresses. In that case `matcher` holds only the
+            tests that they share.
     """
 
     rule: Rule
@@ -45,34 +47,51 @@ class CompiledRule(Struct, frozen=True):
 
 
 class _Step(Struct, frozen=True):
-    """A rule that can have an effect. address: the one that it translates, if `match` lacks that test."""
+    """A rule that can have an effect, with its compiled condition.
+
+    Attributes:
+        address: The single address that a static NAT rule translates. If it is set, `match` omits the test for that address.
+    """
 
     rule: Rule
     match: Match
     address: str | None = None
 
     def run_key(self) -> object:
-        """Equal for rules that act as one if they follow each other. Each drop stays apart, because it may be reported."""
+        """Return a key that is equal for consecutive rules that can be merged into one.
+
+        These are static NAT rules that differ only in their addresses, and accept or return rules without connection tracking. Drop rules
+        are never merged, because a report may have to name the exact rule.
+        """
         if self.address:
             return self.rule.type, self.rule.action, self.match
-        is_mergeable = self.rule.type in ("accept", "return") and not _asks_for_direction(self.rule)
+        is_mergeable = self.rule.type in ("accept", "return") and not _tests_flow_direction(self.rule)
         return self.rule.type if is_mergeable else self.rule
 
 
 def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequence[Match]], Matcher], chain: str) -> list[CompiledRule]:
-    """A chain's instructions. Raises NotSimulated."""
+    """Compile the chain with this UUID, merging consecutive rules that can be evaluated as one. Raises NotSimulated.
+
+    Args:
+        matcher_of: Returns the cached Matcher for a tuple of conditions.
+    """
     compiled_rules = []
-    for _key, run in groupby(_steps(topology, chain), _Step.run_key):
+    for _key, run in groupby(_effective_rules(topology, chain), _Step.run_key):
         steps = list(run)
         first = steps[0]
-        matcher = matcher_of(tuple({step.match: None for step in steps}))
+        distinct_matches = tuple({step.match: None for step in steps})
+        matcher = matcher_of(distinct_matches)
         table = _nat_table(space, steps) if first.address else None
-        compiled_rules.append(CompiledRule(first.rule, [step.rule for step in steps], matcher, _asks_for_direction(first.rule), table))
+        compiled_rules.append(CompiledRule(first.rule, [step.rule for step in steps], matcher, _tests_flow_direction(first.rule), table))
     return compiled_rules
 
 
-def _steps(topology: Topology, chain: str) -> Iterator[_Step]:
-    """Without the repeats that Neutron adds for each floating IP, which never match."""
+def _effective_rules(topology: Topology, chain: str) -> Iterator[_Step]:
+    """Yield the rules of a chain that can have an effect.
+
+    A rule never matches if an earlier rule with the same condition has already ended the chain. Neutron adds such duplicates for each
+    floating IP.
+    """
     terminal_matches: set[Match] = set()
     for rule in rules_to_run(topology, chain):
         match = compile_rule(rule, rule.condition)
@@ -86,14 +105,21 @@ def _steps(topology: Topology, chain: str) -> Iterator[_Step]:
             yield _without_address_test(rule, match)
 
 
-def _asks_for_direction(rule: Rule) -> bool:
-    """That matters only for whole packets, since fragments get no reply."""
+def _tests_flow_direction(rule: Rule) -> bool:
+    """Return whether a rule tests for forward or return flow, which makes the agent track the connection.
+
+    A rule for later fragments only ("nonheader") does not count, because fragments get no reply.
+    """
     condition = rule.condition
     return (condition.forward_flow or condition.return_flow) and condition.fragments != "nonheader"
 
 
 def _has_no_effect(topology: Topology, rule: Rule) -> bool:
-    """Whether a rule can be skipped: it always jumps to an empty chain, only traces, or needs a quoted packet, which no flow has."""
+    """Return whether a rule can be skipped.
+
+    This applies to an unconditional jump to an empty chain, to a trace rule, and to a rule that tests the packet quoted in an ICMP error,
+    which symbolic flows never carry.
+    """
     condition = rule.condition
     if rule.jump_chain and not compile_condition(condition).tests:
         target = topology.rules_of(rule.jump_chain)
@@ -103,6 +129,10 @@ def _has_no_effect(topology: Topology, rule: Rule) -> bool:
 
 
 def _without_address_test(rule: Rule, match: Match) -> _Step:
+    """Wrap a rule in a _Step, separating a static NAT rule's single address from the rest of its condition.
+
+    Rules that differ only in that address, such as those of floating IPs, can then be merged into one table.
+    """
     prefix = _translated_prefix(rule)
     if prefix is None:
         return _Step(rule, match)
@@ -112,6 +142,7 @@ def _without_address_test(rule: Rule, match: Match) -> _Step:
 
 
 def _nat_table(space: Space, steps: Sequence[_Step]) -> NatTable:
+    """Build the address mapping of consecutive static NAT rules. The first rule for an address wins."""
     table = NatTable(space)
     for step in steps:
         table.targets.setdefault(str(step.address), step.rule.nat_targets[0].first_address)
@@ -119,16 +150,22 @@ def _nat_table(space: Space, steps: Sequence[_Step]) -> NatTable:
 
 
 def _translated_prefix(rule: Rule) -> str | None:
-    """The one address that a plain static NAT rule translates before it leaves its chain; None for any other rule."""
+    """Return the single IPv4 address, possibly with "/32", that a static NAT rule translates.
+
+    Return None unless the rule can be merged into a lookup table: it must have no inverted or unknown conditions, and its action must end
+    the chain.
+    """
     is_plain = not rule.condition.inverted and not rule.condition.unknown_fields
-    if not (is_plain and rule.nat_targets and is_static(rule) and rule.action in _TERMINAL_TYPES):
+    if not is_plain or not rule.nat_targets:
+        return None
+    if not is_static(rule) or rule.action not in _TERMINAL_TYPES:
         return None
     prefix: str = getattr(rule.condition, TRANSLATED_FIELD[rule.type])
     return prefix if is_ipv4(prefix) and parse_network(prefix).size == 1 else None
 
 
 class NextHop(Struct, frozen=True, order=True):
-    """What a route does. Routes with the same next hop give one flow."""
+    """The action of a route. Traffic on routes with the same next hop is merged into one flow."""
 
     type: str
     port_id: str = ""
@@ -136,7 +173,11 @@ class NextHop(Struct, frozen=True, order=True):
 
 
 class Candidate(Struct, frozen=True):
-    """A route. is_stale: its port is disabled, so only agents that have run since before still use it."""
+    """One of several equally good routes to a destination.
+
+    Attributes:
+        is_stale: Whether the route's port is disabled. Only agents that have not restarted since then still use the route.
+    """
 
     source: Prefix
     next_hop: NextHop
@@ -144,7 +185,7 @@ class Candidate(Struct, frozen=True):
 
 
 class EqualRoutes(Struct, frozen=True):
-    """Routes with one destination and one weight."""
+    """Routes with the same destination and weight."""
 
     destination: Prefix
     candidates: list[Candidate]
@@ -154,6 +195,7 @@ class RoutingTable:
     """The IPv4 routes of a router's plugged ports. Raises NotSimulated or MalformedAddress."""
 
     def __init__(self, topology: Topology, space: Space, router: Router) -> None:
+        """Sort the routes by longest prefix and then lowest weight, and index them by prefix length and network."""
         self._space = space
         self._classes = cache(self._classify)
         self._tests_source = any(route.source != _ANY_SOURCE for route in router.routes.all())
@@ -171,24 +213,37 @@ class RoutingTable:
             self._by_host_bits[host_bits].setdefault(leading_bits, []).append(routes)
 
     def look_up(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
-        """The routed connections, by the next hops among which chance picks. Raises MalformedAddress."""
+        """Group connections by the next hops of their best routes, among which the agent picks at random.
+
+        Connections without a route are left out. The result is cached, and shared by all sources if no route tests the source address.
+        Raises MalformedAddress.
+        """
         return self._classes(source if self._tests_source else self._space.client, destination)
 
     def _classify(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
+        """Assign each connection to its best matching routes, and group the connections by the next hops of those routes."""
         unrouted = self._space.everything
         classes: dict[tuple[NextHop, ...], Connections] = {}
         for routes in self._routes_for(destination):
-            fitting = unrouted & having(self._space, destination, routes.destination)
-            for next_hops, connections in self._split_by_usable_routes(routes.candidates, source, fitting) if fitting else ():
+            matching = unrouted & having(self._space, destination, routes.destination)
+            if not matching:
+                continue
+            for next_hops, connections in self._split_by_usable_routes(routes.candidates, source, matching):
                 unrouted -= connections
                 classes[next_hops] = classes.get(next_hops, connections) | connections
         return classes
 
     def _split_by_usable_routes(
-        self, candidates: list[Candidate], source: Address, fitting: Connections
+        self, candidates: list[Candidate], source: Address, matching: Connections
     ) -> list[tuple[tuple[NextHop, ...], Connections]]:
-        """Split a set by the next hops that it can take, since equal routes may be for different sources. Unrouted parts are left out."""
-        classes: list[tuple[set[NextHop], Connections]] = [(set(), fitting)]
+        """Split the connections in `matching` by which of several equally good routes they can take.
+
+        Routes may apply to different source prefixes, and a route through a disabled port is used only until the agent restarts.
+
+        Returns:
+            Pairs of (usable next hops, connections). Connections that can take none of the routes are left out.
+        """
+        classes: list[tuple[set[NextHop], Connections]] = [(set(), matching)]
         for candidate in candidates:
             usable = having(self._space, source, candidate.source)
             if candidate.is_stale:
@@ -199,14 +254,21 @@ class RoutingTable:
         return [(tuple(sorted(next_hops)), connections) for next_hops, connections in classes if next_hops]
 
     def _routes_for(self, destination: Address) -> list[EqualRoutes]:
-        """The routes that may match, the best first. A constant address uses an index: an edge can have a route for each floating IP."""
+        """Return the routes that may match a destination, best first.
+
+        A single address is looked up in an index, because an edge router can have a route for each floating IP.
+        """
         if not isinstance(destination, str):
             return self._best_first
         number = parse_network(destination).first
-        return [routes for host_bits, networks in self._by_host_bits.items() for routes in networks.get(number >> host_bits, ())]
+        matching: list[EqualRoutes] = []
+        for host_bits, networks in self._by_host_bits.items():
+            matching += networks.get(number >> host_bits, ())
+        return matching
 
 
 def _candidate(topology: Topology, route: Route) -> Candidate | None:
+    """Convert a route to an entry of the routing table, or return None if its port is not plugged."""
     source = Prefix(route.source)
     if route.type not in ("normal", "local"):
         return Candidate(source, NextHop(route.type))
