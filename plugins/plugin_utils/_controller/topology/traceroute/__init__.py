@@ -1,17 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The simulation in the operator's terms.
+"""Simulate one connection between two endpoints, and explain the result in the operator's terms.
+
+Start with ask():
 
     topology = topology_of(record)
     question = Question(vm(topology, web_port), vm(topology, db_port), Service(TCP, 5432))
-    answer = ask(topology, question)        # verdict, summary, the deciding object and its fix
+    answer = ask(topology, question)        # verdict, summary, the object responsible and its fix
     narrate(topology, answer.round_trip)    # the steps of the request and of its reply, as sentences
 
-question   who sends what to whom, and the command line that traces it
-round_trip does what the two endpoints would do (ARP, request, reply); each outcome is a RoundTrip
-next_hop   the routes that a VM is presumed to have
-decision   names the deciding object
-narration  the steps as sentences
+Modules:
+    question: The source, destination and service, and the command line that traces them.
+    round_trip: Plays both endpoints (ARP, request, reply). Each possible outcome is a RoundTrip.
+    next_hop: The routes that a VM is presumed to have.
+    drop_explainer: Finds the object responsible for a failure.
+    narration: Describes the steps in sentences.
 """
 
 from __future__ import annotations

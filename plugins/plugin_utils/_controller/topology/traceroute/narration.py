@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A round trip as sentences: one for each step that an operator would look for."""
+"""Describe a round trip in sentences, one for each step that matters to an operator."""
 
 from __future__ import annotations
 
@@ -19,7 +19,13 @@ from .round_trip import RoundTrip
 
 
 class Line(Struct, frozen=True):
-    """device: the network, router or load balancer. headers: after a rewrite, else empty. stops: the packet goes no further."""
+    """One step of a packet's path, as shown to the operator.
+
+    Attributes:
+        device: The network, router or load balancer where the step happens.
+        headers: The packet's headers on entry, after a rewrite and on delivery; otherwise empty.
+        stops: Whether the packet goes no further.
+    """
 
     device: NamedObject
     text: str
@@ -28,30 +34,34 @@ class Line(Struct, frozen=True):
 
 
 class Narration(Struct, frozen=True):
+    """The steps of a request and of its reply. The reply's list is empty if none was sent."""
+
     request: list[Line]
     reply: list[Line]
 
 
 def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
-    """If the round trip is blocked or unknown, its last line stops and gives the decision."""
-    request = _lines(topology, round_trip.request, round_trip.arrival)
-    reply = _lines(topology, round_trip.reply, None)
+    """Describe each step of a round trip. If it is blocked or unknown, the last line gives the reason and has `stops` set."""
+    request = _describe_path(topology, round_trip.request, round_trip.arrival)
+    reply = _describe_path(topology, round_trip.reply, None)
     if round_trip.explanation:
-        last = reply if round_trip.reply else request
-        device = last[-1].device if last else round_trip.explanation.subject
-        last.append(Line(device, round_trip.explanation.text, stops=True))
+        failed_leg = reply if round_trip.reply else request
+        device = failed_leg[-1].device if failed_leg else round_trip.explanation.subject
+        failed_leg.append(Line(device, round_trip.explanation.text, stops=True))
     return Narration(request, reply)
 
 
-def _lines(topology: Topology, outcome: Outcome | None, arrival: Termination | None) -> list[Line]:
+def _describe_path(topology: Topology, outcome: Outcome | None, arrival: Termination | None) -> list[Line]:
+    """Describe one packet's path up to `arrival`, or up to its first termination. `outcome` is None if nothing was sent."""
     if outcome is None:
         return []
     termination = arrival or outcome.terminations[0]
     lines = [*_step_lines(topology, outcome, termination), *_termination_lines(topology, termination)]
-    return list(dict.fromkeys(lines))  # a packet that circles repeats them
+    return list(dict.fromkeys(lines))  # a routing loop would repeat lines
 
 
 def _step_lines(topology: Topology, outcome: Outcome, termination: Termination) -> Iterator[Line]:
+    """Yield the lines for a packet's steps. After a flood, follow only the copy that ends at `termination`."""
     was_flooded = False
     for position, step in enumerate(outcome.steps):
         device = names.device(topology, step.device)
@@ -63,6 +73,7 @@ def _step_lines(topology: Topology, outcome: Outcome, termination: Termination) 
 
 
 def _step_line(topology: Topology, step: Step, device: NamedObject) -> Iterator[Line]:
+    """Yield the line for one simulation step, or nothing if the step is of no interest to an operator."""
     if step.kind is StepKind.FLOOD:
         yield Line(device, "floods it to all bound ports")
     elif step.kind is StepKind.BALANCE:
@@ -72,14 +83,15 @@ def _step_line(topology: Topology, step: Step, device: NamedObject) -> Iterator[
     elif step.route is not None:
         yield Line(device, f"takes the route to {names.route(step.route)}")
     elif step.rule is not None and step.rule.type in NAT_TYPES:
-        yield Line(device, _nat(topology, step, step.rule), names.headers(step.packet))
+        yield Line(device, _describe_nat(topology, step, step.rule), names.headers(step.packet))
     elif step.rule is not None:
-        text = _permission(topology, step.rule)
+        text = _describe_accepting_rule(topology, step.rule)
         if text:
             yield Line(device, text)
 
 
-def _nat(topology: Topology, step: Step, rule: Rule) -> str:
+def _describe_nat(topology: Topology, step: Step, rule: Rule) -> str:
+    """Describe what a NAT rule did to the packet, such as "floating IP 203.0.113.5 becomes 10.0.0.5"."""
     packet = step.packet
     floating = {ip.address for ip in topology.neutron.floating_ips.values()}
     target_address = (rule.condition.destination or "the destination").removesuffix("/32")
@@ -93,8 +105,11 @@ def _nat(topology: Topology, step: Step, rule: Rule) -> str:
     return "undoes the NAT of the request"
 
 
-def _permission(topology: Topology, rule: Rule) -> str:
-    """The sentence for a rule that lets a packet pass. Empty if it only connects Neutron's chains, or drops: the decision covers drops."""
+def _describe_accepting_rule(topology: Topology, rule: Rule) -> str:
+    """Describe a rule that lets a packet pass.
+
+    Return "" for a rule that only links Neutron's chains, and for a drop, which the round trip's explanation already covers.
+    """
     role, _owner = topology.chain_owner(rule.chain_id)
     if rule.type not in ("accept", "return"):
         return ""
@@ -108,9 +123,10 @@ def _permission(topology: Topology, rule: Rule) -> str:
 
 
 def _termination_lines(topology: Topology, termination: Termination) -> Iterator[Line]:
+    """Yield the lines for the end of a packet's path: a DHCP offer, a delivery, or an answer from MidoNet itself."""
     device = names.device(topology, termination.device)
     if termination.packet.dhcp_answer:
-        yield Line(device, _offer(termination.packet.dhcp_answer))
+        yield Line(device, _describe_dhcp_offer(termination.packet.dhcp_answer))
     if termination.disposition is Disposition.DELIVERED:
         port = names.port(topology, str(termination.port))
         host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id].host_id)}"
@@ -119,7 +135,7 @@ def _termination_lines(topology: Topology, termination: Termination) -> Iterator
         yield Line(device, "the agent hands it to its metadata proxy" if termination.detail else "MidoNet answers it itself")
 
 
-def _offer(settings: DhcpAnswer) -> str:
+def _describe_dhcp_offer(settings: DhcpAnswer) -> str:
     parts = [f"offers {settings.address}/{settings.prefix_length}", f"gateway {settings.router or 'none'}"]
     parts += [f"DNS {server}" for server in settings.dns_servers]
     parts += [f"route {destination} via {hop}" for destination, hop in settings.routes if destination != "0.0.0.0/0"]

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What two ends would do: the sender asks by ARP and sends, and the receiver replies. Each possible outcome is a round trip."""
+"""Simulate both endpoints of a connection: the sender's ARP and request, and the receiver's reply.
+
+Each possible outcome is a RoundTrip. Start with ask().
+"""
 
 from __future__ import annotations
 
@@ -32,20 +35,24 @@ from .question import Question, destination_address
 
 
 class Reachability(Enum):
+    """The verdict on a simulated connection."""
+
     REACHES = "reaches"  # the request arrives, and the reply comes back
     BLOCKED = "blocked"
-    DEPENDS = "depends"  # some round trips reach and some do not; only of an Answer
+    DEPENDS = "depends"  # only some round trips are blocked; applies to an Answer, never to a single RoundTrip
     UNKNOWN = "unknown"  # not simulated
 
 
 class RoundTrip(Struct, frozen=True):
-    """One possible course of a request and its reply.
+    """One possible outcome of a request and its reply.
 
-    request    the ARP request instead, if the round trip ends there; None if nothing could be sent
-    reply      None if the request does not arrive, or if only its delivery counts (Service.is_one_way)
-    arrival    where the request leaves the virtual topology, with its last headers
-    decision   why it is blocked or unknown
-    lacks_state  it is blocked only because the reply enters at a gateway without the connection's flow state
+    Attributes:
+        request: The simulated request, or the ARP request if the round trip ends there. None if nothing could be sent.
+        reply: The simulated reply. None if the request does not arrive, or if only its delivery counts (Service.is_one_way).
+        arrival: Where the request leaves the virtual topology, with its final headers.
+        explanation: Why the round trip is blocked or unknown.
+        conditions: What must be true for this outcome, as clauses such as "10.0.0.9 answers ARP".
+        lacks_state: Whether it is blocked only because the reply enters at a gateway without the connection's flow state.
     """
 
     verdict: Reachability
@@ -58,12 +65,18 @@ class RoundTrip(Struct, frozen=True):
 
     @property
     def outcomes(self) -> list[Outcome]:
-        """Of the request and of its reply, as far as they were sent."""
+        """The simulated request and reply, omitting any that was not sent."""
         return list(filter(None, (self.request, self.reply)))
 
 
 class Answer(Struct, frozen=True):
-    """round_trip: the one to show, which is a blocked one if there is any. summary: one sentence, without a full stop."""
+    """The result of simulating a Question.
+
+    Attributes:
+        summary: One sentence, without a full stop.
+        round_trip: The round trip to show, which is a blocked one if there is any.
+        round_trips: All possible round trips.
+    """
 
     verdict: Reachability
     summary: str
@@ -73,82 +86,98 @@ class Answer(Struct, frozen=True):
 
 
 def ask(topology: Topology, question: Question, assumptions: Assumptions | None = None, explainer: DropExplainer | None = None) -> Answer:
-    """Whether the source reaches the destination, and if not, why. Never raises. Questions about one topology can share a decider."""
-    possible = round_trips(topology, question, explainer or DropExplainer(topology), assumptions)
-    shown = _with_last_change(topology, worst(possible))
-    verdict = verdict_of(possible)
-    return Answer(verdict, _summary(question, verdict, shown), shown, possible, question)
+    """Simulate whether the source reaches the destination, and explain any failure. Never raises.
+
+    Args:
+        explainer: Pass the same one for all questions about a topology, so that the topology is audited only once.
+    """
+    trips = round_trips(topology, question, explainer or DropExplainer(topology), assumptions)
+    shown = _with_last_change(topology, worst(trips))
+    verdict = verdict_of(trips)
+    return Answer(verdict, _summary(question, verdict, shown), shown, trips, question)
 
 
 def round_trips(
     topology: Topology, question: Question, explainer: DropExplainer, assumptions: Assumptions | None = None
 ) -> tuple[RoundTrip, ...]:
-    """Each course that a connection can take. Never empty, and never raises."""
+    """Return every possible outcome of a connection. The result is never empty, and errors become an UNKNOWN round trip."""
     assumptions = assumptions or Assumptions()
     if question.service.snat_port:
         assumptions = replace(assumptions, snat_port=question.service.snat_port)
     try:
         return tuple(_Conversation(topology, question, assumptions, explainer).round_trips())
     except NotSimulated as error:
-        return (_unknown(str(error)),)
+        return (_unknown_round_trip(str(error)),)
     except MalformedAddress as error:
-        return (_unknown(f"{str(error)[:60]!r} is not an address"),)
+        return (_unknown_round_trip(f"{str(error)[:60]!r} is not an address"),)
 
 
-def worst(possible: Sequence[RoundTrip]) -> RoundTrip:
-    """Return a blocked one, or else an unknown one, or else the first. Any other obstacle comes before missing flow state."""
+def worst(trips: Sequence[RoundTrip]) -> RoundTrip:
+    """Return a blocked round trip if there is one, otherwise an unknown one, otherwise the first.
+
+    Among blocked round trips, those that only lack flow state are chosen last.
+    """
     order = (Reachability.BLOCKED, Reachability.UNKNOWN, Reachability.REACHES)
-    return min(possible, key=lambda round_trip: (order.index(round_trip.verdict), round_trip.lacks_state))
+    return min(trips, key=lambda round_trip: (order.index(round_trip.verdict), round_trip.lacks_state))
 
 
-def verdict_of(possible: Sequence[RoundTrip]) -> Reachability:
-    verdicts = {round_trip.verdict for round_trip in possible}
+def verdict_of(trips: Sequence[RoundTrip]) -> Reachability:
+    """Return DEPENDS if only some of the round trips are blocked, and otherwise the worst verdict among them."""
+    verdicts = {round_trip.verdict for round_trip in trips}
     is_mixed = Reachability.BLOCKED in verdicts and len(verdicts) > 1
-    return Reachability.DEPENDS if is_mixed else worst(possible).verdict
+    return Reachability.DEPENDS if is_mixed else worst(trips).verdict
 
 
 def _with_last_change(topology: Topology, round_trip: RoundTrip) -> RoundTrip:
+    """Extend a failed round trip's explanation with the last change to the objects responsible, if that is known."""
     explanation = round_trip.explanation
     if explanation is None:
         return round_trip
-    changed = changes.last_change(topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
-    return replace(round_trip, explanation=replace(explanation, text=f"{explanation.text}; {changed}")) if changed else round_trip
+    last_change = changes.last_change(topology, explanation.nodes, f"{explanation.text} {explanation.fix}")
+    if not last_change:
+        return round_trip
+    return replace(round_trip, explanation=replace(explanation, text=f"{explanation.text}; {last_change}"))
 
 
-def _unknown(why: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
-    return RoundTrip(Reachability.UNKNOWN, request, reply, explanation=DropExplanation(NamedObject("simulation", "", ""), why))
+def _unknown_round_trip(reason: str, request: Outcome | None = None, reply: Outcome | None = None) -> RoundTrip:
+    return RoundTrip(Reachability.UNKNOWN, request, reply, explanation=DropExplanation(NamedObject("simulation", "", ""), reason))
 
 
 def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str:
+    """Summarise the verdict in one sentence, using the explanation of the round trip that is shown to the user."""
     source = question.source
     goal = question.destination.label
     if question.destination.kind not in ("dhcp", "metadata"):
-        goal += f" {_traffic(question.service)}"
+        goal += f" {_describe_service(question.service)}"
     if shown.explanation is None:
         return f"the virtual topology lets {source.label} reach {goal}"
     if verdict is Reachability.UNKNOWN:
         return f"whether {source.label} can reach {goal} was not simulated: {shown.explanation.text}"
     if shown.lacks_state:
         return f"some connections from {source.label} to {goal} lose their replies, because {shown.explanation.text}"
-    leg = "the reply is lost, because " if shown.reply else ""
+    reply_note = "the reply is lost, because " if shown.reply else ""
     if verdict is Reachability.DEPENDS:
-        return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {leg}{shown.explanation.text}"
-    return f"{source.label} cannot reach {goal}: {leg}{shown.explanation.text}"
+        return f"{source.label} cannot reach {goal} if {' and '.join(shown.conditions)}: {reply_note}{shown.explanation.text}"
+    return f"{source.label} cannot reach {goal}: {reply_note}{shown.explanation.text}"
 
 
-def _traffic(service: Service) -> str:
+def _describe_service(service: Service) -> str:
+    """Describe a service for the end of "A can reach B ...": "on tcp/22" if it names ports, and otherwise "with ..."."""
     if service == Service(service.protocol):
         return f"with {names.protocol(ICMP if service.protocol is None else service.protocol)}"
     return f"on {service}" if service.has_ports else f"with {service}"
 
 
 class _Conversation(Struct, frozen=True, dict=True):
+    """The simulation of one Question, which plays both the sender and the receiver."""
+
     topology: Topology
     question: Question
     assumptions: Assumptions
     explainer: DropExplainer
 
     def round_trips(self) -> Iterator[RoundTrip]:
+        """Send the source's first packet, and yield every possible outcome. Raises NotSimulated or MalformedAddress."""
         source = self.question.source
         if source.kind == "outside":
             yield from self._send_from_outside()
@@ -161,7 +190,8 @@ class _Conversation(Struct, frozen=True, dict=True):
         else:
             yield from self._send_from_vm(source.mac, source.address)
 
-    def _packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
+    def _request_packet(self, source_mac: str, destination_mac: str, source: str) -> Packet:
+        """Build the connection's first packet from the IP address `source`. Raises NotSimulated if the destination has no address."""
         destination = destination_address(self.topology, self.question)
         if destination is None:
             raise NotSimulated(f"the topology does not tell an IPv4 address of {self.question.destination.label}")
@@ -171,24 +201,29 @@ class _Conversation(Struct, frozen=True, dict=True):
         return first_packet(source_mac, destination_mac, source, destination, service)
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
-        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._claims), self.assumptions)
+        """Send a packet into a port and return its possible outcomes. `state` carries over what earlier packets have set up."""
+        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._assumed_arp_entries), self.assumptions)
 
     @cached_property
-    def _claims(self) -> dict[tuple[str, str], str]:
-        """Assumed ARP entries, (bridge, address) → MAC, for endpoints whose address is neither a fixed one nor in the ARP table."""
+    def _assumed_arp_entries(self) -> dict[tuple[str, str], str]:
+        """The ARP entries to assume for the endpoints, as {(bridge UUID, IP address): MAC address}.
+
+        An endpoint needs one if its address is neither a fixed IP of its Neutron port nor in the bridge's ARP table.
+        """
         claims = {}
-        for end in (self.question.source, self.question.destination):
-            neutron_port = self.topology.neutron.ports.get(end.port or "")
-            if neutron_port is None or end.address in (None, *(neutron_port.addresses or ())):
+        for endpoint in (self.question.source, self.question.destination):
+            neutron_port = self.topology.neutron.ports.get(endpoint.port or "")
+            if neutron_port is None or endpoint.address in (None, *(neutron_port.addresses or ())):
                 continue
-            bridge = self.topology.bridges.resolve(self.topology.port(end.port).device_id)
-            if bridge.mac_of_address(str(end.address)) is None:
-                claims[bridge.id, str(end.address)] = str(end.mac)
+            bridge = self.topology.bridges.resolve(self.topology.port(endpoint.port).device_id)
+            if bridge.mac_of_address(str(endpoint.address)) is None:
+                claims[bridge.id, str(endpoint.address)] = str(endpoint.mac)
         return claims
 
     # Sending
 
     def _send_from_outside(self) -> Iterator[RoundTrip]:
+        """Send the request into each active uplink nearest to the destination, and yield the resulting round trips."""
         uplinks = nearest_uplinks(self.topology, device_of(self.topology, self.question.destination))
         if not uplinks:
             raise NotSimulated("no virtual router has an uplink, so it is unknown where traffic from outside enters")
@@ -198,13 +233,17 @@ class _Conversation(Struct, frozen=True, dict=True):
             explanation = DropExplanation(router, f"no uplink of {router} is active", "Check the agents on its gateways.")
             yield RoundTrip(Reachability.BLOCKED, explanation=explanation)
         for uplink in active:
-            packet = self._packet(REMOTE_MAC, str(uplink.mac), str(self.question.source.address))
-            entry = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
-            yield from self._send_request(uplink.id, packet, entry)
+            packet = self._request_packet(REMOTE_MAC, str(uplink.mac), str(self.question.source.address))
+            conditions = (f"it enters by {names.port(self.topology, uplink.id)}",) if len(active) > 1 else ()
+            yield from self._send_request(uplink.id, packet, conditions)
 
     def _send_from_vm(self, mac: str, address: str) -> Iterator[RoundTrip]:
+        """Resolve the source VM's next hop by ARP, send the request to it, and yield the resulting round trips.
+
+        `mac` and `address` are the VM's own. If another VM answers ARP, the bridge learns that VM's port from the answer.
+        """
         source = self.question.source
-        packet = self._packet(mac, BROADCAST_MAC, address)
+        packet = self._request_packet(mac, BROADCAST_MAC, address)
         neighbour = next_hop(self.topology, source, packet.destination)
         if neighbour is None:
             network = names.device(self.topology, str(device_of(self.topology, source)))
@@ -221,16 +260,21 @@ class _Conversation(Struct, frozen=True, dict=True):
                 yield self._conclude_unanswered_arp(arp, neighbour)
                 continue
             learned = {(holder.device_id, neighbour_mac): holder.id} if holder else {}
-            state = State(macs=learned, addresses=self._claims)
+            state = State(macs=learned, addresses=self._assumed_arp_entries)
             yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
     def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
-        """The answer to an ARP request: (MAC address, the VM's port). The port is None if MidoNet answers, and both are if nobody does."""
+        """Work out who answers a simulated ARP request for the IP address `neighbour`.
+
+        Among the VMs that receive the request, one that has the address as a fixed IP takes precedence.
+
+        Returns:
+            (MAC address, the answering VM's port). The port is None if MidoNet answers, and both are None if nobody does.
+        """
         if arp.disposition is Disposition.ANSWERED:
-            answered_mac = (
-                arp.answer.terminations[0].packet.source_mac if arp.answer else UNKNOWN_MAC
-            )  # the metadata proxy's is not simulated
-            return answered_mac, None
+            if not arp.answer:  # the metadata proxy's ARP reply is not simulated
+                return UNKNOWN_MAC, None
+            return arp.answer.terminations[0].packet.source_mac, None
         goal = self.question.destination
         owner_first = sorted(arp.terminations, key=lambda termination: neighbour not in fixed_addresses(self.topology, termination.port))
         for termination in owner_first:
@@ -246,20 +290,27 @@ class _Conversation(Struct, frozen=True, dict=True):
         return None, None
 
     def _conclude_unanswered_arp(self, arp: Outcome, neighbour: str) -> RoundTrip:
+        """Build the failed round trip for an unanswered ARP request for the IP address `neighbour`.
+
+        A request that stopped before the flood, or at the destination's port, is explained like any other lost packet. Otherwise no VM has
+        the address. The verdict is UNKNOWN if the flood included a port whose addresses Neutron does not know.
+        """
         goal = self.question.destination
         was_flooded = any(step.kind is StepKind.FLOOD for step in arp.steps) or arp.terminations[0].reason is DropReason.NO_OTHER_PORT
-        is_for_goal = neighbour == goal.address and (self._misses_unbound(arp, goal) or goal.port in [end.port for end in arp.terminations])
-        if not was_flooded or is_for_goal:
+        final_ports = [termination.port for termination in arp.terminations]
+        fails_at_goal = neighbour == goal.address and (self._flood_skips_unbound_port(arp, goal) or goal.port in final_ports)
+        if not was_flooded or fails_at_goal:
             return self._conclude_failure(arp, None, arp.conditions)
-        if any(termination.port and termination.port not in self.topology.neutron.ports for termination in arp.terminations):
-            return _unknown(f"the topology does not tell who answers ARP for {neighbour}", arp)
+        if any(port and port not in self.topology.neutron.ports for port in final_ports):
+            return _unknown_round_trip(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
-        nobody = DropExplanation(network, f"no active port of {network} has the address {neighbour}")
+        unanswered = DropExplanation(network, f"no active port of {network} has the address {neighbour}")
         return RoundTrip(
-            Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or nobody, conditions=arp.conditions
+            Reachability.BLOCKED, arp, explanation=self.explainer.find_problem_on_path([arp]) or unanswered, conditions=arp.conditions
         )
 
     def _send_dhcp_discover(self, mac: str) -> Iterator[RoundTrip]:
+        """Send a DHCP discover from the source VM, and yield the round trips. It is flooded if MidoNet has no entry for the VM."""
         source = self.question.source
         discover = Packet(mac, BROADCAST_MAC, "0.0.0.0", BROADCAST_ADDRESS, UDP, dhcp.CLIENT_PORT, dhcp.SERVER_PORT, dhcp="discover")
         for request in self._simulate(source.port, discover):
@@ -274,6 +325,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                 yield self._conclude_failure(request, None, request.conditions)
 
     def _check_offer(self, request: Outcome) -> RoundTrip:
+        """Build the round trip for an answered DHCP discover. It succeeds if the offer reaches the VM with one of its addresses."""
         source = self.question.source
         offer = request.answer
         if offer is None or offer.disposition is not Disposition.DELIVERED:
@@ -292,14 +344,19 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     # Arriving and replying
 
-    def _send_request(self, port_id: str, packet: Packet, before: Sequence[str], state: State | None = None) -> Iterator[RoundTrip]:
-        """Send the request, and yield each round trip that can follow. before: the conditions assumed so far."""
-        claimed = [f"{address} answers ARP" for _bridge, address in self._claims]
+    def _send_request(self, port_id: str, packet: Packet, prior_conditions: Sequence[str], state: State | None = None) -> Iterator[RoundTrip]:
+        """Send the request into a port, and yield each round trip that can follow.
+
+        Args:
+            prior_conditions: The assumptions made so far, as clauses. Outcomes that contradict them are skipped.
+            state: The MAC and ARP entries known from the preceding ARP exchange.
+        """
+        claimed = [f"{address} answers ARP" for _bridge, address in self._assumed_arp_entries]
         for request in self._simulate(port_id, packet, state):
-            conditions = _joined([*claimed, *before], request.conditions)
+            conditions = _merge_conditions([*claimed, *prior_conditions], request.conditions)
             if conditions is None:
                 continue
-            arrival = self._arrival(request, self.question.destination)
+            arrival = self._find_arrival(request, self.question.destination)
             is_for_router = request.disposition is Disposition.ANSWERED and self.question.destination.kind != "vm"
             if request.disposition is Disposition.ANSWERED and request.answer is None:  # the agent's own metadata proxy
                 yield RoundTrip(Reachability.REACHES, request, conditions=conditions)
@@ -312,19 +369,18 @@ class _Conversation(Struct, frozen=True, dict=True):
             else:
                 yield from self._send_reply(request, arrival, conditions)
 
-    def _arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
-        """The delivery at which a packet reaches an end."""
-        return next(
-            (
-                termination
-                for termination in outcome.deliveries
-                if self._is_at(self.topology.port(termination.port), goal, termination.packet)
-            ),
-            None,
-        )
+    def _find_arrival(self, outcome: Outcome, goal: Endpoint) -> Termination | None:
+        """Return the delivery of a simulated packet to the endpoint `goal`, or None if it does not get there."""
+        for delivery in outcome.deliveries:
+            if self._has_reached(self.topology.port(delivery.port), goal, delivery.packet):
+                return delivery
+        return None
 
-    def _is_at(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
-        """Whether a packet that is delivered to this port has reached the goal."""
+    def _has_reached(self, port: Port, goal: Endpoint, packet: Packet) -> bool:
+        """Return whether a packet that is delivered to this port has reached the endpoint `goal`.
+
+        A plain address may lie beyond an uplink, unless the connection comes from outside or the cloud itself owns that address.
+        """
         if goal.kind == "vm":
             return port.id == goal.port and takes_frame(self.topology, port, packet)
         if goal.kind == "outside":
@@ -336,44 +392,54 @@ class _Conversation(Struct, frozen=True, dict=True):
         return takes_frame(self.topology, port, packet)
 
     def _is_router_address(self, address: str | None) -> bool:
-        """Whether a router, load balancer or floating IP has this address. A packet for it that leaves the cloud has gone astray."""
+        """Return whether a router, load balancer or floating IP has this address, so that its packets should stay in the cloud."""
         if any(floating.address == address for floating in self.topology.neutron.floating_ips.values()):
             return True
         return any(address in own_addresses(self.topology, port) for port in self.topology.router_ports)
 
     def _check_delivery(self, request: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The round trip of a delivered packet that expects no reply. arrival: None if it was for a router."""
-        inactive = self._why_inactive(self.topology.port(arrival.port)) if arrival else None
+        """Build the round trip for a delivered packet that expects no reply. `arrival` is None if a router received it."""
+        inactive = self._explain_inactive_port(self.topology.port(arrival.port)) if arrival else None
         if inactive:
             return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
-        return self._check_ingress(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
+        return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
 
-    def _send_reply(self, request: Outcome, arrival: Termination, before: Sequence[str]) -> Iterator[RoundTrip]:
+    def _send_reply(self, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
+        """Send the receiver's reply to a delivered request, and yield the resulting round trips.
+
+        The reply enters at the port where the request arrived. If that is an uplink, the upstream routers may also return it by other
+        uplinks, unless the client's address is on the first uplink's own subnet.
+        """
         port = self.topology.port(arrival.port)
-        explanation = self._why_inactive(port) or self._why_silent(port, arrival.packet)
+        explanation = self._explain_inactive_port(port) or self._explain_bad_reply_gateway(port, arrival.packet)
         if explanation:
-            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, explanation, tuple(before))
+            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, explanation, tuple(prior_conditions))
             return
-        yield from self._reply_by(port, request, arrival, before, request.state)
+        yield from self._reply_by(port, request, arrival, prior_conditions, request.state)
         client = arrival.packet.source
         for path in self.explainer.flow_state.return_paths.get(port.id, ()):
             is_on_link = port.network is not None and contains(port.network, client)
             if not is_on_link and any(contains(prefix, client) for prefix in path.prefixes):
-                yield from self._reply_by_other_uplink(path, request, arrival, before)
+                yield from self._reply_by_other_uplink(path, request, arrival, prior_conditions)
 
     def _reply_by_other_uplink(
-        self, path: ReturnPath, request: Outcome, arrival: Termination, before: Sequence[str]
+        self, path: ReturnPath, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]
     ) -> Iterator[RoundTrip]:
-        """Send the reply with the state that this gateway has. Blame the port group only if the missing state would let it through."""
+        """Yield the round trips in which the reply returns by a different uplink than the request left by.
+
+        That uplink's gateway may not have received the connection's flow state (connection tracking and NAT bindings). The reply is then
+        simulated both with and without the state. The stateful port group is blamed only if the state makes the difference.
+        """
         uplink = path.uplink
-        conditions = (*before, f"the reply returns by {names.port(self.topology, uplink.id)}")
+        conditions = (*prior_conditions, f"the reply returns by {names.port(self.topology, uplink.id)}")
         with_state = list(self._reply_by(uplink, request, arrival, conditions, request.state))
         if path.shares_state or uplink.host_id in self.explainer.flow_state.gateways_informed_by(request.steps[0].port):
             yield from with_state
             return
         would_reach = any(trip.verdict is Reachability.REACHES for trip in with_state)
         no_state = replace(request.state, connections=frozenset(), bindings={})
-        for trip in replace(self, explainer=NullExplainer(self.topology))._reply_by(uplink, request, arrival, conditions, no_state):
+        verdicts_only = replace(self, explainer=NullExplainer(self.topology))
+        for trip in verdicts_only._reply_by(uplink, request, arrival, conditions, no_state):
             if trip.verdict is not Reachability.BLOCKED:
                 yield trip
             elif would_reach:
@@ -381,36 +447,42 @@ class _Conversation(Struct, frozen=True, dict=True):
             else:
                 yield from with_state
 
-    def _reply_by(self, port: Port, request: Outcome, arrival: Termination, before: Sequence[str], state: State) -> Iterator[RoundTrip]:
+    def _reply_by(self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str], state: State) -> Iterator[RoundTrip]:
+        """Send the reply into `port` with this flow state, and yield a round trip for each outcome that fits the prior conditions."""
         for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), state):
-            conditions = _joined(before, reply.conditions)
+            conditions = _merge_conditions(prior_conditions, reply.conditions)
             if conditions is not None:
                 yield self._check_reply(request, reply, arrival, conditions)
 
-    def _why_inactive(self, port: Port) -> DropExplanation | None:
+    def _explain_inactive_port(self, port: Port) -> DropExplanation | None:
+        """Return an explanation if the port is known to be inactive, and otherwise None."""
         if port.active is not False:
             return None
-        named = names.port(self.topology, port.id)
+        port_name = names.port(self.topology, port.id)
         host = names.host(self.topology, port.host_id)
-        return DropExplanation(named, f"{named} is not active on {host}", "Check that its VM runs, and the agent on that host.")
+        return DropExplanation(port_name, f"{port_name} is not active on {host}", "Check that its VM runs, and the agent on that host.")
 
-    def _why_silent(self, port: Port, request: Packet) -> DropExplanation | None:
-        """The fault that gives the receiving VM a next hop which no router has, so that it cannot reply; None if there is none."""
+    def _explain_bad_reply_gateway(self, port: Port, request: Packet) -> DropExplanation | None:
+        """Return the fault that stops the VM on `port` from replying by giving it a gateway that no router has, or None."""
         neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
         return self.explainer.explain_next_hop(port.id, str(neighbour))
 
     def _next_hop_back(self, port: Port, request: Packet) -> str | None:
+        """Return the next hop that the VM on `port` uses for its reply to a request, or None if it has no route."""
         return next_hop(self.topology, Endpoint("vm", "", request.destination, port.id), request.source)
 
     def _router_mac(self, port: Port, address: str | None) -> str | None:
-        """Of the router that has this address on a port's network."""
+        """Return the MAC address of the router interface with this IP address on the port's network, or None."""
         router_port = self.topology.bridges.resolve(port.device_id).router_port_with(address)
         return router_port.mac if router_port else None
 
     def _reply_packet(self, port: Port, request: Packet) -> Packet:
-        """A VM replies through its own next hop, which need not be the router that the request came from."""
+        """Build the reply to a request, as it enters `port` from a VM or, at a router port, from outside.
+
+        A VM replies through its own next hop, which need not be the router that the request came from.
+        """
         reply = request.reply()
         if port.kind == "router":
             return replace(reply, source_mac=REMOTE_MAC, destination_mac=str(port.mac))
@@ -418,52 +490,65 @@ class _Conversation(Struct, frozen=True, dict=True):
         return replace(reply, destination_mac=router_mac or reply.destination_mac)
 
     def _check_reply(self, request: Outcome, reply: Outcome, arrival: Termination | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The round trip that ends with this reply. It succeeds only if the reply arrives from the address and port that were dialled."""
+        """Build the round trip that ends with this reply.
+
+        It succeeds only if the reply reaches the source from the address and port that the request was sent to. `arrival` is the request's
+        delivery, or None if a router answered.
+        """
         source = self.question.source
-        back = self._arrival(reply, source)
-        if back is None:
+        reply_arrival = self._find_arrival(reply, source)
+        if reply_arrival is None:
             return replace(self._conclude_failure(request, reply, conditions), arrival=arrival)
-        if back.packet.flow == request.steps[0].packet.flow.reversed():
-            return self._check_ingress(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
-        subject = names.device(self.topology, back.device)
-        mismatch = DropExplanation(subject, f"it comes back as {names.headers(back.packet)}, which {source.label} does not expect")
+        if reply_arrival.packet.flow == request.steps[0].packet.flow.reversed():
+            return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
+        subject = names.device(self.topology, reply_arrival.device)
+        mismatch = DropExplanation(subject, f"it comes back as {names.headers(reply_arrival.packet)}, which {source.label} does not expect")
         explanation = self.explainer.explain_misdelivery([request, reply], source, mismatch)
         return RoundTrip(Reachability.BLOCKED, request, reply, arrival, explanation, conditions)
 
-    def _check_ingress(self, round_trip: RoundTrip) -> RoundTrip:
-        """Mark a successful round trip as blocked if its request or reply comes from outside to an address that is not announced."""
+    def _block_if_unannounced(self, round_trip: RoundTrip) -> RoundTrip:
+        """Mark a successful round trip as blocked if its request or reply comes from outside to an address not announced by BGP.
+
+        The upstream routers would have no route for that packet. The check is skipped if they are assumed to have routes anyway.
+        """
         if self.assumptions.routed_upstream:
             return round_trip
         announcements = self.explainer.announcements
         for outcome in round_trip.outcomes:
-            first = outcome.steps[0]
-            port = self.topology.ports.get(first.port or "")
-            address = first.packet.destination
-            enters_by_uplink = first.kind is StepKind.INTO_PORT and port is not None and port.is_uplink and port.address != address
-            if enters_by_uplink and announcements.is_missing(first.device, address):
-                explanation = self.explainer.explain_unannounced(first.device, announcements.public_network(address))
+            first_step = outcome.steps[0]
+            port = self.topology.ports.get(first_step.port or "")
+            address = first_step.packet.destination
+            enters_by_uplink = first_step.kind is StepKind.INTO_PORT and port is not None and port.is_uplink
+            is_for_uplink_itself = port is not None and port.address == address
+            if enters_by_uplink and not is_for_uplink_itself and announcements.is_missing(first_step.device, address):
+                explanation = self.explainer.explain_unannounced(first_step.device, announcements.public_network(address))
                 if outcome is round_trip.request:
                     return RoundTrip(Reachability.BLOCKED, explanation=explanation, conditions=round_trip.conditions)
                 return replace(round_trip, verdict=Reachability.BLOCKED, reply=None, explanation=explanation)
         return round_trip
 
-    def _misses_unbound(self, outcome: Outcome, goal: Endpoint) -> bool:
-        """Whether the goal's network floods a packet, which leaves out the goal's port because that is not bound."""
+    def _flood_skips_unbound_port(self, outcome: Outcome, goal: Endpoint) -> bool:
+        """Return whether the packet is flooded on the network of `goal`, but misses that endpoint because its port is not bound."""
         port = self.topology.ports.get(goal.port or "")
         if port is None or port.is_bound:
             return False
         return any(step.kind is StepKind.FLOOD and step.device == port.device_id for step in outcome.steps)
 
     def _conclude_failure(self, request: Outcome, reply: Outcome | None, conditions: tuple[str, ...]) -> RoundTrip:
-        """The round trip whose last packet did not reach its end."""
+        """Build and explain the round trip for a reply that did not arrive, or for a request if `reply` is None.
+
+        The packet could not be simulated, was dropped, arrived with the wrong MAC address, or was delivered elsewhere. Of the copies of a
+        flooded packet, the one for the intended receiver's port is explained.
+        """
         outcomes = [request, reply] if reply else [request]
         goal = self.question.source if reply else self.question.destination
         terminations = outcomes[-1].terminations
-        termination = next((termination for termination in terminations if goal.port and termination.port == goal.port), terminations[0])
-        if self._misses_unbound(outcomes[-1], goal):
+        at_goal = [termination for termination in terminations if goal.port and termination.port == goal.port]
+        termination = at_goal[0] if at_goal else terminations[0]
+        if self._flood_skips_unbound_port(outcomes[-1], goal):
             termination = Termination(Disposition.DROPPED, termination.packet, termination.device, goal.port, DropReason.PORT_UNPLUGGED)
         if termination.disposition is Disposition.NOT_SIMULATED:
-            return replace(_unknown(termination.detail, request, reply), conditions=conditions)
+            return replace(_unknown_round_trip(termination.detail, request, reply), conditions=conditions)
         if termination.disposition is Disposition.DROPPED:
             explanation = self.explainer.explain_drop(termination, outcomes, goal)
         elif termination.port and termination.port == goal.port:
@@ -479,7 +564,10 @@ class _Conversation(Struct, frozen=True, dict=True):
         return RoundTrip(Reachability.BLOCKED, request, reply, None, explanation, conditions)
 
 
-def _joined(before: Sequence[str], more: Sequence[str]) -> tuple[str, ...] | None:
-    """The conditions of two packets of one round trip; None if they contradict each other."""
-    joined = tuple(dict.fromkeys([*before, *more]))
+def _merge_conditions(prior_conditions: Sequence[str], new_conditions: Sequence[str]) -> tuple[str, ...] | None:
+    """Combine the assumptions made for two packets of one round trip, or return None if they contradict each other.
+
+    They do if one assumes that the agent serves metadata itself, and the other that it does not.
+    """
+    joined = tuple(dict.fromkeys([*prior_conditions, *new_conditions]))
     return None if set(dhcp.METADATA_SETTINGS).issubset(joined) else joined
