@@ -1,16 +1,19 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a VM is, and where its traffic to another endpoint is lost.
+"""Locate a VM, and find where its traffic to another endpoint is lost.
 
-The caller resolves the endpoints, calls diagnose_trace(), adds causes, and renders the result. Each part imports only those above it:
+Start with diagnose.diagnose_trace(). Its caller resolves the endpoints first, then adds causes and renders the result. Each of these parts
+imports only those listed before it:
 
-endpoints  from a name to a port, a host and a tap
-expected   what the virtual topology should do with the traffic
-observe    what flows, counters, captures and mm-trace show
-localize   from those measurements to the point of a loss and its reason
-conclude   the outcome, its comparison with the topology, its causes, and its wording
-inquiry    whether a part of the topology is enough for a question
+    endpoints: Resolves a name to a port, a host and a tap.
+    expected: Simulates what the virtual topology should do with the traffic.
+    observe: Reads flows, counters, captures and mm-trace.
+    localize: Derives the point of a loss and its reason from those measurements.
+    conclude: Decides the outcome, compares it with the topology, matches causes, and renders the text.
+    partial_read: Decides whether a partly read topology is enough for the user's query.
 
-A path is one direction between one tap or uplink and another, and Measurements holds what is known of it. A Trace is the Observations
+vm_status and vm_prerequisites evaluate a single VM, and topology_history compares with an earlier topology.
+
+A path is one direction between two taps or uplinks, and Measurements holds the evidence about it. A Trace is the sequence of Observations
 along one path, and a PacketTrace follows a single captured packet.
 """

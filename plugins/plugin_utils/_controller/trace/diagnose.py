@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The steps of a trace, in order: observe, localize, conclude, compare with the virtual topology."""
+"""Run the steps of a trace in order: observe, localize, conclude, and compare with the virtual topology."""
 
 from __future__ import annotations
 
@@ -32,14 +32,17 @@ def diagnose_trace(
     tools: Mapping[str, ToolResults] | None = None,
     link_rule: LinkRule | None = None,
 ) -> TraceResult:
-    """Where packets from one endpoint to another are lost, or their replies: by what the hosts saw, and by the virtual topology.
+    """Find where packets between two endpoints, or their replies, are lost, using the hosts' evidence and the virtual topology.
 
-    facts                of the hosts that answered, by inventory name
-    source, destination  each endpoint with the inventory name of its host; the outside is behind any uplink, in each direction
-    tools                results of the opt-in tools, by inventory name
-    link_rule            evaluates the firewall rules on taps; without it they are ignored
+    Traffic is only simulated if its destination has no tap or uplink, if it returns to the sender's own port, or if the service specifies
+    more than a protocol and a port. Missing evidence gives the outcome "unknown" rather than an exception.
 
-    Missing evidence gives the outcome "unknown", and raises nothing.
+    Args:
+        facts: The facts of the hosts that responded, by inventory name.
+        source: (endpoint, the inventory name of its host). An external endpoint may use any uplink, in each direction.
+        destination: The same for the other endpoint.
+        tools: The results of the opt-in tools, by inventory name.
+        link_rule: Evaluates the firewall rules on taps. If None, they are ignored.
     """
     sources, destinations = find_attachments(topology, facts, *source), find_attachments(topology, facts, *destination)
     if not sources or not destinations:
@@ -58,6 +61,6 @@ def diagnose_trace(
 
 
 def _host_names_by_id(topology: Topology, facts: Mapping[str, HostFacts]) -> dict[str | None, str]:
-    """The inventory name of each host that answered, and the name in NSDB of the others."""
+    """Map each host's UUID to its inventory name if the host responded, and otherwise to its name in NSDB."""
     names: dict[str | None, str] = {host.id: host.name or host.id for host in topology.hosts.values()}
     return names | inventory_names_by_host_id(facts)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the virtual topology should do with the traffic between two endpoints."""
+"""Simulate what the virtual topology should do with the traffic between two endpoints."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
 
 
 class Traffic(Struct, frozen=True):
-    """The packets to simulate. Addresses are given where traffic was seen."""
+    """The packets to simulate. The addresses are empty unless they are known, for example from observed traffic."""
 
     service: Service
-    outside: str = ""  # the address of an endpoint that stands for any outside
+    outside: str = ""  # the address to use for the generic endpoint "external"
     target_address: str = ""  # the receiver's address that the sender sends to
 
     @property
     def simulated(self) -> Service:
-        """The service that is simulated: a ping stands in for an unknown protocol, and a usual port for an unknown port."""
+        """The service to simulate: a ping if the protocol is unknown, and a common port if only the port is unknown."""
         if self.service.protocol is None:
             return replace(self.service, protocol=ICMP)
         if self.service.has_ports and self.service.port is None:
@@ -47,7 +47,7 @@ class Traffic(Struct, frozen=True):
 
 
 class Expectation(Struct, frozen=True):
-    """The topology's answer for some traffic."""
+    """The result of simulating some traffic in the virtual topology."""
 
     traffic: Traffic
     answer: Answer
@@ -55,7 +55,7 @@ class Expectation(Struct, frozen=True):
 
     @property
     def explanation(self) -> DropExplanation | None:
-        """What stops the traffic, or may; None if it gets there and back, or was not simulated."""
+        """The reason why the traffic is or may be blocked; None if the round trip succeeds or was not simulated."""
         return self.answer.round_trip.explanation if self.answer.verdict in (Reachability.BLOCKED, Reachability.DEPENDS) else None
 
     @property
@@ -64,12 +64,12 @@ class Expectation(Struct, frozen=True):
 
     @property
     def is_certain(self) -> bool:
-        """Whether every path that the packets can take ends alike."""
+        """Whether the packets get through on every possible path, or are blocked on every one."""
         return self.answer.verdict in (Reachability.REACHES, Reachability.BLOCKED)
 
     @property
     def is_answered_by_midonet(self) -> bool:
-        """Whether the request leaves by no port. If it reaches its destination all the same, MidoNet has answered it."""
+        """Whether the request is not delivered to any port. If the round trip still succeeds, MidoNet itself has answered."""
         return self.answer.round_trip.arrival is None
 
     @property
@@ -87,7 +87,7 @@ class Expectation(Struct, frozen=True):
 
 
 class PathSimulator(Struct, frozen=True, dict=True):
-    """Simulates traffic from one endpoint to another, and remembers the result for each kind."""
+    """A simulator for traffic from one endpoint to another, which caches its results."""
 
     topology: Topology
     source: ResolvedEndpoint
@@ -99,6 +99,7 @@ class PathSimulator(Struct, frozen=True, dict=True):
         return DropExplainer(self.topology)
 
     def simulate(self, traffic: Traffic) -> Expectation:
+        """Simulate a round trip of this traffic, or return the cached result."""
         if traffic not in self._known:
             question = build_question(self.topology, self.source, self.destination, traffic)
             answer = traceroute.ask(self.topology, question, explainer=self._explainer)
@@ -107,9 +108,9 @@ class PathSimulator(Struct, frozen=True, dict=True):
 
 
 def build_question(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
-    """The question for the simulation: does this traffic get from the source to the destination, and back?"""
+    """Convert two resolved endpoints and their traffic into the Question that the traceroute package simulates."""
     sender = _to_endpoint(topology, source, traffic.outside, target_address="")
-    if sender.kind == "vm" and source["kind"] == "address":  # it sends from an address that it may not use
+    if sender.kind == "vm" and source["kind"] == "address":  # the user named a source address that the VM is not allowed to use
         sender = replace(sender, address=sender.target_address)
     receiver = _to_endpoint(topology, destination, traffic.outside, traffic.target_address)
     if receiver.kind == "vm" and not receiver.target_address:
@@ -118,40 +119,53 @@ def build_question(topology: Topology, source: ResolvedEndpoint, destination: Re
 
 
 def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm: ResolvedEndpoint) -> str | None:
-    """The address that the source sends to, for a VM with a shared or elastic (non-Neutron floating) one. None: the simulation chooses."""
+    """Choose the address at which `source` reaches a VM that has a shared (VRRP) or elastic (non-Neutron floating) address.
+
+    A source on the same network or router uses the private address, and any other prefers the public one. For an ordinary VM, return None,
+    which lets the simulation choose.
+    """
     if not has_further_address(topology, vm):
         return None
     is_near = source["network"] == vm["network"] or bool(routers_of(topology, source) & routers_of(topology, vm))
-    return next(iter(vm["addresses"] if is_near else vm["floating"] + vm["addresses"]), None)
+    candidates = vm["addresses"] if is_near else vm["floating"] + vm["addresses"]
+    return candidates[0] if candidates else None
 
 
-def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, any_outside: str, target_address: str) -> Endpoint:
-    """The part of a resolved endpoint that the simulation needs.
+def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, default_outside: str, target_address: str) -> Endpoint:
+    """Convert a resolved endpoint to the simpler Endpoint that the simulation uses.
 
-    any_outside  the address to use for an outside that has none
-    dialled      the endpoint's address that packets were seen to go to
+    Args:
+        default_outside: The address to use for an external endpoint that has none.
+        target_address: The address that packets were seen to go to, or "". If the endpoint has this address, it takes precedence over the
+            one that the user typed.
     """
     if endpoint["kind"] == "dhcp":
         return DHCP
     if endpoint["kind"] == "metadata":
         return METADATA
     if endpoint["kind"] == "outside":
-        return outside(next(iter(endpoint["addresses"]), any_outside))
-    own = [*endpoint["addresses"], *endpoint["floating"]]
-    named = next((candidate for candidate in (target_address, endpoint["asked"]) if candidate in own), None)
+        return outside(next(iter(endpoint["addresses"]), default_outside))
+    addresses = [*endpoint["addresses"], *endpoint["floating"]]
+    chosen_address = next((candidate for candidate in (target_address, endpoint["asked"]) if candidate in addresses), None)
     if endpoint["kind"] == "vm":
-        return _to_vm(topology, endpoint, named)
+        return _to_vm(topology, endpoint, chosen_address)
     port = topology.ports.get(endpoint["port"])
     should_lead_to_vm = port is not None and not port.peer_id
     if should_lead_to_vm:
-        return traceroute.vm(topology, endpoint["port"], named, endpoint["mac"])
-    return address(named or next(iter(own), endpoint["asked"]))
+        return traceroute.vm(topology, endpoint["port"], chosen_address, endpoint["mac"])
+    return address(chosen_address or next(iter(addresses), endpoint["asked"]))
 
 
-def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, named: str | None) -> Endpoint:
-    """The simulation's endpoint for a VM. named: its address that was seen or asked for. A "role" means that the address is shared."""
-    fixed = named if named in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
-    vm = traceroute.vm(topology, endpoint["port"], named, endpoint["mac"], fixed)
+def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, chosen_address: str | None) -> Endpoint:
+    """Convert a resolved VM to the Endpoint that the simulation uses.
+
+    A non-empty "role" means that the VM was found by a shared address (as with VRRP), which then replaces the port's fixed IP.
+
+    Args:
+        chosen_address: The VM's address that was seen in traffic or typed by the user, if any.
+    """
+    fixed = chosen_address if chosen_address in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
+    vm = traceroute.vm(topology, endpoint["port"], chosen_address, endpoint["mac"], fixed)
     if endpoint["role"]:
         vm = replace(vm, label=f"{vm.label} ({fixed})", address=fixed, mac=endpoint["mac"])
     # Without Neutron, a port is known only by its tap.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sentences that have not been worded yet, so that no decision depends on their wording."""
+"""Messages that are kept as keys and values until they are shown, so that no decision depends on their wording."""
 
 from __future__ import annotations
 
@@ -13,30 +13,31 @@ from ..texts import t
 
 
 class Phrase(Struct, frozen=True):
-    """An entry of en.yml with its values, which may be texts themselves."""
+    """A key in en.yml with the values for its placeholders, which may themselves be Texts."""
 
     key: str
     values: Mapping[str, object]
 
 
-# A string stands for itself, and a tuple for its sentences in a row.
+# A string is rendered as it is. The members of a tuple are rendered and joined with spaces.
 Text: TypeAlias = "Phrase | str | tuple[Text, ...]"
 
 
 def phrase(key: str, /, **values: object) -> Phrase:
+    """Create a message from a key in en.yml and the values for its placeholders, to be rendered later."""
     return Phrase(key, values)
 
 
 def render(text: Text) -> str:
-    """The text in English. Raises KeyError for an unknown key or a missing value."""
+    """Render a text in English. Raises KeyError for an unknown key or a missing value."""
     if isinstance(text, str):
         return text
     if isinstance(text, tuple):
         return " ".join(map(render, text))
-    values = {name: _rendered(value) for name, value in text.values.items()}
+    values = {name: _render_value(value) for name, value in text.values.items()}
     return t(text.key, **values)
 
 
-def _rendered(value: object) -> object:
-    """A value of a phrase: nested texts are rendered, and numbers and strings stay as they are."""
+def _render_value(value: object) -> object:
+    """Render a placeholder's value if it is a nested text. Numbers and strings are returned unchanged."""
     return render(value) if isinstance(value, Phrase | tuple) else value

@@ -19,16 +19,24 @@ from .result import TraceResult
 def match_causes(
     result: TraceResult, endpoints: Sequence[ResolvedEndpoint], causes: Sequence[NumberedCause]
 ) -> tuple[TraceResult, list[NumberedCause]]:
-    """The result, and the causes that can explain it: of the right kind, and about its hosts, its taps and its direction.
+    """Select the root causes that can explain a trace's result, and adjust the result to them.
 
-    If packets get through and a cause is about both hosts, the result becomes "broken": probably not all of them do.
+    A cause must be of the right kind, and concern the result's hosts, taps and direction. A finding about a datapath flow between the two
+    endpoints overrides everything else, and blames that host's agent. If packets get through but a cause concerns both hosts, the result
+    becomes "broken", because some packets are probably lost.
+
+    Returns:
+        (the adjusted result, the matching causes).
     """
     for cause in causes:
-        if flow := next((finding for finding in cause["findings"] if _is_flow_between(finding, endpoints)), None):
-            host = flow["subject"]["host"]
+        for finding in cause["findings"]:
+            if not _is_flow_between(finding, endpoints):
+                continue
+            host = finding["subject"]["host"]
             answer = phrase("trace_answer.stale_agent", x=host)
             return replace(result, outcome="broken", answer=answer, fault=answer, hosts=(host,), fix=""), [cause]
-    taps, hosts = {endpoint["interface"] for endpoint in endpoints}, set(result.hosts)
+    taps = {endpoint["interface"] for endpoint in endpoints}
+    hosts = set(result.hosts)
     if result.outcome == "works":
         about_all_hosts = [cause for cause in causes if hosts <= _hosts_of_relevant_findings(cause, result, taps)]
         if not about_all_hosts or len(hosts) < 2:
@@ -42,7 +50,10 @@ def match_causes(
 
 
 def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint]) -> bool:
-    """Whether a finding is about a flow between the endpoints. Tenants share addresses, so one of their ports must be on its path."""
+    """Return whether a finding is about a datapath flow between the endpoints.
+
+    Addresses are not unique across tenants, so one of the endpoints' ports must also be on the flow's path.
+    """
     if finding["subject"]["kind"] != "flow":
         return False
     values = finding["values"]
@@ -53,7 +64,13 @@ def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint
 
 
 def unless_provisional(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], provisional: Iterable[FindingEntry]) -> TraceResult:
-    """The result, with the fix and a note from the finding in `in_flux` if an endpoint's VM is in transition or changed during the run."""
+    """Add a caveat to a result other than "works" if an endpoint's VM is in a transitional state or changed during the run.
+
+    The provisional finding about the VM's port then supplies the note and the fix, and the result's list of checks is cleared.
+
+    Args:
+        provisional: The diagnosis's provisional findings (its key "in_flux").
+    """
     ports = {endpoint["port"] for endpoint in endpoints} - {""}
     finding = next((finding for finding in provisional if finding["subject"]["key"] in ports), None)
     if finding is None or result.outcome == "works":
@@ -62,7 +79,7 @@ def unless_provisional(result: TraceResult, endpoints: Iterable[ResolvedEndpoint
 
 
 def _hosts_of_relevant_findings(cause: NumberedCause, result: TraceResult, taps: set[str | None]) -> set[str]:
-    """The hosts in those of a cause's findings that can explain the result."""
+    """Return the hosts and peers named in a cause's findings, counting only findings that can explain the trace's result."""
     hosts = set()
     for finding in cause["findings"]:
         if _can_explain(finding, result, taps):
@@ -71,7 +88,11 @@ def _hosts_of_relevant_findings(cause: NumberedCause, result: TraceResult, taps:
 
 
 def _can_explain(finding: FindingEntry, result: TraceResult, taps: set[str | None]) -> bool:
-    """Whether a finding is from one of the result's checks, and is not about another VM, another pair of hosts or other traffic."""
+    """Return whether a finding can explain a trace's result.
+
+    It must come from one of the checks that the result lists, and must not be about other traffic, a pair of hosts off the path, or a tap
+    other than the endpoints' `taps`.
+    """
     check, subject = finding["check"], finding["subject"]
     if not check.startswith(result.checks):
         return False
@@ -84,7 +105,10 @@ def _can_explain(finding: FindingEntry, result: TraceResult, taps: set[str | Non
 
 
 def _stops_this_tunnel(subject: SubjectEntry, result: TraceResult) -> bool:
-    """Whether a firewall's finding is about tunnel packets, and in the direction in which they are lost if that is known."""
+    """Return whether a firewall finding is about tunnel packets and, if all of them are lost, about the failing direction.
+
+    That means an outgoing rule on the sending host, or an incoming rule on the receiving host.
+    """
     if subject["name"] != "tunnel":
         return False
     if result.reason is not LossReason.ALL_LOST_IN_TUNNEL:

@@ -35,14 +35,18 @@ _INDEPENDENT = (
     LossReason.PATH_MTU_EXCEEDED,
     LossReason.SOME_LOST_IN_TUNNEL,
 )
-# These are too, if flows show the packets entering the tunnel.
+# Losses that are independent of the topology only if flows show the packets entering the tunnel.
 _INDEPENDENT_IF_FORWARDED = (LossReason.NOT_ON_WIRE, LossReason.ALL_LOST_IN_TUNNEL)
 # Flows that forward packets elsewhere than to the receiver do not contradict a topology that stops them.
 _MISROUTED = (LossReason.DETOUR_VIA_GATEWAY, LossReason.TUNNELLED_TO_WRONG_HOST)
 
 
 def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceResult:
-    """The measured result, confirmed, contradicted or replaced by the simulation of the same traffic."""
+    """Confirm, qualify or replace a measured result, according to the simulation of the same traffic.
+
+    Args:
+        forward: The measurements from source to destination. Their `expected` attribute is the simulation.
+    """
     if result.expected:
         return result  # the agent drops the packets, and that was compared already
     expected = forward.expected
@@ -56,7 +60,10 @@ def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceRe
 
 
 def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> TraceResult:
-    """Unless the path works anyway, open the answer with the news that the virtual topology is not at fault."""
+    """Start the result's text by saying that the virtual topology is not at fault, unless the path works anyway.
+
+    This is not claimed for missing flow state, which port groups in the topology can cause.
+    """
     if result.outcome == "works" or result.reason is LossReason.NO_FLOW_STATE:  # the port groups may not have been read
         return result
     delivers = phrase("trace_answer.delivers", traffic=str(expected.traffic.simulated))
@@ -64,7 +71,11 @@ def _prepend_topology_delivers(result: TraceResult, expected: Expectation) -> Tr
 
 
 def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
-    """The result when the topology stops the traffic, or may."""
+    """Reconcile a measured result with a simulation in which the topology blocks the traffic, or may block it.
+
+    The measured result stands if it concerns other traffic than was simulated, or already shows the same fault. If packets pass despite the
+    block, that contradiction is reported. Otherwise the block is reported, with `explanation` as its reason.
+    """
     expected = forward.expected
     is_forwarded = bool(forward.sent_flows) or forward.some_flowless_pings_arrive or result.outcome == "works"
     if expected.rule_drops_request and expected.traffic.is_assumed and is_forwarded:
@@ -78,13 +89,16 @@ def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, 
 
 
 def _is_same_fault(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> bool:
-    """Whether the hosts show in more detail what the topology knows as an inactive port, or as a route that was not learnt."""
+    """Return whether the fault measured on a host also explains the block in the simulation.
+
+    A host fault such as a stopped agent shows in the topology only as an inactive port, or as a route that was not learnt.
+    """
     suspects = find_suspects(forward, explanation)
     return suspects is not None and result.reason in _REFLECTED_IN_TOPOLOGY and not set(suspects.hosts).isdisjoint(result.hosts)
 
 
 def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -> bool:
-    """Whether packets were seen beyond the point where the topology stops them."""
+    """Return whether real packets were seen beyond the point where the simulation blocks them."""
     if forward.expected.answer.round_trip.lacks_state:
         return False  # the connections that use one gateway both ways do pass
     every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
@@ -97,7 +111,7 @@ def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -
 
 
 def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
-    """Say that the agent forwards what the topology stops. A path that seemed to work becomes "unknown"."""
+    """Add to the result that packets pass although the topology blocks them, or may. A result without a loss becomes "unknown"."""
     if forward.expected.is_certain:
         sentence = phrase("trace_answer.forwards_anyway", x=forward.sender.host_label, reason=explanation.text)
     else:
@@ -108,7 +122,11 @@ def _report_agent_ignores_topology(result: TraceResult, forward: Measurements, e
 
 
 def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: DropExplanation) -> TraceResult:
-    """The result of the topology alone. Of the measured one it keeps the hops that saw packets: the others only follow from the block."""
+    """Build the result for traffic that the virtual topology blocks, or may block.
+
+    From the measured `result`, only the hops that saw packets are kept, since the other hops merely reflect the block. If a rule drops a
+    protocol or port that had to be guessed, the text points that out.
+    """
     expected = forward.expected
     key = "trace_answer.blocked" if expected.is_certain else "trace_answer.may_block"
     fault: tuple[Text, ...] = (phrase(key, summary=expected.answer.summary),)
@@ -129,7 +147,10 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: D
 
 
 def _merge_with_blocked(result: TraceResult, forward: Measurements, blocked: TraceResult) -> TraceResult:
-    """The topology's result (`blocked`) in place of the measured one, or as a second fault if the measured one is independent of it."""
+    """Choose between the measured `result` and `blocked`, the result for a block in the virtual topology.
+
+    If the topology cannot have caused the measured loss, both are reported, with the block as a second fault.
+    """
     is_lost_in_tunnel = result.reason in _INDEPENDENT_IF_FORWARDED and bool(forward.sent_flows)
     return result.with_second_fault(blocked) if result.reason in _INDEPENDENT or is_lost_in_tunnel else blocked
 
@@ -144,7 +165,10 @@ def _downgrade_if_groups_untested(result: TraceResult, forward: Measurements) ->
 
 
 def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResult:
-    """Name a disabled port even if the simulation failed. Such a port stays active and old flows may deliver to it, so hosts miss it."""
+    """Add an endpoint's administratively disabled port to the result, for use when the simulation has failed.
+
+    The hosts' evidence can miss this fault: such a port stays active, and existing flows may still deliver to it.
+    """
     vm = agent_drops.find_disabled_vm(forward)
     if vm is None:
         return result
@@ -155,7 +179,10 @@ def _add_disabled_port(result: TraceResult, forward: Measurements) -> TraceResul
 
 
 def diagnose_by_topology(forward: Measurements) -> TraceResult:
-    """The result for traffic that is not followed, such as that to DHCP or a load balancer. Only the sender's host is checked."""
+    """Diagnose traffic that is not followed across hosts, such as traffic to DHCP or to a load balancer.
+
+    Only the sender's tap and agent are checked. The rest of the result comes from the simulation.
+    """
     expected = forward.expected
     trace = _check_sender_tap_and_agent(forward)
     if trace.loss:
@@ -170,7 +197,7 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
 
 
 def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
-    """Whether the sender has a working tap and an agent. The trace is empty if the sender is outside."""
+    """Check that the sender has a working tap and an agent, and return the observations; none for an external sender."""
     if forward.sender.outside:
         return Trace(forward)
     trace = Trace(forward).extend(taps.check_sender_tap(forward))
@@ -180,7 +207,10 @@ def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
 
 
 def _conclude_reachable_in_topology(trace: Trace) -> TraceResult:
-    """The result when the topology delivers: "works" for DHCP, which the agent answers; else "unknown", as the target may be dead."""
+    """Build the result for traffic that gets through in the simulation, but was not measured beyond the sender's host.
+
+    DHCP "works", because the sender's own agent answers it. Anything else is "unknown", because the destination may be down.
+    """
     sender, receiver, expected = trace.measured.sender, trace.measured.receiver, trace.measured.expected
     kind = receiver.endpoint["kind"]
     values = {"a": sender.name, "x": sender.host_label, "b": receiver.name, "traffic": str(expected.traffic.simulated)}

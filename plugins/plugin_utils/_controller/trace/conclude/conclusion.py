@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outcome of a Localization, whether counters or captures made it."""
+"""Decide the outcome of a trace from its Localization, which may be based on counters or on captures."""
 
 from __future__ import annotations
 
@@ -14,23 +14,23 @@ from .loss import describe_loss
 from .result import TraceResult, unknown_result
 
 
-def conclude(located: Localization) -> TraceResult:
-    """The result of the measurements alone, before it is compared with the virtual topology."""
-    if isinstance(located, Lost):
-        result = _conclude_loss(located)
-    elif isinstance(located, Delivered):
-        result = _conclude_delivery(located)
+def conclude(localization: Localization) -> TraceResult:
+    """Build a trace's result from the measurements alone, before they are compared with the virtual topology."""
+    if isinstance(localization, Lost):
+        result = _conclude_loss(localization)
+    elif isinstance(localization, Delivered):
+        result = _conclude_delivery(localization)
     else:
-        result = unknown_result(located.why, located.observations)
-    if located.only_service is not None:
-        result = result.wrapped_in("one_service", traffic=str(located.only_service))
-    for further_fault in located.further_faults:
+        result = unknown_result(localization.why, localization.observations)
+    if localization.only_service is not None:
+        result = result.wrapped_in("one_service", traffic=str(localization.only_service))
+    for further_fault in localization.further_faults:
         result = result.with_second_fault(conclude(further_fault))
     return result
 
 
 def _conclude_loss(lost: Lost) -> TraceResult:
-    """A loss is "broken", unless all that is missing is a reply that the protocol does not require."""
+    """Build the result for lost packets: "broken", or "unknown" if only a reply is missing that the protocol does not require."""
     result = describe_loss(lost)
     if lost.only_new_connections:
         return result.wrapped_in("only_new")
@@ -40,7 +40,7 @@ def _conclude_loss(lost: Lost) -> TraceResult:
 
 
 def _conclude_delivery(delivered: Delivered) -> TraceResult:
-    """A delivery "works" only if every hop was checked and there is no caveat."""
+    """Build the result when no loss was seen: "works" if every hop was checked and there is no caveat, otherwise "unknown"."""
     if unchecked_observations(delivered.observations):
         return _conclude_partly_checked(delivered)
     sender, receiver = delivered.forward.measured.sender, delivered.forward.measured.receiver
@@ -59,7 +59,10 @@ def _conclude_delivery(delivered: Delivered) -> TraceResult:
 
 
 def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
-    """No hop missed the packets, but some could not be checked. If the tunnel is among them, a firewall may still explain a fault."""
+    """Build the "unknown" result for a path on which no loss was seen, but some hops could not be checked.
+
+    If the tunnel is unchecked because a host's flows are missing, firewall findings on either host may still explain a fault.
+    """
     measured, observations = delivered.forward.measured, delivered.observations
     unchecked = unchecked_observations(observations)
     answer = phrase("trace_answer.unknown", n=len(unchecked), total=len(observations), why=unchecked[0].why_unchecked)
@@ -71,7 +74,10 @@ def _conclude_partly_checked(delivered: Delivered) -> TraceResult:
 
 
 def downgrade_silence_without_probes(result: TraceResult) -> TraceResult:
-    """The result when probes were asked for and cannot be sent. The user may have relied on them, so a silent sender proves nothing."""
+    """Turn a result that blames a silent sender into "unknown", for use when the requested probes could not be sent.
+
+    The user may have relied on the probes to generate traffic, so its absence proves nothing.
+    """
     if result.reason in (*SENDER_SILENT, LossReason.NOTHING_FROM_OUTSIDE) and ends_on_forward_path(result.observations):
         return replace(result.wrapped_in("no_probes"), outcome="unknown", checks=())
     return result

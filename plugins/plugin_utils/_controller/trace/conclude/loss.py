@@ -19,7 +19,8 @@ from ..observe.probes import can_probe
 from ..phrases import Text, phrase
 from .result import TraceResult
 
-# Losses on the return path that do not prove it broken, or whose own sentence says that the forward path works.
+# Losses that get no extra sentence about a broken return path: they do not prove that it is broken, or their own text already
+# says that the forward path works.
 _NOT_ONLY_RETURN_PATH = (
     LossReason.NOTHING_FROM_OUTSIDE,
     LossReason.UPLINK_DROPS_INCOMING,
@@ -31,14 +32,18 @@ _NOT_ONLY_RETURN_PATH = (
 
 
 class Suspects(Struct, frozen=True):
-    """Hosts, and the prefixes of the checks whose failures there can explain a loss."""
+    """The hosts to inspect for a loss, and the ID prefixes of the checks whose failures on those hosts can explain it."""
 
     hosts: tuple[str, ...]
     checks: tuple[str, ...]
 
 
 def find_suspects(measured: Measurements, explanation: DropExplanation | None) -> Suspects | None:
-    """The hosts behind what stops traffic in the topology: that of an inactive port, or the gateways of a router that learns routes."""
+    """Find the hosts that may be responsible for a block in the simulation, or return None if it points to no host.
+
+    If `explanation` blames an endpoint's inactive port, this is the port's host. If it blames a router and the traffic is external, these
+    are the router's gateways, which learn its routes.
+    """
     if explanation is None:
         return None
     for attachment in (measured.sender, measured.receiver):
@@ -50,7 +55,7 @@ def find_suspects(measured: Measurements, explanation: DropExplanation | None) -
 
 
 def describe_loss(lost: Lost) -> TraceResult:
-    """The result "broken" for a loss."""
+    """Build the "broken" result for a loss, with its explanation, its fix, and the hosts and checks to look at."""
     values = _template_values(lost)
     fault = (
         phrase(f"trace_answer.{lost.reason.key}", **values),
@@ -72,24 +77,27 @@ def describe_loss(lost: Lost) -> TraceResult:
 
 
 def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
-    """The attachment that the sentences are about, and the other one. It is the sender, unless the receiver's tap or port is at fault."""
+    """Return (the endpoint that the messages are about, the other endpoint).
+
+    The first is the sender, unless the receiver's tap or port is at fault.
+    """
     sender, receiver = lost.trace.measured.sender, lost.trace.measured.receiver
     return (receiver, sender) if lost.loss.at_receiver else (sender, receiver)
 
 
 def _topology_suspects(lost: Lost) -> Suspects | None:
-    """The hosts to look at if the simulation explains the loss by an inactive port or a route that was not learnt; else None."""
+    """Return the hosts to inspect if the simulation blames an inactive port or a route that was not learnt, otherwise None."""
     expected = lost.loss.expected
     return find_suspects(lost.trace.measured, expected.explanation) if expected else None
 
 
 def _why_unchecked(lost: Lost) -> Text:
-    """The reason given for the first unchecked hop; empty if all hops were checked."""
+    """Return the reason why the first unchecked hop could not be checked, or "" if all hops were checked."""
     return next((observation.why_unchecked for observation in unchecked_observations(lost.observations)), "")
 
 
 def _template_values(lost: Lost) -> dict[str, object]:
-    """The values that the sentence and the fix of any reason may use. In en.yml, a and b are endpoints, and x and y their hosts."""
+    """Return the placeholder values for a loss's message and fix in en.yml. "a" and "b" are endpoints, "x" and "y" their hosts."""
     subject, peer = _subject_and_peer(lost)
     loss = lost.loss
     default_detail = phrase("drop.unknown") if lost.reason is LossReason.SENDER_AGENT_DROPS else ""
@@ -117,7 +125,7 @@ def _template_values(lost: Lost) -> dict[str, object]:
 
 
 def _suggest_tool(lost: Lost) -> str:
-    """The option for the opt-in tool that would show more; empty if there is none."""
+    """Return the command-line option that enables probes or captures if they would reveal more about this loss, otherwise ""."""
     measured = lost.trace.measured
     if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
         return "-e midonet_probe=true"
@@ -127,8 +135,9 @@ def _suggest_tool(lost: Lost) -> str:
 
 
 def _choose_fix(lost: Lost) -> str:
-    """The entry of trace_fix in en.yml: that of the reason, unless a more exact one applies."""
-    measured, expected = lost.trace.measured, lost.loss.expected
+    """Return the key of the fix under trace_fix in en.yml: the loss reason's own key, unless a more specific fix applies."""
+    measured = lost.trace.measured
+    expected = lost.loss.expected
     if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:
         return "drops_anyway"
     if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
@@ -141,7 +150,7 @@ def _choose_fix(lost: Lost) -> str:
 
 
 def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
-    """The hosts on which, or between which, the fault lies. Usually that is the host of the last observation."""
+    """Return the hosts on which, or between which, the fault lies. Usually that is the host of the last observation."""
     subject, peer = _subject_and_peer(lost)
     if lost.reason.is_between_hosts:
         return tuple(dict.fromkeys([subject.host_label, peer.host_label]))
@@ -149,14 +158,17 @@ def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
         return suspects.hosts
     if lost.reason is LossReason.WRONG_DESTINATION_MAC:
         return (subject.host_label,)
-    # Routes are learnt on the gateway, wherever packets are dropped for want of them.
+    # BGP routes are learnt on the gateway, even if another host drops the packets for lack of a route.
     if lost.reason in (LossReason.REFUSED_BY_RESET, LossReason.NO_BGP_ROUTES):
         return (peer.host_label,)
     return (lost.observations[-1].host,)
 
 
 def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
-    """Sentences that say how far packets get before the fault."""
+    """Yield sentences about the part of the path that works: the forward direction, or the path up to the receiver's host.
+
+    For a loss on the return path, `sender` is the endpoint that sends the replies.
+    """
     measured = lost.trace.measured
     sender, receiver = measured.sender, measured.receiver
     forward = in_direction(lost.observations, Direction.FORWARD)
@@ -170,8 +182,9 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
 
 
 def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
-    """A sentence on whether the agent that drops the packets does what the virtual topology says."""
-    expected, flows = lost.loss.expected, lost.trace.measured.entering_flows
+    """Yield a sentence on whether the simulation agrees with the drop, if the sender's agent drops the packets."""
+    expected = lost.loss.expected
+    flows = lost.trace.measured.entering_flows
     if expected is None or lost.reason is not LossReason.SENDER_AGENT_DROPS:
         return
     has_drop_flow = len(forwarding_flows(flows)) < len(flows)
@@ -184,11 +197,12 @@ def _describe_agent_versus_topology(lost: Lost) -> Iterator[Text]:
 
 
 def _describe_hints(lost: Lost) -> Iterator[Text]:
-    """Sentences about what else on the two hosts points to a cause."""
-    measured, reason = lost.trace.measured, lost.reason
+    """Yield hints at possible causes of this kind of loss, such as packet size, underlay routes, rp_filter or NAT state."""
+    measured = lost.trace.measured
+    reason = lost.reason
     sender, receiver = measured.sender, measured.receiver
-    more_is_known = sender.sent_full_size_pings or lost.trace.caveats
-    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.SOME_LOST_IN_TUNNEL) and lost.loss.is_large and not more_is_known:
+    has_better_evidence = sender.sent_full_size_pings or lost.trace.caveats
+    if reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.SOME_LOST_IN_TUNNEL) and lost.loss.is_large and not has_better_evidence:
         yield phrase("trace_answer.large")
     nothing_was_seen = reason in (LossReason.NOTHING_SENT_TO_RECEIVER, LossReason.NOTHING_FROM_OUTSIDE)
     if nothing_was_seen and measured.service.protocol and measured.is_forward:
@@ -202,7 +216,7 @@ def _describe_hints(lost: Lost) -> Iterator[Text]:
 
 
 def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterator[Text]:
-    """Sentences about a permanent ARP entry for the other host, and about a route that is direct in only one direction."""
+    """Yield hints about a permanent ARP entry for the receiver's host, and about a route that is on-link in only one direction."""
     if address := sender.permanent_arp_entry_for(receiver):
         yield phrase("trace_answer.static_arp", x=sender.host_label, address=address)
     route, return_route = sender.route_to(receiver), receiver.route_to(sender)
@@ -213,7 +227,10 @@ def _describe_underlay_hints(sender: Attachment, receiver: Attachment) -> Iterat
 
 
 def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
-    """A sentence if replies to source NAT enter by another gateway than the requests left by, which then needs the NAT state."""
+    """Yield a hint if replies to SNAT traffic enter by a different gateway than the requests left by.
+
+    That gateway can translate them back only if it has received the NAT state.
+    """
     measured = lost.trace.measured
     gateway, vm = measured.sender, measured.receiver
     forward = in_direction(lost.observations, Direction.FORWARD)
@@ -223,7 +240,7 @@ def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
 
 
 def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:
-    """Prefixes of the checks whose failures can explain the loss."""
+    """Return the ID prefixes of the checks whose failures can explain the loss."""
     if suspects := _topology_suspects(lost):
         return suspects.checks
     cause_is_known = bool(lost.loss.fix)
@@ -239,21 +256,25 @@ def _checks_that_can_explain(lost: Lost) -> tuple[str, ...]:
 
 
 def _checks_for_reason(lost: Lost) -> list[str]:
-    """The reason's own checks, without those that the trace has ruled out or made redundant."""
-    left_out = set()
+    """Return the check ID prefixes for this kind of loss, except those that the trace has ruled out or made redundant.
+
+    The BGP checks are ruled out if the trace saw BGP working. The check of the tunnel's UDP port is kept even when the other tunnel checks
+    are excluded.
+    """
+    excluded = set()
     if any(observation.evidence == BGP for observation in seen_observations(lost.observations)):
-        left_out.add("bgp.")
-    # Beside a capture or the packets' size, the tunnel checks only repeat the loss, with a less exact fix.
+        excluded.add("bgp.")
+    # If a capture or the packet size already pinpoints the loss, the tunnel checks would only repeat it, with a vaguer fix.
     if lost.trace.measured.lost_packets or lost.loss.is_large:
-        left_out.add("overlay.tunnel")
-    checks = [check for check in lost.reason.checks if check not in left_out]
+        excluded.add("overlay.tunnel")
+    checks = [check for check in lost.reason.checks if check not in excluded]
     if "overlay.tunnel" in lost.reason.checks:
         checks.append("overlay.tunnel.udp_port")
     return checks
 
 
 def _loses_small_packets(lost: Lost) -> bool:
-    """Whether all packets are lost although they are too small for any MTU to matter."""
+    """Return whether all packets are lost although they are too small for any MTU to matter."""
     measured = lost.trace.measured
     largest = max((packet.size for packet in measured.lost_packets), default=largest_frame_size(measured.sent_flows))
     return lost.reason in (LossReason.ALL_LOST_IN_TUNNEL, LossReason.NOT_ON_WIRE) and 0 < largest < SMALL_BYTES / 2

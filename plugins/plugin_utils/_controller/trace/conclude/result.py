@@ -19,44 +19,48 @@ TraceOutcome = Literal["works", "broken", "unknown"]
 
 
 class TraceResult(Struct, frozen=True):
+    """The result of a trace before rendering. `answer` is the text for the user, and `expected` the simulation, if any."""
+
     outcome: TraceOutcome
     answer: Text
     observations: Observations
-    hosts: tuple[str, ...]  # where packets are lost, or between which hosts
+    hosts: tuple[str, ...]  # the host on which packets are lost, or the hosts between which they are lost
     reason: LossReason | None = None
     fault: Text = ""  # the part of the answer that is about the fault
     fix: Text = ""
-    checks: tuple[str, ...] = ()  # prefixes of the checks whose failures can explain it
+    checks: tuple[str, ...] = ()  # ID prefixes of the checks whose failures can explain the result
     expected: Expectation | None = None
 
     def with_sentence(self, sentence: Text) -> TraceResult:
-        """The result with a sentence appended to its answer."""
+        """Return a copy with a sentence appended to its answer."""
         return replace(self, answer=(self.answer, sentence))
 
     def wrapped_in(self, key: str, **values: object) -> TraceResult:
-        """The result with its answer inserted into the entry `key` of trace_answer in en.yml."""
+        """Return a copy whose answer is the message trace_answer.<key> from en.yml, with the old answer as its {answer}."""
         return replace(self, answer=phrase(f"trace_answer.{key}", answer=self.answer, **values))
 
     def with_second_fault(self, other: TraceResult) -> TraceResult:
-        """The result with a second fault, further along the path, added to its answer."""
+        """Return a copy whose answer also mentions the fault in `other`, which lies further along the path."""
         # One link that loses packets usually loses them in both directions.
         is_same_link = len(self.hosts) > 1 and (other.reason, other.hosts) == (self.reason, self.hosts[::-1])
         return self.wrapped_in("also_back" if is_same_link else "also", other=other.fault)
 
 
 def unknown_result(answer: Text, observations: Observations) -> TraceResult:
-    """A result that neither names a fault nor rules one out. Its host is the first at which the packets were not seen."""
+    """Build a result that neither names a fault nor rules one out. It points to the first host where packets were not seen."""
     hosts = tuple(observation.host for observation in observations if not observation.seen)
     return TraceResult("unknown", answer, observations, hosts[:1])
 
 
 class RenderedObservation(TypedDict):
+    """One hop of the path, and whether the packets were seen there."""
+
     way: str  # the direction: there or back
     host: str  # inventory name, where it is known
     place: str  # the component
-    seen: bool | None  # None: it could not be checked
+    seen: bool | None  # whether the hop saw the packets; None if it could not be checked
     packets: int | None
-    why: str  # it could not be checked
+    why: str  # the reason if the hop could not be checked
     evidence: str
 
 
@@ -66,11 +70,13 @@ class RenderedStep(TypedDict):
     way: str  # the direction: there or back
     device: str  # such as "router r1"
     text: str
-    headers: str  # where they are new; else empty
+    headers: str  # on entry, after a rewrite and on delivery; otherwise empty
     stops: bool
 
 
 class RenderedExpectation(TypedDict):
+    """The result of simulating the traffic in the virtual topology."""
+
     verdict: str  # reaches, blocked, depends or unknown
     summary: str
     steps: list[RenderedStep]
@@ -81,6 +87,8 @@ class RenderedExpectation(TypedDict):
 
 
 class RenderedResult(TypedDict):
+    """The result of a trace, with its messages in English."""
+
     outcome: TraceOutcome
     kind: str  # the key of the LossReason; empty if no loss was seen
     answer: str
@@ -93,7 +101,7 @@ class RenderedResult(TypedDict):
 
 
 def render_result(result: TraceResult) -> RenderedResult:
-    """The result in English, as the screen and the report show it and the playbook returns it."""
+    """Render a result in English, as the screen and the report show it and the playbook returns it."""
     return RenderedResult(
         outcome=result.outcome,
         kind=result.reason.key if result.reason else "",
@@ -108,7 +116,10 @@ def render_result(result: TraceResult) -> RenderedResult:
 
 
 def render_expectation(expected: Expectation) -> RenderedExpectation:
-    answer, narration, explanation = expected.answer, expected.narration, expected.explanation
+    """Convert a simulation result to plain data, listing the request's steps before the reply's."""
+    answer = expected.answer
+    narration = expected.narration
+    explanation = expected.explanation
     return RenderedExpectation(
         verdict=answer.verdict.value,
         summary=answer.summary,

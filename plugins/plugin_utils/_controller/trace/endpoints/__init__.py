@@ -1,3 +1,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From the name that a person gives a VM to its port, host and tap. resolve does that, with vm_macs and further_addresses."""
+"""Resolve the name that a user gives for a VM to its port, host and tap.
+
+Start with resolve.py. It uses vm_macs.py to find each port's MAC address, and secondary_addresses.py for shared and translated addresses.
+pairs.py chooses the ports to trace between VMs that have several.
+"""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find a VM, or another endpoint, by any name or address that a person knows."""
+"""Find a VM or another endpoint by any name or address that a user may know. Start with resolve_vm()."""
 
 from __future__ import annotations
 
@@ -20,100 +20,106 @@ from ...topology.relations import sharing_ports, subnets_of
 from . import vm_macs
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
 
-_MAX_CANDIDATES = 10  # that are listed for an ambiguous name
+_MAX_CANDIDATES = 10  # the most matches to list for an ambiguous name
 _NO_NEUTRON_PORT = NeutronPort(id="")
 
 
 class ResolvedEndpoint(TypedDict):
     """One endpoint of a trace, with its port and host. Outside the cloud, everything but `asked` and `addresses` is empty."""
 
-    asked: str  # as the person wrote it
-    kind: EndpointKind  # "address": one of the cloud's that no VM has, such as a router's, a VIP, or one behind an extra route
-    role: str  # what an endpoint of the kind "address" is, such as "an address of router r1"; of a VM, why it has a shared address
+    asked: str  # the name or address as the user typed it
+    kind: EndpointKind  # "address" is a cloud address that no VM has, such as a router's, a VIP, or one behind an extra route
+    role: str  # describes an "address" endpoint, such as "an address of router r1"; for a VM, why it has a shared address
     outside: bool  # beyond the uplinks
     port: str  # UUID of the virtual port
-    server: str | None  # Nova's UUID
+    server: str | None  # the VM's UUID in Nova
     server_name: str | None  # a tenant's free text, as is project_name
     project: str | None
     project_name: str | None
-    owner: str  # these four, worded for a screen; empty if none is known
-    names: list[str]  # of the port in Neutron, of the VM in DHCP
+    owner: str  # the VM and its project, formatted for the screen; empty if neither is known
+    names: list[str]  # the port's name in Neutron, and the VM's name in DHCP
     mac: str | None
-    addresses: list[str]  # those of the VM itself
-    floating: list[str]  # those that lead to it from outside
+    addresses: list[str]  # the addresses on the VM's own interface
+    floating: list[str]  # the public addresses that are translated to the VM
     interface: str | None  # the tap
     host_id: str | None  # UUID of the host that the port is bound to
-    host: str | None  # that host's name, as it told NSDB
+    host: str | None  # that host's name in NSDB
     alive: bool | None  # whether that host's agent has a session
     network: str  # UUID of the bridge
     network_name: str | None
     routers: list[str]  # names of the routers on the network
     admin_up: bool | None
-    active: bool | None  # its agent has plugged it
+    active: bool | None  # whether the agent has plugged the port
     status: str | None  # in Neutron
-    security_groups: list[str] | None  # their UUIDs; None when Neutron was not asked, or does not tell
+    security_groups: list[str] | None  # their UUIDs; None if Neutron was not queried, or does not report them
     security_group_names: list[str]
     filtered: bool  # the port has a chain of rules
-    troubles: list[str]  # why it has no network as far as MidoNet tells, and what Neutron says differently
+    troubles: list[str]  # the port's problems according to MidoNet, and any disagreements with Neutron
 
 
 class EndpointNotFound(Exception):
-    """No endpoint has this name, or several do. The message is one line for the user."""
+    """Raised when no endpoint has a name, or several do. The message is one line for the user."""
 
 
 class AmbiguousName(EndpointNotFound):
-    """Several endpoints have this name."""
+    """Raised when several endpoints have the same name."""
 
 
 class PortlessVm(EndpointNotFound):
-    """The name means a known server that has no port. `endpoint` has only its owner."""
+    """Raised when a name refers to a known VM that has no port. `endpoint` holds only the VM's identity and this message."""
 
-    def __init__(self, topology: Topology, asked: str, vm_id: str) -> None:
+    def __init__(self, topology: Topology, query: str, vm_id: str) -> None:
         super().__init__(_explain_portless(topology, vm_id))
         owner = topology.directory.owner(vm_id)
-        self.endpoint = _endpoint_without_port(asked, "vm", [])
+        self.endpoint = _endpoint_without_port(query, "vm", [])
         self.endpoint.update({"server": vm_id, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
 
 
-def resolve_vm(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
-    """An endpoint for each port of the server with this name or UUID. Anything else gives one endpoint.
+def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
+    """Resolve a user's input to endpoints: one for each port if it names a VM, and otherwise exactly one.
 
-    asked  a server's UUID, NAME or PROJECT/NAME; a port's address, floating address, MAC address, UUID, tap or name;
-           "external" for any address outside; "dhcp" and "metadata" for these services;
-           ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/reference/names.md)
+    Args:
+        query: A VM's UUID, NAME or PROJECT/NAME; a port's address, floating IP, MAC address, UUID, tap or name; "external" for any address
+            outside; "dhcp" or "metadata"; or ADDRESS@VM, ADDRESS@external or ADDRESS@any (docs/reference/names.md).
 
-    Raises EndpointNotFound.
+    Raises:
+        EndpointNotFound: Nothing matches, the name is ambiguous, or the topology was only partly read, for other names.
     """
-    text = asked.strip().lower()
+    text = query.strip().lower()
     if text in KEYWORDS:
-        return [_endpoint_without_port(asked, KEYWORDS[text], [])]
+        return [_endpoint_without_port(query, KEYWORDS[text], [])]
     if topology.is_part and text not in topology.searched_names:
-        raise EndpointNotFound(t("locate.not_in_part", vm=asked, names=", ".join(sorted(topology.searched_names))))
+        raise EndpointNotFound(t("locate.not_in_part", vm=query, names=", ".join(sorted(topology.searched_names))))
     address, place = split_place(text)
     if not address:
-        return _resolve_name(topology, asked)
+        return _resolve_name(topology, query)
     if place == EXTERNAL:
         return [_endpoint_without_port(address, "outside", [address])]
     if place == ANYWHERE:
         return [_cloud_address(address, t("locate.role_any"))]
     ports = _resolve_name(topology, place)
-    having_it = [port for port in ports if address in ipv4_addresses(port)]
-    return [{**_at_address(topology, _only_port(having_it or ports), address), "asked": address}]
+    ports_with_address = [port for port in ports if address in ipv4_addresses(port)]
+    endpoint = _resolve_address_at_vm(topology, _only_port(ports_with_address or ports), address)
+    return [{**endpoint, "asked": address}]
 
 
-def resolve_endpoint(topology: Topology, asked: str) -> ResolvedEndpoint:
-    """As resolve_server(), for a name that must mean one port. Raises EndpointNotFound."""
-    return _only_port(resolve_vm(topology, asked))
+def resolve_endpoint(topology: Topology, query: str) -> ResolvedEndpoint:
+    """Resolve a user's input like resolve_vm(), but require exactly one endpoint. Raises EndpointNotFound."""
+    return _only_port(resolve_vm(topology, query))
 
 
 def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> list[ResolvedEndpoint]:
-    """The ports from resolve_server(). The first gets an entry in "troubles" for each port of the server that only Neutron has."""
+    """Add a warning to the result of resolve_vm() for each port of the VM that exists in Neutron but not in MidoNet.
+
+    Such ports have no endpoint of their own, so the warnings go into the "troubles" of a copy of the first endpoint.
+    """
     first, *others = ports
-    name = _Name(topology, first["asked"].strip().lower())
+    name = _NameMatcher(topology, first["asked"].strip().lower())
     in_midonet = {port.vif or port.id for port in topology.ports.values()}
-    own = (port for port in _neutron_objects(topology).ports.values() if first["server"] and port.device_id == first["server"])
-    missing = [port.id for port in own if name.fits_in_neutron(port) and port.id not in in_midonet and topology.ports.lacks(port.id)]
-    return [{**first, "troubles": [*first["troubles"], *(t("locate.missing_port", port=port) for port in missing)]}, *others]
+    vm_ports = (port for port in _neutron_objects(topology).ports.values() if first["server"] and port.device_id == first["server"])
+    missing = [port.id for port in vm_ports if name.matches_neutron_port(port) and port.id not in in_midonet and topology.ports.lacks(port.id)]
+    problems = first["troubles"] + [t("locate.missing_port", port=port) for port in missing]
+    return [{**first, "troubles": problems}, *others]
 
 
 def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
@@ -122,16 +128,23 @@ def _only_port(ports: list[ResolvedEndpoint]) -> ResolvedEndpoint:
     return ports[0]
 
 
-def _at_address(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
-    """Resolve ADDRESS@VM. The address is the VM's own, a shared one, or one that a router should translate. Raises EndpointNotFound."""
+def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: str) -> ResolvedEndpoint:
+    """Resolve ADDRESS@VM to an endpoint.
+
+    The address may be the VM's own, a shared address that the VM currently holds, or one that Neutron allows it to use. Any other address
+    is assumed to be one that a router should translate to the VM.
+
+    Raises:
+        EndpointNotFound: The name after the "@" is not a VM.
+    """
     if address in ipv4_addresses(vm):
         return vm
     if vm["kind"] != "vm":
         raise EndpointNotFound(t("locate.no_place", place=vm["asked"]))
     vms = _VmIndex(topology)
-    for held in chain(vms.named(address), vms.holding(address)):
-        if held["port"] == vm["port"]:
-            return {**held, "security_group_names": vm["security_group_names"]}
+    for candidate in chain(vms.named(address), vms.holding(address)):
+        if candidate["port"] == vm["port"]:
+            return {**candidate, "security_group_names": vm["security_group_names"]}
     if may_share(topology, topology.ports[vm["port"]], address) and not _is_translated(topology, address):
         return _with_shared_address(vm, address, t("locate.role_assumed"))
     role = t("locate.role_leading", port=object_names.port(topology, vm["port"]))
@@ -139,83 +152,100 @@ def _at_address(topology: Topology, vm: ResolvedEndpoint, address: str) -> Resol
 
 
 def _with_shared_address(vm: ResolvedEndpoint, address: str, role: str) -> ResolvedEndpoint:
+    """Return a copy of a VM's endpoint that has only a shared address (as with VRRP). `role` explains why the VM has it."""
     return {**vm, "role": role, "addresses": [address], "floating": []}
 
 
 def _cloud_address(address: str, role: str) -> ResolvedEndpoint:
+    """Build the endpoint for a cloud address that no VM has. `role` describes it, such as "an address of router r1"."""
     return {**_endpoint_without_port(address, "address", [address]), "role": role}
 
 
 def _is_translated(topology: Topology, address: str) -> bool:
+    """Return whether an address is a load balancer's VIP, or a router has a DNAT rule for it."""
     return any(vip.address == address for vip in topology.vips.values()) or bool(_describe_translated(topology, address))
 
 
 def _describe_translated(topology: Topology, address: str) -> str:
-    """What an address is, if a router has a DNAT rule for it; else empty."""
+    """Describe an address by the router that has a DNAT rule for it, or return "" if no router has one."""
     for router in topology.routers.values():
         if any(translation.public == address for translation in translations(topology, router)):
             return t("locate.role_translated", device=object_names.device(topology, router.id))
     return ""
 
 
-def _resolve_name(topology: Topology, asked: str) -> list[ResolvedEndpoint]:
-    """The endpoints for a name: a VM's ports, else another address in the cloud, else an outside address. Raises EndpointNotFound."""
-    text = asked.strip().lower()
+def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
+    """Resolve a name or address to a VM's ports, or else to another address in the cloud, or else to an external address.
+
+    Raises:
+        AmbiguousName: Several VMs or ports match.
+        PortlessVm: The VM exists but has no port.
+        EndpointNotFound: Nothing that can be traced matches.
+    """
+    text = query.strip().lower()
     vms = _VmIndex(topology)
     role = _describe_cloud_address(topology, text)
     found = vms.named(text)
     if not found and not role and is_ipv4_address(text):
         found = list(vms.holding(text))
-    candidates = _describe_candidates(topology, found, _Name(topology, text).vm_ids)
+    candidates = _describe_candidates(topology, found, _NameMatcher(topology, text).vm_ids)
     if len(candidates) > 1:
         listed, left_out = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
-        raise AmbiguousName(t("locate.ambiguous", vm=asked, n=len(candidates), candidates="; ".join(listed), more=len(left_out)))
+        raise AmbiguousName(t("locate.ambiguous", vm=query, n=len(candidates), candidates="; ".join(listed), more=len(left_out)))
     if found:
         found.sort(key=lambda vm: (vm["addresses"], vm["port"]))
-        return [{**vm, "asked": asked, "security_group_names": _security_group_names(topology, vm)} for vm in found]
+        return [{**vm, "asked": query, "security_group_names": _security_group_names(topology, vm)} for vm in found]
     if role:
         return [_cloud_address(text, role)]
-    for reason in _explain_near_misses(topology, asked, text):
+    if reason := next(_explain_near_misses(topology, query, text), None):
         raise EndpointNotFound(reason)
-    for vm_id in _Name(topology, text).vm_ids:
-        raise PortlessVm(topology, asked, vm_id)
+    if vm_ids := _NameMatcher(topology, text).vm_ids:
+        raise PortlessVm(topology, query, vm_ids[0])
     if is_ipv4_address(text) and (role := _describe_translated(topology, text)):
         return [_cloud_address(text, role)]
-    return [_endpoint_without_port(asked, "outside", [_parse_outside_address(topology, asked, knows_vms=bool(vms.ports))])]
+    address = _parse_outside_address(topology, query, knows_vms=bool(vms.ports))
+    return [_endpoint_without_port(query, "outside", [address])]
 
 
-def may_lie_beyond(part: Topology, asked: str) -> bool:
-    """Whether a name may mean something outside a partly read topology. The NSDB reader searches neither Neutron's own lists nor IPv6."""
-    text = asked.strip().lower()
+def may_lie_beyond(part: Topology, query: str) -> bool:
+    """Return whether a user's input may refer to a port that is missing from a partly read topology.
+
+    That is possible if the NSDB reader did not search for this name, or could not find it: the reader searches neither IPv6 addresses nor
+    the objects fetched from Neutron's API.
+    """
+    text = query.strip().lower()
     if text not in part.searched_names or is_in_network("::/0", text):
         return True
     _address, text = split_place(text)
-    name = _Name(part, text)
+    name = _NameMatcher(part, text)
     neutron = _neutron_objects(part)
-    meant = [port.id for port in neutron.ports.values() if name.fits_in_neutron(port) and _should_exist_in_midonet(part, port)]
-    meant += [floating.port_id for floating in neutron.floating_ips.values() if floating.address == text and floating.port_id]
-    return not all(port_id in part.ports for port_id in meant)
+    port_ids = [port.id for port in neutron.ports.values() if name.matches_neutron_port(port) and _should_exist_in_midonet(part, port)]
+    port_ids += [floating.port_id for floating in neutron.floating_ips.values() if floating.address == text and floating.port_id]
+    return not all(port_id in part.ports for port_id in port_ids)
 
 
 def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
-    """An endpoint for each port that resolve_endpoint() can find."""
+    """Return an endpoint for each port that resolve_endpoint() can find."""
     vms = _VmIndex(topology)
     return list(map(vms.describe, vms.ports))
 
 
 def has_further_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
-    """Whether it is a VM at a shared address (as with VRRP), or with an elastic one: a floating IP in a cloud without Neutron."""
+    """Return whether an endpoint is a VM at a shared address (as with VRRP) or with an elastic address.
+
+    An elastic address is the equivalent of a floating IP in a cloud without Neutron.
+    """
     has_elastic = bool(endpoint["floating"]) and endpoint["port"] not in topology.neutron.ports
     return endpoint["kind"] == "vm" and (bool(endpoint["role"]) or has_elastic)
 
 
 def has_attachment(endpoint: ResolvedEndpoint) -> bool:
-    """Whether its packets can be seen on a tap or an uplink."""
+    """Return whether an endpoint's packets can be observed on a tap or an uplink."""
     return endpoint["outside"] or (endpoint["kind"] == "vm" and bool(endpoint["port"]))
 
 
 def _describe_cloud_address(topology: Topology, address: str) -> str:
-    """What an address is, if it is a router's or lies behind an extra route; else empty."""
+    """Describe an address that belongs to a router or lies behind one of its extra routes. Return "" for any other address."""
     for port in topology.ports.values():
         if port.address == address and not port.container_id:
             return t("locate.role_address", device=object_names.device(topology, port.device_id))
@@ -227,7 +257,12 @@ def _describe_cloud_address(topology: Topology, address: str) -> str:
 
 
 def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], vm_ids: Iterable[str]) -> list[str]:
-    """A phrase for each server that a name may mean, and for each port without a server."""
+    """Return one description for each VM that a name may refer to, and for each matching port that has no VM.
+
+    Args:
+        found: The matching ports. Several ports of one VM count as one candidate.
+        vm_ids: The UUIDs of the matching VMs, including VMs without a port.
+    """
     candidates = {vm_id: _describe_portless(topology, vm_id) for vm_id in vm_ids}
     for vm in found:
         owner = object_names.owner(topology.owner(vm["port"]))
@@ -243,67 +278,84 @@ def _describe_portless(topology: Topology, vm_id: str) -> str:
 
 
 def _explain_portless(topology: Topology, vm_id: str) -> str:
-    """The message for a server without a port. It names unread sources, since only Neutron knows of a port that never reached MidoNet."""
+    """Return the error message for a VM without a port.
+
+    It names any sources that were not read, because only Neutron knows about a port that never reached MidoNet.
+    """
     portless = _describe_portless(topology, vm_id) + _describe_unread_sources(topology)
     return t("locate.attach_port", portless=portless, vm=shlex.quote(vm_id))
 
 
 def describe_port(vm: ResolvedEndpoint) -> str:
-    """Its UUID and network."""
+    """Describe an endpoint's port by its UUID and network."""
     return t("locate.port", port=vm["port"], network=vm["network_name"] or vm["network"])
 
 
 def _security_group_names(topology: Topology, vm: ResolvedEndpoint) -> list[str]:
-    """The names of a VM's security groups; the UUID where a name is unknown."""
+    """Return the names of a VM's security groups, using the UUID where a name is unknown."""
     names = _names_by_id(topology.neutron.security_groups | _neutron_objects(topology).security_groups)
     return [names.get(group, group) for group in vm["security_groups"] or ()]
 
 
-def _explain_near_misses(topology: Topology, asked: str, text: str) -> Iterator[str]:
-    """For each object that has this name and is no VM, a sentence that says so. `text` is the name in lower case."""
+def _explain_near_misses(topology: Topology, query: str, text: str) -> Iterator[str]:
+    """Yield an error message for each object that matches the user's input but cannot be traced.
+
+    These are malformed ports, unassociated floating IPs, ports that exist only in Neutron, and DHCP entries without a port. `text` is
+    `query` stripped and in lower case.
+    """
     if text in topology.ports.malformed:
-        yield t("locate.malformed", vm=asked, port=text)
+        yield t("locate.malformed", vm=query, port=text)
     neutron = _neutron_objects(topology)
     for floating in neutron.floating_ips.values():
         if floating.address == text and not floating.port_id:
-            yield t("locate.not_attached", vm=asked)
-    name = _Name(topology, text)
+            yield t("locate.not_attached", vm=query)
+    name = _NameMatcher(topology, text)
     for port in neutron.ports.values():
-        if name.fits_in_neutron(port):
+        if name.matches_neutron_port(port):
             key = "locate.only_neutron" if _should_exist_in_midonet(topology, port) else "locate.no_vm"
-            yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=asked, port=port.id, owner=port.kind)
+            yield t("locate.malformed" if port.id in topology.ports.malformed else key, vm=query, port=port.id, owner=port.kind)
     for lease in topology.leases.known:
-        if name.fits(None, [lease.address, lease.mac], [lease.name]):
-            yield t("locate.only_lease", vm=asked, mac=lease.mac)
+        if name.matches(None, [lease.address, lease.mac], [lease.name]):
+            yield t("locate.only_lease", vm=query, mac=lease.mac)
 
 
 def _should_exist_in_midonet(topology: Topology, port: NeutronPort) -> bool:
-    """Whether MidoNet makes a port with the ID of this one of Neutron's. It makes none for a floating IP, or on an uplink network."""
+    """Return whether a Neutron port should have a MidoNet port with the same UUID.
+
+    MidoNet creates none for a floating IP, or for a router interface on an uplink network, which has no bridge.
+    """
     if port.kind == "network:floatingip":
         return False
     return port.kind != "network:router_interface" or port.network_id in topology.bridges
 
 
-def _parse_outside_address(topology: Topology, asked: str, knows_vms: bool) -> str:
-    """The normalised address, if it is known not to be one of the cloud's. Raises EndpointNotFound."""
+def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> str:
+    """Parse input that matched nothing in the cloud as an external IP address, and return it normalised.
+
+    Args:
+        knows_vms: Whether the topology contains any VM ports.
+
+    Raises:
+        EndpointNotFound: The input is not an address, lies in one of the cloud's subnets, or could belong to a VM that was not read.
+    """
     try:
-        address = str(parse_address(asked.strip()))
+        address = str(parse_address(query.strip()))
     except ValueError:
-        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if free_name(asked) else ""
-        raise EndpointNotFound(t("locate.no_port", vm=asked) + _describe_unread_sources(topology) + advice) from None
-    inside = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
-    if inside or not knows_vms or not _vm_addresses_were_read(topology):
-        raise EndpointNotFound(t("locate.no_address", vm=asked, network=inside) + _describe_unread_sources(topology))
+        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if free_name(query) else ""
+        raise EndpointNotFound(t("locate.no_port", vm=query) + _describe_unread_sources(topology) + advice) from None
+    cloud_subnet = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
+    if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
+        raise EndpointNotFound(t("locate.no_address", vm=query, network=cloud_subnet) + _describe_unread_sources(topology))
     return address
 
 
 def _vm_addresses_were_read(topology: Topology) -> bool:
-    """Whether the addresses of VMs were read, from DHCP or from Neutron."""
+    """Return whether the VMs' addresses were read, either from DHCP entries or from Neutron."""
     return topology.leases.was_read or bool(_neutron_objects(topology).ports)
 
 
 def labels_by_id(topology: Topology) -> dict[str, str]:
-    """By UUID, what the screen calls each host, network, router, chain and port. A port is named after its VM, router or network."""
+    """Map the UUID of each host, network, router, chain and port to its label. A port is named after its VM, router or network."""
     vms = _VmIndex(topology)
     routers, networks = _names_by_id(topology.routers), _names_by_id(topology.bridges)
     names = {**routers, **networks, **_names_by_id(topology.hosts), **_names_by_id(topology.chains)}
@@ -320,37 +372,43 @@ def labels_by_id(topology: Topology) -> dict[str, str]:
 
 
 def _names_by_id(objects: Mapping[str, Any]) -> dict[str, str]:
-    """Names by UUID. An object without one goes by its UUID."""
+    """Map each object's UUID to its name, or to the UUID itself if it has no name."""
     return {uuid: named.name or uuid for uuid, named in objects.items()}
 
 
 def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> dict[str, str | None]:
-    """The inventory name of each host by its UUID, matched by name, then by address; None if there is none.
+    """Map each MidoNet host's UUID to its inventory name, matching by name and then by address; None if nothing matches.
 
-    addresses  by inventory name, the address that Ansible connects to, if one is set
+    Args:
+        addresses: For each inventory name, the address that Ansible connects to, or None if none is set.
     """
-    last_first = sorted(addresses, reverse=True)  # so that the alphabetically first name wins a clash
-    by_name = {host_key(name): name for name in last_first}
-    by_address = {addresses[name]: name for name in last_first}
-    return {
-        host.id: by_name.get(host_key(host.name)) or min(filter(None, map(by_address.get, host.addresses)), default=None)
-        for host in topology.hosts.values()
-    }
+    names_descending = sorted(addresses, reverse=True)  # so that the alphabetically first name wins a clash
+    by_name = {host_key(name): name for name in names_descending}
+    by_address = {addresses[name]: name for name in names_descending}
+    names: dict[str, str | None] = {}
+    for host in topology.hosts.values():
+        inventory_name = by_name.get(host_key(host.name))
+        if not inventory_name:
+            address_matches = filter(None, map(by_address.get, host.addresses))
+            inventory_name = min(address_matches, default=None)
+        names[host.id] = inventory_name
+    return names
 
 
 def _neutron_objects(topology: Topology) -> NeutronObjects:
-    """Neutron's own lists, or else MidoNet's copy."""
+    """Return the objects fetched from Neutron's API if they include any ports, and otherwise MidoNet's copy of them."""
     return topology.neutrons_own if topology.neutrons_own.ports else topology.neutron
 
 
 def host_key(name: str | None) -> str:
-    """The form in which host names from NSDB, Nova and the inventory are compared."""
+    """Normalise a host name from NSDB, Nova or the inventory for comparison: its short form, in lower case."""
     return short_name(name or "").lower()
 
 
-def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str]) -> ResolvedEndpoint:
+def _endpoint_without_port(query: str, kind: EndpointKind, addresses: list[str]) -> ResolvedEndpoint:
+    """Build an endpoint whose port, VM and host fields are all empty. `query` is the name that the user typed."""
     return ResolvedEndpoint(
-        asked=asked,
+        asked=query,
         kind=kind,
         role="",
         outside=kind == "outside",
@@ -381,33 +439,45 @@ def _endpoint_without_port(asked: str, kind: EndpointKind, addresses: list[str])
     )
 
 
-class _Name:
-    """What a user asked for, in lower case, with the UUIDs of the known servers that it means."""
+class _NameMatcher:
+    """A user's input in lower case, for matching against ports. `vm_ids` holds the UUIDs of the known VMs that it names."""
 
     def __init__(self, topology: Topology, text: str) -> None:
+        """Look up the VMs that `text` names, and decide whether it may also be the name of a port.
+
+        Text that looks like an address or a UUID is never treated as a name, because a tenant can call a VM "8.8.8.8". A PROJECT/NAME that
+        matches a VM is not treated as a port's name.
+        """
         self._text = text
-        is_free = bool(free_name(text))
+        is_free_text = bool(free_name(text))
         directory = topology.directory
         is_known_uuid = text in directory.vms or text in directory.states
         self.vm_ids = [text] if is_known_uuid else []
-        if is_free:
+        if is_free_text:
             self.vm_ids = directory.vms_named(text)
         is_qualified = "/" in text and bool(self.vm_ids)
-        self._may_name_port = is_free and not is_qualified
+        self._may_name_port = is_free_text and not is_qualified
 
-    def fits(self, vm_id: str | None, identifiers: Iterable[str | None], names: Iterable[str | None]) -> bool:
-        """Whether it means a port. identifiers: what the cloud gave that port; names: what a tenant calls it."""
+    def matches(self, vm_id: str | None, identifiers: Iterable[str | None], names: Iterable[str | None]) -> bool:
+        """Return whether the user's input refers to a port with these properties.
+
+        Args:
+            vm_id: The UUID of the port's VM, if it has one.
+            identifiers: Values that the cloud assigned to the port, such as its UUID and addresses.
+            names: Names that a tenant chose for the port.
+        """
         if vm_id in self.vm_ids or self._text in _lowercase_set([vm_id, *identifiers]):
             return True
         return self._may_name_port and self._text in _lowercase_set(names)
 
-    def fits_in_neutron(self, port: NeutronPort) -> bool:
+    def matches_neutron_port(self, port: NeutronPort) -> bool:
+        """Return whether the user's input refers to a Neutron port or its VM. The device_id of Neutron's own ports is not a VM."""
         vm_id = None if is_neutrons_own(port) else port.device_id
-        return self.fits(vm_id, [port.id, port.mac, *(port.addresses or ())], [port.name])
+        return self.matches(vm_id, [port.id, port.mac, *(port.addresses or ())], [port.name])
 
 
 class _VmIndex:
-    """Joins what the listings say about each VM."""
+    """An index that joins each VM's MidoNet port with its Neutron port, MAC address, DHCP entries and floating IPs."""
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
@@ -419,27 +489,31 @@ class _VmIndex:
         self.ports = list(filter(self._is_endpoint, topology.ports.values()))
 
     def named(self, text: str) -> list[ResolvedEndpoint]:
-        """The endpoints that have this name, which is in lower case."""
-        name = _Name(self._topology, text)
-        return [self._after_failover(self.describe(port), text) for port in self.ports if self._has_name(port, name)]
+        """Return the endpoints that match a lower-case name, UUID or address."""
+        name = _NameMatcher(self._topology, text)
+        return [self._follow_shared_address(self.describe(port), text) for port in self.ports if self._has_name(port, name)]
 
-    def _after_failover(self, reserving: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
-        """The VM that has taken over the address of an unbound port, with that port's floating IPs; else the port itself."""
-        addresses = reserving["addresses"]
-        is_asked_as_vm = bool(reserving["server"]) and not is_ipv4_address(text)
-        if reserving["host_id"] or reserving["role"] or is_asked_as_vm or not addresses:
-            return reserving
+    def _follow_shared_address(self, endpoint: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
+        """Replace an unbound port that only reserves a shared address (as with VRRP) with the VM that currently holds the address.
+
+        That VM inherits the reserving port's floating IPs. If VMs may use the address but none holds it, the endpoint gets a warning. A
+        bound port, a router's port, and a VM that the user's input (`text`) names other than by IP address are returned unchanged.
+        """
+        addresses = endpoint["addresses"]
+        is_named_as_vm = bool(endpoint["server"]) and not is_ipv4_address(text)
+        if endpoint["host_id"] or endpoint["role"] or is_named_as_vm or not addresses:
+            return endpoint
         address = text if text in addresses else addresses[0]
-        role = t("locate.role_failover", port=object_names.port(self._topology, reserving["port"]))
-        holder = self._holder(reserving["network"], address, role)
+        role = t("locate.role_failover", port=object_names.port(self._topology, endpoint["port"]))
+        holder = self._holder(endpoint["network"], address, role)
         if holder:
-            return {**holder, "floating": reserving["floating"]}
-        if sharing_ports(self._topology, reserving["port"], address):
-            return {**reserving, "kind": "address", "role": t("locate.role_reserved"), "troubles": [t("locate.not_held", address=address)]}
-        return reserving
+            return {**holder, "floating": endpoint["floating"]}
+        if sharing_ports(self._topology, endpoint["port"], address):
+            return {**endpoint, "kind": "address", "role": t("locate.role_reserved"), "troubles": [t("locate.not_held", address=address)]}
+        return endpoint
 
     def holding(self, address: str) -> Iterator[ResolvedEndpoint]:
-        """On each network, the VM that has announced an address, or else one that has an allowed address pair for it."""
+        """Yield, for each network, the VM that has announced an address, or else a VM with an allowed address pair for it."""
         for bridge in self._topology.bridges.values():
             if holder := self._holder(bridge.id, address, t("locate.role_announced")):
                 yield holder
@@ -447,21 +521,26 @@ class _VmIndex:
                 yield _with_shared_address(self.describe(port), address, t("locate.role_assumed"))
 
     def _holder(self, bridge_id: str, address: str, role: str) -> ResolvedEndpoint | None:
+        """Return the VM that holds a shared address according to the bridge's ARP and MAC tables, or None.
+
+        `role` is the text that explains to the user why the VM has the address.
+        """
         holder = holder_of(self._topology, self._topology.bridges.resolve(bridge_id), address)
         if holder is None:
             return None
         return {**_with_shared_address(self.describe(holder.port), address, role), "mac": holder.mac}
 
     def _floating_of(self, port: Port) -> list[str]:
-        """Neutron's floating IPs of a port. Without Neutron: the elastic addresses on the routers of its network."""
+        """Return a port's floating IPs. For a port unknown to Neutron, add the addresses that its routers translate to it one-to-one."""
         if self._neutron_port(port) is not _NO_NEUTRON_PORT:
             return self._floating.get(port.vif or port.id, [])
         addresses = list(self._floating.get(port.vif or port.id, ()))
-        for lease, link in product(self._leases_of(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
-            addresses += self._elastic_on(link.device_id).get(lease.address, ())
+        for lease, router_port in product(self._leases_of(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
+            addresses += self._elastic_on(router_port.device_id).get(lease.address, ())
         return _distinct_values(addresses)
 
     def _elastic_on(self, router_id: str) -> dict[str | None, list[str]]:
+        """Map each private address to the public (elastic) addresses that a router translates to it one-to-one. Cached per router."""
         if router_id not in self._elastic:
             self._elastic[router_id] = {}
             for translation in translations(self._topology, self._topology.routers.resolve(router_id)):
@@ -469,13 +548,14 @@ class _VmIndex:
                     self._elastic[router_id].setdefault(translation.private, []).append(translation.public)
         return self._elastic[router_id]
 
-    def _has_name(self, port: Port, name: _Name) -> bool:
+    def _has_name(self, port: Port, name: _NameMatcher) -> bool:
         identifiers = [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._floating_of(port)]
-        return name.fits(self._topology.owner(port.id).server, identifiers, self._names(port))
+        return name.matches(self._topology.owner(port.id).server, identifiers, self._names(port))
 
     def label_of(self, port: Port) -> str | None:
-        """What the screen calls it: a fixed address, or else a name, or else its tap."""
-        return next(iter(self._fixed_addresses(port) or self._names(port)), port.interface)
+        """Return the screen label of a VM's port: its first fixed IP, or else its name, or else its tap."""
+        labels = self._fixed_addresses(port) or self._names(port)
+        return labels[0] if labels else port.interface
 
     def _fixed_addresses(self, port: Port) -> list[str]:
         return _distinct_values([*(self._neutron_port(port).addresses or ()), *(lease.address for lease in self._leases_of(port))])
@@ -484,6 +564,7 @@ class _VmIndex:
         return _distinct_values([self._neutron_port(port).name, *(lease.name for lease in self._leases_of(port))])
 
     def _neutron_port(self, port: Port) -> NeutronPort:
+        """Return the Neutron port that corresponds to a MidoNet port, or an empty placeholder if there is none."""
         return self._neutron_ports.get(port.vif or port.id, _NO_NEUTRON_PORT)
 
     def _mac(self, port: Port) -> str | None:
@@ -493,19 +574,19 @@ class _VmIndex:
         return self._leases.get((port.device_id, self._mac(port) or ""), [])
 
     def _is_endpoint(self, port: Port) -> bool:
-        """Whether it is a port of a bridge that is bound, belongs to a port of Neutron, or has a tap."""
+        """Return whether this is a bridge port that is bound, belongs to a Neutron port, or has a known MAC address behind it."""
         return port.kind == "bridge" and any((port.host_id, port.vif, port.id in self._neutron_ports, port.id in self._macs))
 
     def _describe_linked_device(self, port: Port) -> str:
-        """What a port is if it is linked to a router or load balancer; empty for the port of a VM."""
+        """Describe a port by the router or load balancer that it is linked to. Return "" for a VM's port."""
         peer = port.peer
         return t("locate.role_address", device=object_names.device(self._topology, peer.device_id)) if peer else ""
 
     def describe(self, port: Port) -> ResolvedEndpoint:
-        """The endpoint on a port, from MidoNet's listings and Neutron's port."""
+        """Build a port's endpoint from MidoNet's and Neutron's data. The caller fills in "asked" and "security_group_names"."""
         neutron_port = self._neutron_port(port)
         if not self._topology.neutrons_own.ports:
-            neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of that up to date
+            neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of the status up to date
         network = port.device_id
         mac = self._mac(port)
         leased = _distinct_values(lease.address for lease in self._leases_of(port))
@@ -545,7 +626,10 @@ class _VmIndex:
 
 
 def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
-    """Floating IPs by the UUID of their Neutron port. If Neutron and MidoNet's copy disagree, the copy wins, as packets follow it."""
+    """Map the UUID of each Neutron port to its floating IPs.
+
+    If Neutron and MidoNet's copy of its data disagree, the copy wins, because packets follow it.
+    """
     owners = {}
     for side in (_neutron_objects(topology), topology.neutron):
         for floating in side.floating_ips.values():
@@ -555,40 +639,48 @@ def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
 
 
 def _find_port_problems(port: Port, host: Host | None) -> list[str]:
-    """Sentences on why the VM on a port has no network, according to MidoNet's API."""
-    found = [t("locate.port_down")] if port.admin_up is False else []
+    """Return messages that explain why the VM on a port has no network, according to MidoNet.
+
+    A port that is linked to another device needs no host, so only its administrative state is checked.
+    """
+    problems = [t("locate.port_down")] if port.admin_up is False else []
     if port.peer_id:
-        return found
+        return problems
     if not port.host_id:
-        found.append(t("locate.unbound"))
+        problems.append(t("locate.unbound"))
     elif host is not None and host.alive is False:
-        found.append(t("locate.no_session", host=host.name or host.id))
+        problems.append(t("locate.no_session", host=host.name or host.id))
     elif port.active is False:
-        found.append(t("locate.not_plugged"))
-    return found
+        problems.append(t("locate.not_plugged"))
+    return problems
 
 
 def _compare_with_neutron(port: Port, neutron_port: NeutronPort, mac: str | None, leased: list[str]) -> list[str]:
-    """Sentences on where Neutron and MidoNet disagree about a port. A value that either side lacks is no disagreement."""
-    found = []
+    """Return a message for each disagreement between Neutron and MidoNet about a port. Values that a side lacks are ignored.
+
+    Args:
+        mac: The VM's MAC address according to MidoNet.
+        leased: The IPv4 addresses in MidoNet's DHCP entries for the VM.
+    """
+    problems = []
     if neutron_port.mac not in (None, "", mac):
-        found.append(t("locate.other_mac", neutron=neutron_port.mac, midonet=mac))
+        problems.append(t("locate.other_mac", neutron=neutron_port.mac, midonet=mac))
     missing = [address for address in neutron_port.addresses or () if ":" not in address and address not in leased]
     if leased and missing:
-        found.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
+        problems.append(t("locate.other_address", neutron=", ".join(missing), midonet=", ".join(leased)))
     if neutron_port.status == "active" and not (port.host_id or port.peer_id):
-        found.append(t("locate.active_in_neutron"))
-    return found
+        problems.append(t("locate.active_in_neutron"))
+    return problems
 
 
 def _router_names(topology: Topology, bridge: str) -> list[str]:
-    """The names of the routers linked to a network, without load balancers, which MidoNet also implements as routers."""
+    """Return the names of the routers linked to a network, except load balancers, which MidoNet also implements as routers."""
     devices = (object_names.device(topology, port.device_id) for port in topology.bridges.resolve(bridge).router_ports.known)
     return sorted({device.name for device in devices if device.kind == "router"})
 
 
 def _distinct_values(values: Iterable[str | None]) -> list[str]:
-    """The values that are not empty, without duplicates, in their order."""
+    """Return the non-empty values in their original order, without duplicates."""
     return list(dict.fromkeys(filter(None, values)))
 
 
@@ -597,7 +689,7 @@ def _lowercase_set(names: Iterable[str | None]) -> set[str]:
 
 
 def _describe_unread_sources(topology: Topology) -> str:
-    """A remark in parentheses on the listings that were not read, and may hold the answer; empty if all were."""
+    """Return a remark in parentheses, for a "not found" message, that lists the sources that were not read; "" if all were."""
     is_missing = {
         "no_ports": not topology.ports.was_read,
         "no_leases": not _vm_addresses_were_read(topology),
@@ -608,5 +700,5 @@ def _describe_unread_sources(topology: Topology) -> str:
 
 
 def ipv4_addresses(endpoint: ResolvedEndpoint) -> list[str]:
-    """Its fixed IPv4 addresses, then its floating ones."""
+    """Return an endpoint's fixed IPv4 addresses, followed by its floating IPs."""
     return list(filter(is_ipv4_address, (*endpoint["addresses"], *endpoint["floating"])))
