@@ -23,10 +23,12 @@ from .observed_traffic import Traffic
 from .peer_routes import NextHop, RouteFinder, RouteTo, Target, actual_macs, is_unremarkable, next_hops
 from .routing import UsualRoutes, is_default
 
-LinkUses = Mapping[str, list[str]]  # by interface, what it is used for
+LinkUses = Mapping[str, list[str]]  # the purposes of each interface, such as {"eth0": ["tunnel"]}
 
 
 class UsedLink(HostEntry, kw_only=True):
+    """An interface that carries traffic on which the cloud depends."""
+
     name: Annotated[str | None, "Name of the interface."] = None
     interface: Annotated[Link | None, "Its flags, settings and counters. Its delta leaves out what standby members discard."] = None
     oper_state: Annotated[str | None, "Operational state as ip prints it, in small letters."] = None
@@ -38,7 +40,7 @@ _STACKED_KINDS = ("vlan", "macvlan", "ipvlan")
 
 
 class RouteLookups(Struct, frozen=True):
-    """Three facts that are made in one pass over the hosts' routing tables."""
+    """Three fleet facts that are built together, in one pass over the hosts' routing tables."""
 
     used_links: Iterable[UsedLink]
     routes_to: Iterable[RouteTo]
@@ -47,25 +49,27 @@ class RouteLookups(Struct, frozen=True):
 
 @fleet_fact("used_links")
 def build_used_links(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[UsedLink]]:
-    """Interfaces that carry tunnels, control traffic, the default route or an uplink; one entry with null leaves for a host whose
-    interfaces are not known.
+    """List the interfaces that carry tunnels, control traffic, the default route or an uplink.
+
+    A host whose interfaces are unknown has one entry with null values.
     """
-    return route_lookups.used_links, _about_routes(fleet, "underlay.ip_link", "underlay.ip_route")
+    return route_lookups.used_links, _route_provenance(fleet, "underlay.ip_link", "underlay.ip_route")
 
 
 @fleet_fact("routes_to")
 def build_routes_to(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[RouteTo]]:
-    """The route from each host to its tunnel peers and servers by longest prefix match in the main table."""
-    return route_lookups.routes_to, _about_routes(fleet, "underlay.ip_route")
+    """List each host's routes to its tunnel peers and servers, found by its routing rules and longest prefix match."""
+    return route_lookups.routes_to, _route_provenance(fleet, "underlay.ip_route")
 
 
 @fleet_fact("neighbours")
 def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterable[NextHop]]:
-    """Next hops towards those peers and servers, with their state in the neighbour table."""
-    return route_lookups.neighbours, _about_routes(fleet, "underlay.ip_neigh", "underlay.ip_route")
+    """List each host's next hops towards its tunnel peers and servers, with their state in the neighbour table."""
+    return route_lookups.neighbours, _route_provenance(fleet, "underlay.ip_neigh", "underlay.ip_route")
 
 
-def _about_routes(fleet: Fleet, *evidence: str) -> Entry:
+def _route_provenance(fleet: Fleet, *evidence: str) -> Entry:
+    """Cite the sources of a routing fact: the commands with these IDs, and the topology, which names the tunnel peers."""
     return about(evidence=evidence, shared=fleet.shared("topology.rest"))
 
 
@@ -77,25 +81,32 @@ def look_up_routes(
     traffic: Traffic,
     uplink_names: Mapping[str, list[str]],
 ) -> RouteLookups:
-    """Look up each host's route to everybody it must reach."""
+    """Look up each host's routes to its tunnel peers and NSDB servers, with the next hops and interfaces that they use.
+
+    Args:
+        endpoint_by_host: The tunnel endpoint of each tunnel zone member.
+        probed_peers: The names of the peers that each host pings, by host name.
+        traffic: The measured traffic, which may show that an address is reachable despite a bad route.
+        uplink_names: The uplink interfaces, by host name.
+    """
     used_links: list[UsedLink] = []
     routes_to = []
     neighbours: list[NextHop] = []
     tunnel_targets = {name: Target(str(endpoint.address), "tunnel", name) for name, endpoint in endpoint_by_host.items()}
-    probers = _probers(probed_peers)
+    probers = _probers_by_host(probed_peers)
     get_actual_macs = cache(lambda: actual_macs(fleet))
     usual_routes = UsualRoutes(fleet.hosts)
     for host in fleet.hosts:
         endpoint = endpoint_by_host.get(host.name)
         targets = [tunnel_targets[peer] for peer in probed_peers.get(host.name, ())]
         targets += _server_targets(fleet, host)
-        # Peers outside the host's own sample are only listed if something is wrong with their route.
+        # Peers that this host does not ping itself are only listed if something is wrong with the route to them.
         other_peers = [tunnel_targets[peer] for peer in probers.get(host.name, ())]
         other_peers += _flow_targets(fleet, host)
 
         finder = RouteFinder(host, endpoint, traffic)
         routes = list(finder.all_routes(targets))
-        other_routes = list(finder.distinct_routes(_without(other_peers, targets)))
+        other_routes = list(finder.distinct_routes(_exclude_targets(other_peers, targets)))
         for route in routes + other_routes:
             if route.found is False:
                 route.usual_destination, route.usual_gateway = usual_routes.towards(host, str(route.address))
@@ -107,7 +118,7 @@ def look_up_routes(
 
 @intermediate("link_uses")
 def uses_by_host(used_links: Iterable[UsedLink]) -> Mapping[str, LinkUses]:
-    """The uses of each host's interfaces, for the hosts that have any."""
+    """Index the interfaces in use as {host: {interface: purposes}}, leaving out hosts that have none."""
     uses: dict[str, dict[str, list[str]]] = {}
     for link in used_links:
         if link.name:
@@ -115,19 +126,23 @@ def uses_by_host(used_links: Iterable[UsedLink]) -> Mapping[str, LinkUses]:
     return uses
 
 
-# --- whom a host must reach
+# --- the addresses that a host must reach
 
 
-def _probers(peers: Mapping[str, list[str]]) -> dict[str, list[str]]:
-    """By host, the hosts that probe it. It needs a route back to each of them."""
+def _probers_by_host(probed_peers: Mapping[str, list[str]]) -> dict[str, list[str]]:
+    """Invert {host: peers that it pings} into {host: peers that ping it}.
+
+    A host needs a route back to every peer that pings it.
+    """
     probers: dict[str, list[str]] = {}
-    for name, probed in peers.items():
+    for name, probed in probed_peers.items():
         for peer in probed:
             probers.setdefault(peer, []).append(name)
     return probers
 
 
 def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
+    """Yield the ZooKeeper and Cassandra servers that the host is configured to use."""
     for service in ("zookeeper", "cassandra"):
         for server in host.servers(service):
             address = host_of(server)
@@ -135,22 +150,35 @@ def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
 
 
 def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
-    """The hosts that its flows tunnel to. These are known without the API."""
+    """Yield the inventory hosts to which this host's datapath flows tunnel packets.
+
+    Unlike the members of a tunnel zone, these peers are known without the API.
+    """
     for destination in host.tunnel_flows("to"):
         peer = fleet.named(destination["address"])
         if peer:
             yield Target(destination["address"], "tunnel", peer)
 
 
-def _without(targets: Iterable[Target], excluded: Iterable[Target]) -> list[Target]:
+def _exclude_targets(targets: Iterable[Target], excluded: Iterable[Target]) -> list[Target]:
+    """Return the targets that do not share their address with an excluded target."""
     addresses = {target.address for target in excluded}
     return [target for target in targets if target.address not in addresses]
 
 
-# --- the interfaces that this takes
+# --- the interfaces in use
 
 
 def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[UsedLink]:
+    """Yield an entry for each interface that the host uses for the cloud, except lo.
+
+    If the host's interfaces are unknown, the only entry gives the reason.
+
+    Args:
+        routes: The host's routes to its peers and servers.
+        endpoint: The host's tunnel endpoint, if it has one.
+        uplinks: The names of the host's uplink interfaces.
+    """
     if host.links is None:
         yield UsedLink(host=host.name, reason=host.why("links"))
         return
@@ -166,7 +194,10 @@ def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, up
 
 
 def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, uplinks: Iterable[str]) -> Iterator[tuple[str | None, str]]:
-    """Each use of an interface, as its name and the purpose."""
+    """Yield (interface name, purpose) for each peer route, default route, tunnel endpoint, uplink and server address.
+
+    The name is None if the interface is unknown, or if a route has none.
+    """
     for route_to in routes:
         yield route_to.link, route_to.purpose
     for route in filter(is_default, host.routes):
@@ -182,7 +213,7 @@ def _direct_uses(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, u
 
 
 def _server_addresses(host: Host) -> Iterator[tuple[str, str]]:
-    """(service, address) for each address in the configuration of this host's ZooKeeper and Cassandra servers."""
+    """Yield (service, address) for each address in the configuration of this host's ZooKeeper and Cassandra servers."""
     for server in host.zookeeper_config["servers"] or ():
         yield "zookeeper", server["host"]
     cassandra = host.cassandra_config
@@ -191,7 +222,13 @@ def _server_addresses(host: Host) -> Iterator[tuple[str, str]]:
 
 
 def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
-    """Copy the uses of each VLAN to the interfaces below it, which it needs. Bond members are left out: a bond survives losing one."""
+    """Copy the purposes of each VLAN, macvlan or ipvlan interface to all the parents on which it depends.
+
+    Bond members are left out, because a bond survives the loss of a member.
+
+    Args:
+        uses: The purposes by interface name. It is updated in place.
+    """
     pending = list(uses)
     while pending:
         name = pending.pop()
@@ -216,22 +253,32 @@ def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
 
 
 def _without_standby_drops(host: Host, link: Link) -> Link:
-    """Subtract what the standby members of a bond or team discard by design."""
+    """Return the link with its drop counters reduced by the packets that its standby members discarded.
+
+    The standby members of a bond or team discard incoming packets by design, so these drops are not a fault. Other kinds of link are
+    returned unchanged.
+    """
     delta = link["delta"]
     if link["kind"] not in ("bond", "team") or not delta or not delta["rx_dropped"]:
         return link
     discarded = sum(member["rx_dropped"] or 0 for member in _standby_deltas(host, link))
-    delta = delta.copy()
-    delta["rx_dropped"] = rx_dropped = max(0, (delta["rx_dropped"] or 0) - discarded)
+    rx_dropped = max(0, delta["rx_dropped"] - discarded)
     dropped = rx_dropped + (delta["tx_dropped"] or 0)
-    delta["drop_ratio"] = dropped / max(1, dropped + (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0))
+    delivered = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
+    delta = delta.copy()
+    delta["rx_dropped"] = rx_dropped
+    delta["drop_ratio"] = dropped / max(1, dropped + delivered)
     return {**link, "delta": delta}
 
 
-def _standby_deltas(host: Host, bundle: Link) -> list[Delta]:
-    """Return the counters of a bundle's standby members. Unless the driver names them, they are those that discard all they receive."""
-    members = {name: link["delta"] for name, link in host.all_links.items() if link["master"] == bundle["name"] and link["delta"]}
-    bond = next((bond for bond in host.facts["bonds"] or () if bond["name"] == bundle["name"]), None)
+def _standby_deltas(host: Host, aggregate: Link) -> list[Delta]:
+    """Return the counter deltas of the standby members of a bond or team.
+
+    An active-backup bond names its active member, so all others are on standby. Otherwise a member counts as standby if it discards
+    everything that it receives, provided that some other member does not.
+    """
+    members = {name: link["delta"] for name, link in host.all_links.items() if link["master"] == aggregate["name"] and link["delta"]}
+    bond = next((bond for bond in host.facts["bonds"] or () if bond["name"] == aggregate["name"]), None)
     if bond and not bond["active"]:  # all members carry traffic
         return []
     if bond and "active-backup" in (bond["mode"] or ""):
@@ -241,10 +288,15 @@ def _standby_deltas(host: Host, bundle: Link) -> list[Delta]:
 
 
 def _discards_everything(delta: Delta) -> bool:
+    """Return whether an interface dropped as many incoming packets as it received, to within 10 %."""
     return isclose(delta["rx_dropped"] or 0, delta["rx_packets"] or 0, rel_tol=0.1)
 
 
 def _is_stray_bridge(host: Host, link: Link, used_for: list[str]) -> bool:
+    """Return whether the link is a bridge with no ports and no default route, such as an unused docker0.
+
+    The result is False if the host's list of interfaces is incomplete, because the ports may be among the missing entries.
+    """
     if link["kind"] != "bridge" or "default_route" in used_for or not host.is_complete("links"):
         return False
     return all(other["master"] != link["name"] for other in host.all_links.values())

@@ -21,6 +21,8 @@ from .links import LinkUses
 
 
 class Netmask(HostEntry, kw_only=True):
+    """An IPv4 address in use, with its prefix length and routes compared with the rest of the fleet."""
+
     link: Annotated[str | None, "Interface with the address."] = None
     address: Annotated[str | None, "The address."] = None
     prefix_length: Annotated[int | None, "Its prefix length, in bits."] = None
@@ -34,17 +36,21 @@ class _UsedAddress(Struct, frozen=True):
     host: Host
     link: str
     address: str
-    number: int
+    number: int  # the address as an integer
     prefix_length: int
 
 
 @fleet_fact("netmasks")
 def build_netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Netmask]]:
-    """The IPv4 addresses of interfaces in use, without /32 addresses."""
+    """List the IPv4 addresses of the interfaces in use, except /32 addresses."""
     return _netmasks(fleet, link_uses), about(evidence=["underlay.ip_addr", "underlay.ip_route"])
 
 
 def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netmask]:
+    """Yield an entry for each IPv4 address in use, comparing its prefix length and its host's routes with the fleet's.
+
+    A host whose interfaces or addresses are unknown gets an entry that only gives the reason.
+    """
     addresses: list[_UsedAddress] = []
     next_hop_users: Counter[str] = Counter()
     for host in fleet.hosts:
@@ -70,36 +76,51 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
 
 
 def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:
-    for own in host.own_addresses:
-        length = own.prefix_length
-        if own.link not in link_uses or length is None or not 0 < length < ip.IPV4_BITS:
+    """Yield the host's IPv4 addresses on the interfaces in `link_uses`, except /0 and /32 addresses."""
+    for assigned in host.own_addresses:
+        length = assigned.prefix_length
+        if assigned.link not in link_uses or length is None or not 0 < length < ip.IPV4_BITS:
             continue
-        number = ip.ipv4(own.address)
+        number = ip.ipv4(assigned.address)
         if number is not None:
-            yield _UsedAddress(host, own.link, own.address, number, length)
+            yield _UsedAddress(host, assigned.link, assigned.address, number, length)
 
 
 class _SubnetUsage:
-    """Which subnets, prefix lengths and next hops the fleet uses, and how often."""
+    """Statistics on the subnets, prefix lengths and next hops that the fleet uses."""
 
     def __init__(self, addresses: list[_UsedAddress], next_hop_users: Counter[str]) -> None:
+        """Count the fleet's addresses by subnet and by prefix length.
+
+        Args:
+            next_hop_users: How many hosts use each next hop, keyed by descriptions such as "via 10.0.0.1".
+        """
         self._subnet_sizes = Counter((ip.prefix(used.number, used.prefix_length), used.prefix_length) for used in addresses)
         self._length_counts = Counter(used.prefix_length for used in addresses)
         self._numbers = sorted(used.number for used in addresses)
         self._next_hop_users = next_hop_users
 
     def _subnet_size(self, used: _UsedAddress, length: int) -> int:
-        """How many addresses are configured for the subnet of this length that contains the address."""
+        """Count the fleet's addresses that are configured in the subnet to which `used` would belong with this prefix length."""
         return self._subnet_sizes[ip.prefix(used.number, length), length]
 
     def common_prefix_length(self, used: _UsedAddress) -> int:
-        """The length of the most used subnet that contains the address. Ties go to the more frequent length, then to the greater."""
+        """Return the prefix length of the most populated subnet that contains the address.
+
+        A tie goes to the length that is more frequent in the fleet, and then to the longer prefix.
+        """
         counts = self._length_counts
         return max(counts, key=lambda length: (self._subnet_size(used, length), counts[length], length))
 
     def odd_routes(self, used: _UsedAddress, link_uses: LinkUses) -> list[str]:
-        """The host's routes to addresses of the fleet with a next hop that no other host has."""
-        # It takes two others in the subnet to show what is usual there.
+        """Find the routes on the address's host that lead to fleet addresses through a next hop that no other host uses.
+
+        Connected routes on the interfaces in use (`link_uses`) are normal, and are skipped.
+
+        Returns:
+            Descriptions such as "10.0.1.0/24 via 10.0.0.9".
+        """
+        # At least two other addresses in the subnet are needed to establish what is normal.
         if self._subnet_size(used, used.prefix_length) <= 2:
             return []
         odd = []
@@ -113,6 +134,7 @@ class _SubnetUsage:
         return odd
 
     def _leads_into_fleet(self, route: Route) -> bool:
+        """Return whether the route's destination network contains any address that the fleet uses."""
         network = ip.route_network(route["destination"])
         if network is None:
             return False
@@ -122,6 +144,7 @@ class _SubnetUsage:
 
 
 def _describe_next_hop(route: Route) -> str:
+    """Describe a route's next hop as "via 10.0.0.1" or "dev eth0", or else by the route's type, as in "(blackhole)"."""
     if route["gateway"]:
         return f"via {route['gateway']}"
     if route["link"]:

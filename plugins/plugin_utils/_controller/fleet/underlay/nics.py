@@ -18,6 +18,8 @@ from .links import LinkUses
 
 
 class Nic(HostEntry, kw_only=True):
+    """A network card that carries the cloud's traffic, directly or below a VLAN, bond or bridge."""
+
     name: Annotated[str | None, "Name of the interface."] = None
     used_for: Annotated[list[str] | None, "What it, or the bond or VLAN on top of it, carries."] = None
     is_member: Annotated[bool | None, "It belongs to a bond or bridge."] = None
@@ -31,22 +33,23 @@ class Nic(HostEntry, kw_only=True):
 
 
 _JUST_NOW_S = 120
-# A card is compared with those that share the first of these uses.
+# A card's main use is the first in this list that applies. Speeds are compared among cards with the same main use.
 _USES = ("uplink", "tunnel", "zookeeper", "cassandra", "default_route")
 
 
 @fleet_fact("cards")
 def build_cards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterable[Nic]]:
-    """The lowest interfaces below those in use."""
+    """List the network cards at the bottom of the interfaces in use, with their speed, duplex mode and link losses."""
     nics: list[Nic] = []
     by_main_use: dict[str, list[Nic]] = defaultdict(list)
     for host in fleet.hosts:
         if host.links is None:
             nics.append(Nic(host=host.name, reason=host.why("links")))
         for name, uses in _lowest_links(host, link_uses.get(host.name, {})).items():
-            nic = _nic(host, name, uses)
+            nic = _build_nic(host, name, uses)
             nics.append(nic)
-            by_main_use[min(uses, key=_USES.index)].append(nic)
+            main_use = min(uses, key=_USES.index)
+            by_main_use[main_use].append(nic)
     for comparable in by_main_use.values():
         common_speed = most_common(nic.speed_mbps for nic in comparable if nic.speed_mbps)
         for nic in comparable:
@@ -55,7 +58,11 @@ def build_cards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterab
 
 
 def _lowest_links(host: Host, link_uses: LinkUses) -> dict[str, set[str]]:
-    """The interfaces at the bottom of VLANs, bonds and bridges, with the uses of everything above them."""
+    """Follow each interface in use down through its VLANs, bonds and bridges to the network cards.
+
+    Returns:
+        For each card's name, the purposes of the card and of all interfaces above it.
+    """
     lower_links = _lower_links(host)
     lowest: dict[str, set[str]] = defaultdict(set)
     for top, uses in link_uses.items():
@@ -69,7 +76,10 @@ def _lowest_links(host: Host, link_uses: LinkUses) -> dict[str, set[str]]:
 
 
 def _lower_links(host: Host) -> dict[str, list[str]]:
-    """By interface, the members or the parent directly below it, without those that lead to VMs and containers."""
+    """Map each interface's name to the interfaces directly below it: its members or its parent.
+
+    Veth devices are left out, because they lead to VMs and containers rather than to a network card.
+    """
     lower_links: dict[str, list[str]] = {}
     for name, link in (host.links or {}).items():
         if link["kind"] == "veth":
@@ -81,7 +91,11 @@ def _lower_links(host: Host) -> dict[str, list[str]]:
     return lower_links
 
 
-def _nic(host: Host, name: str, uses: set[str]) -> Nic:
+def _build_nic(host: Host, name: str, uses: set[str]) -> Nic:
+    """Build a network card's entry from its ethtool settings, its carrier counter and the kernel log.
+
+    `uses` holds the card's purposes, such as "tunnel". If data is missing, the entry's `reason` explains why.
+    """
     link = host.link(name)
     settings = next((card for card in host.facts["link_settings"] or () if card["name"] == name), None)
     carrier_changes = _carrier_changes(host, name)
@@ -109,6 +123,7 @@ def _nic(host: Host, name: str, uses: set[str]) -> Nic:
 
 
 def _carrier_changes(host: Host, name: str) -> int | None:
+    """Return how often an interface lost or regained its carrier between the two samples, or None if that is unknown."""
     for changes in host.stack["carrier_changes"] or ():
         if changes["link"] == name and changes["delta"]:
             return changes["delta"]
@@ -116,6 +131,7 @@ def _carrier_changes(host: Host, name: str) -> int | None:
 
 
 def _link_losses(host: Host, name: str) -> list[Event]:
+    """Return the interface's "link down" events in the kernel log, or an empty list if the log was not read."""
     log = host.facts["kernel_log"]
     if log is None:
         return []

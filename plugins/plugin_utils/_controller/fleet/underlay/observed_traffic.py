@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Measured traffic between hosts, used to confirm or refute conclusions drawn from configuration.
 
-An entry that is deduced from configuration carries `measured`, and the checks let it decide (checks/evaluate.py):
+A fact that is deduced from configuration has a field `measured`, whose outcome takes precedence in checks (checks/evaluate.py):
 
-    works  new traffic of this kind gets through: the verdict is wrong, or concerns somebody else
-    live   what was open before goes on, which says nothing about new connections
-    fails  new traffic fails just as the configuration would make it fail
-    null   nothing was measured
+- works: new traffic of this kind gets through, so the deduction is wrong or only applies to other senders.
+- live: existing connections still work, which proves nothing about new ones.
+- fails: new traffic fails just as the configuration predicts.
+- null: nothing was measured.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from ..overlay.pings import TunnelPair
 from ..overlay.tunnel_traffic import TunnelTraffic
 from ..server_ports import ensemble_ports, zookeeper_port
 
-# How an attempt fails when a packet filter is to blame.
+# The results that a client can get from each firewall action.
 _FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
 _FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
@@ -51,14 +51,22 @@ def observe_traffic(
     tunnel_traffic: Iterable[TunnelTraffic] | None,
     probed_paths: Iterable[ProbedPath] | None,
 ) -> Traffic:
+    """Combine the run's pings, connection attempts and tunnel observations into one index.
+
+    An argument is None if the run did not take that kind of measurement.
+    """
     connections = chain(zookeeper_clients or (), cassandra_clients or ())
     return Traffic(fleet, pinged_pairs or (), connections, chain(tunnel_traffic or (), probed_paths or ()))
 
 
 class Traffic:
-    """New connections, packets of tunnels and live sessions by receiving host and service key ("tcp/2181", "udp/6677 out").
+    """An index of the pings, connection attempts, tunnel packets and live sessions that a run observed.
 
-    A result is "open", or one of the _FAILURE_DESCRIPTIONS.
+    Hosts are identified by inventory name, and services by a key such as "tcp/2181", "gre" or, for outgoing traffic, "udp/6677 out". The
+    result of an attempt is "open" or a failure: "timeout", "unreachable", "refused" or "lost".
+
+    Attributes:
+        unanswered: (host, peer) for each tunnel pair that lost every ping.
     """
 
     def __init__(
@@ -68,9 +76,10 @@ class Traffic:
         connections: Iterable[ServerConnection],
         tunnel_traffic: Iterable[TunnelTraffic | ProbedPath],
     ) -> None:
+        """Index the pings between tunnel pairs, the connection attempts to NSDB servers, and the tunnel traffic."""
         self._fleet = fleet
 
-        self.unanswered: list[tuple[str, str]] = []  # (host, peer) of the pairs that lost every ping
+        self.unanswered: list[tuple[str, str]] = []
         self._ping_replies: dict[str, list[str]] = defaultdict(list)  # by host, the addresses that answered it
         self._answers_pings: set[str] = set()
         for pair in pairs:
@@ -79,6 +88,7 @@ class Traffic:
         self._tunnel_results: dict[str, dict[str, str]] = defaultdict(dict)  # by receiver, then by sender
         for flows in tunnel_traffic:
             self._add_tunnel_traffic(flows)
+        # Hosts that ignored the pings of a sender whose tunnel packets they received.
         self._filters_pings = {peer for host, peer in self.unanswered if self._tunnels_to(peer).get(host) == "open"}
 
         self._incoming: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # results by host and key, then by client
@@ -91,6 +101,7 @@ class Traffic:
             self._add_zookeeper_server(host)
 
     def _add_pings(self, pair: TunnelPair) -> None:
+        """Record whether a host's pings to its tunnel peer were answered, unless the number of replies is unknown (None)."""
         if pair.received:
             self._ping_replies[pair.host].append(pair.to_address)
             self._answers_pings.add(pair.peer)
@@ -98,15 +109,17 @@ class Traffic:
             self.unanswered.append((pair.host, pair.peer))
 
     def _add_tunnel_traffic(self, flows: TunnelTraffic | ProbedPath) -> None:
+        """Record whether a host's tunnel packets arrived at its peer, if that is known and the peer is in the run."""
         if flows.peer in self._fleet.by_name and flows.arrived is not None:
             self._tunnel_results[flows.peer][flows.host] = "open" if flows.arrived else "lost"
 
     def _add_connection(self, client: str, host: str, server: str, result: str) -> None:
+        """Record the result of a client's TCP connection attempt to `server`, an "address:port" that belongs to `host`."""
         self._incoming[host, f"tcp/{_port_of(server)}"][client] = result
         self._outgoing[client][server] = result
 
     def _add_zookeeper_server(self, host: Host) -> None:
-        """Add its connections to the other servers, and the sessions that it still has."""
+        """Record a ZooKeeper server's connection attempts to its peers, and which of its ports have live sessions."""
         zookeeper = host.zookeeper
         for connection in zookeeper["peers"] or ():
             peer = self._fleet.named(host_of(connection["server"]))
@@ -118,11 +131,14 @@ class Traffic:
                 self._live_sessions[host.name, f"tcp/{port}"] = "the server still takes part in the ensemble"
 
     def clients(self, host: str, key: str) -> Collection[str]:
-        """The hosts that tried to connect."""
+        """Return the names of the hosts that tried to connect to a host's service, given as a key such as "tcp/2181"."""
         return self._incoming.get((host, key), {})
 
     def reached(self, host: str, address: str) -> Measured:
-        """Whether anything came back from an address."""
+        """Return the outcome "works" if the host got any reply from the address, or else UNMEASURED.
+
+        A refused connection counts as a reply.
+        """
         if address in self._ping_replies.get(host, ()):
             return _works(f"{address} answers pings")
         for server, result in self._outgoing.get(host, {}).items():
@@ -131,10 +147,13 @@ class Traffic:
         return UNMEASURED
 
     def tunnelled(self, host: str, peer: str) -> Measured:
-        """Whether tunnel packets reach a peer that does not answer pings, which means that only pings are filtered.
+        """Look for evidence that the host's tunnel packets reach a peer that does not answer its pings.
 
-        For a pair without tunnel traffic, other pairs decide: either the peer ignores their pings but receives their tunnel packets, or
-        no host answers pings and several receive tunnel packets.
+        If they do, only pings are filtered. For a pair without tunnel traffic, other pairs provide the evidence: either the peer ignores
+        their pings but receives their tunnel packets, or no host answers pings although several receive tunnel packets.
+
+        Returns:
+            The outcome "works" with the evidence, or UNMEASURED.
         """
         results = self._tunnels_to(peer)
         if results.get(host) == "open":
@@ -148,10 +167,17 @@ class Traffic:
         return UNMEASURED
 
     def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
-        """The measured result of a service's traffic, from the most direct evidence that there is.
+        """Return what actually happened to traffic that a host's firewall is predicted to block.
 
-        clients      the senders to consider; None for all
-        stopped_by   the firewall's predicted action, drop or reject
+        The most direct evidence wins: observed attempts, then the tunnel port's counters, then sessions that are still open.
+
+        Args:
+            key: The service, such as "tcp/2181" or, for outgoing traffic, "udp/6677 out".
+            clients: The senders to consider, or None for all.
+            stopped_by: The firewall's predicted action, "drop" or "reject". Empty if there is no prediction.
+
+        Returns:
+            The outcome "works", "fails" or "live" with its evidence, or UNMEASURED.
         """
         measured = self._from_attempts(host, key, clients, stopped_by)
         if measured:
@@ -166,8 +192,17 @@ class Traffic:
         return measured or UNMEASURED
 
     def _from_attempts(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured | None:
-        """Check the observed attempts: "fails" if any failed as the firewall predicts, else "works" if any got through, else None."""
-        results = self._results(host, key)
+        """Compare the observed attempts to reach a service with the firewall's predicted action.
+
+        Args:
+            key: The service, such as "tcp/2181".
+            clients: The senders to consider, or None for all.
+            stopped_by: The predicted action, "drop" or "reject".
+
+        Returns:
+            The outcome "fails" if any attempt failed as predicted, else "works" if another host got through, else None.
+        """
+        results = self._attempt_results(host, key)
         is_listening = "open" in results.values() or (host, key) in self._live_sessions
         failures = _firewall_failures(stopped_by, is_listening)
         failed = []
@@ -186,8 +221,12 @@ class Traffic:
             return _works(f"{_abbreviate(succeeded)} got through")
         return None
 
-    def _results(self, host: str, key: str) -> Mapping[str, str]:
-        """How traffic ended, by client; for outgoing traffic, by server."""
+    def _attempt_results(self, host: str, key: str) -> Mapping[str, str]:
+        """Return the results ("open", "timeout", ...) of the observed attempts to use a service.
+
+        For the host's incoming traffic (a key such as "tcp/2181" or "gre"), the results are keyed by the sender's name. For its outgoing
+        connections ("tcp/2181 out"), they are keyed by the server's "address:port". Apart from TCP, only incoming tunnels have results.
+        """
         if not key.startswith("tcp/"):
             is_tunnel = key in _tunnel_port_names(self._fleet.by_name[host])
             return self._tunnels_to(host) if is_tunnel else {}
@@ -197,25 +236,29 @@ class Traffic:
         return {server: result for server, result in self._outgoing.get(host, {}).items() if server.endswith(f":{port}")}
 
     def _tunnels_to(self, host: str) -> Mapping[str, str]:
-        """By sender, whether tunnel packets reached a host."""
+        """Return, by sender, whether its tunnel packets reached the host ("open") or not ("lost")."""
         return self._tunnel_results.get(host, {})
 
-    def _tunnel_port_delta(self, name: str, key: str) -> LinkDelta | None:
-        """Counter deltas of the host's tunnel port for a key; None if there is no such port."""
-        host = self._fleet.by_name[name]
+    def _tunnel_port_delta(self, host_name: str, key: str) -> LinkDelta | None:
+        """Return the counter deltas of the host's tunnel port for a key such as "gre" or "udp/6677", or None if there are none."""
+        host = self._fleet.by_name[host_name]
         port_name = _tunnel_port_names(host).get(key, "")
         port = host.tunnel_ports.get(port_name)
         return port["delta"] if port else None
 
 
 def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:
-    """The results that confirm that a firewall drops or rejects the traffic."""
+    """Return the connection results that would confirm a firewall's predicted action, "drop" or "reject".
+
+    A refused connection only points to the firewall if the service is known to be listening.
+    """
     if stopped_by == "reject" and not is_listening:
         return ("unreachable", "lost")  # the service itself may be refusing
     return _FAILURES.get(stopped_by, ())
 
 
 def _from_send_counters(delta: LinkDelta | None) -> Measured | None:
+    """Return the outcome "fails" if a tunnel port's counter deltas show transmit drops or errors, or else None."""
     if not delta:
         return None
     lost = (delta["tx_dropped"] or 0) + (delta["tx_errors"] or 0)
@@ -225,30 +268,33 @@ def _from_send_counters(delta: LinkDelta | None) -> Measured | None:
 
 
 def _from_receive_counters(delta: LinkDelta | None) -> Measured | None:
+    """Return the outcome "works" if a tunnel port's counter deltas show received packets, or else None."""
     if not delta or not delta["rx_packets"]:
         return None
     return _works(f"{delta['rx_packets']} tunnel packets arrived in {delta['seconds']:.0f} s")
 
 
-def _works(seen: str) -> Measured:
-    return Measured(outcome="works", seen=seen)
+def _works(observation: str) -> Measured:
+    return Measured(outcome="works", seen=observation)
 
 
-def _fails(seen: str) -> Measured:
-    return Measured(outcome="fails", seen=seen)
+def _fails(observation: str) -> Measured:
+    return Measured(outcome="fails", seen=observation)
 
 
 def _tunnel_port_names(host: Host) -> dict[str, str]:
-    """The datapath's tunnel ports by service key."""
+    """Map the service keys of GRE and VXLAN, such as "gre" and "udp/6677", to the names of their datapath ports."""
     return {"gre": tunnels.PORT_OF_TYPE["gre"], f"udp/{agents.tunnel_udp_port(host)}": tunnels.PORT_OF_TYPE["vxlan"]}
 
 
 def _port_of(server: str) -> str:
+    """Return the port in "address:port"."""
     _address, _colon, port = server.rpartition(":")
     return port
 
 
 def _abbreviate(names: list[str]) -> str:
+    """Shorten a non-empty list of names to "compute1" or "compute1 and 3 more"."""
     if len(names) == 1:
         return names[0]
     return f"{names[0]} and {len(names) - 1} more"

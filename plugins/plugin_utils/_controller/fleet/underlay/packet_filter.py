@@ -25,31 +25,39 @@ from ..hosts import Host
 from .packet_matches import CONCATENATION, FirstPacket, fields_of, rule_matches, set_mark
 
 Outcome = Literal["accept", "drop", "reject", "undecidable"]
-# Of the packets of one kind; some are above a limit.
+# How many packets of one kind a firewall blocks. "some" is the effect of a rate limit.
 Stopped = Literal["none", "some", "all"]
 
 _RATE_LIMIT = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
-_THINNING = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|limit rate|numgen) ")
+_RATE_OR_RANDOM_MATCH = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|limit rate|numgen) ")
 _ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
 _STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
-# Other targets that end a chain. The packet continues with the next one.
+# Targets that end a base chain without blocking the packet, which goes on to the next base chain.
 _PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
 _OUTGOING_HOOKS = ("output", "postrouting")
-_HOOKS_OF_A_FIREWALL = ("ingress", "prerouting", "input", "forward", "output")  # a host without a chain on any of them has none
-_MAX_JUMPS = 32  # the kernel refuses loops, evidence may not
-_MAX_MARKS = 16
+_FIREWALL_HOOKS = ("ingress", "prerouting", "input", "forward", "output")  # without a chain on any of these, no firewall is loaded
+_MAX_JUMPS = 32  # the kernel rejects loops between chains, but collected output may still contain them
+_MAX_MARKS = 16  # with more branches than this, the packet's mark is treated as unknown
 
 
 class FilterResult(Struct, frozen=True):
-    """The outcome, with the deciding rule or chain policy and its packet count."""
+    """A firewall's verdict on a packet.
+
+    Attributes:
+        rule: The text of the deciding rule or chain policy.
+        packets: The packet counter of that rule or policy, or None if it is unknown.
+        stops: "drop" or "reject" if the rule blocks the packet or may block it. Empty if the packet is accepted.
+        chain: The chain whose rule or policy blocks the packet.
+        visited: The chains that a blocked packet may have entered.
+    """
 
     outcome: Outcome
     rule: str
     packets: int | None = None
-    stops: str = ""  # drop or reject, even if the match is undecidable
-    chain: str = ""  # the one whose rule or policy stops the packet
-    visited: frozenset[str] = frozenset()  # the chains that a stopped packet may have entered
+    stops: str = ""
+    chain: str = ""
+    visited: frozenset[str] = frozenset()
 
 
 class _ChainResult(Struct, frozen=True):
@@ -57,13 +65,13 @@ class _ChainResult(Struct, frozen=True):
 
     outcome: Outcome
     rule: str
-    packets: int | None  # that the rule has matched
+    packets: int | None  # the rule's packet counter
     packet: FirstPacket
-    chain: str = ""  # only needed if it stops the packet
+    chain: str = ""  # only set if the chain blocks the packet
 
 
 class _Branches(Struct):
-    """Everything that may have become of a packet at some point in a chain."""
+    """The possible fates of a packet at one point in a chain; undecidable matches lead to more than one."""
 
     decisions: list[_ChainResult] = field(default_factory=list)
     continuing: set[FirstPacket] = field(default_factory=set)  # to the next rule
@@ -71,9 +79,16 @@ class _Branches(Struct):
 
 
 def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple[str, str]] = ()) -> FilterResult:
-    """The firewall's verdict on a packet. `networks` lists the host's networks and interfaces, for packets forwarded by DNAT."""
+    """Run a packet through a host's iptables and nftables chains, and return the verdict.
+
+    A packet must pass every base chain on its path. If a match cannot be evaluated, both branches are followed; the outcome is
+    "undecidable" if only some branches block the packet.
+
+    Args:
+        networks: The host's ("address/length", interface) pairs, used to find the egress interface of a packet forwarded by DNAT.
+    """
     chains = list(_chains(firewall))
-    if not any(chain["hook"] in _HOOKS_OF_A_FIREWALL for chain in chains):
+    if not any(chain["hook"] in _FIREWALL_HOOKS for chain in chains):
         return FilterResult("accept", "no firewall is loaded")
     traversal = _Traversal(_rules_by_chain(firewall), networks)
     surviving = {packet}
@@ -91,13 +106,24 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
 
 
 def _certain_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult:
-    """The verdict when every branch stops the packet. Cites the last (unconditional) rule, preferring one whose counter is not 0."""
-    last = next((stop for stop in reversed(stops) if stop.packets != 0), stops[-1])
+    """Build the verdict for a packet that is blocked whichever way the undecidable matches go.
+
+    The verdict cites the last blocking rule, which is the unconditional one, but prefers a rule whose packet counter is not 0.
+
+    Args:
+        stops: The blocking decisions, in the order of traversal.
+        visited: The names of the chains that the packet entered.
+    """
+    with_hits = [stop for stop in stops if stop.packets != 0]
+    last = with_hits[-1] if with_hits else stops[-1]
     return FilterResult(last.outcome, last.rule, last.packets, last.outcome, last.chain, visited)
 
 
 def _possible_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult | None:
-    """The verdict "undecidable" if some branch stops the packet, else None. Rules that have never matched a packet are ignored."""
+    """Return an "undecidable" verdict that cites the first rule that may block the packet, or None if there is no such rule.
+
+    A rule whose packet counter is 0 has never matched anything, and is ignored.
+    """
     for stop in stops:
         if stop.packets != 0:
             return FilterResult("undecidable", stop.rule, stop.packets, stop.outcome, stop.chain, visited)
@@ -105,9 +131,14 @@ def _possible_stop(stops: list[_ChainResult], visited: frozenset[str]) -> Filter
 
 
 def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
-    """The rule that may stop a packet to or from the host, and whether it certainly does.
+    """Find the firewall rule that may block a packet to or from a host.
 
-    `packet` has the fields of a FirstPacket. The rule is empty if there is none.
+    Args:
+        firewall: The host's `firewall` facts.
+        packet: The fields of a FirstPacket.
+
+    Returns:
+        The rule's text and whether it is certain to block the packet, or ("", False) if the packet is accepted.
     """
     verdict = verdict_of(cast(Firewall, firewall), FirstPacket(**packet))
     if not verdict.stops:
@@ -116,7 +147,16 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
 
 
 def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
-    """Like host_rule, at the link's own nftables hook (ingress or egress)."""
+    """Find the nftables rule that may block a packet at an interface's own hook.
+
+    Args:
+        firewall: The host's `firewall` facts.
+        hook: "ingress" or "egress".
+        packet: The fields of a FirstPacket.
+
+    Returns:
+        The rule's text and whether it is certain to block the packet, or ("", False) if the packet is accepted.
+    """
     nftables = firewall.get("nftables")
     if not nftables:
         return "", False
@@ -126,7 +166,7 @@ def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
 
 
 def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
-    """Whether a packet in this direction meets no rule at all, and no policy other than ACCEPT."""
+    """Return whether the base chains for this direction have no rules and no blocking policy."""
     hooks = _hooks(outgoing)
     policies = {chain["name"]: chain["policy"] for chain in _chains(firewall) if chain["hook"] in hooks}
     if any(policy in _STOPPING_TARGETS for policy in policies.values()):
@@ -135,7 +175,13 @@ def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
 
 
 def stopped_pings(host: Host | None, source: str, address: str, state: str = "NEW") -> Stopped:
-    """Which pings to the host its firewall drops. With the state ESTABLISHED, which replies to its own pings."""
+    """Return whether a host's firewall blocks "all", "some" or "none" of the pings from `source` to its `address`.
+
+    The result is "none" if the host or its firewall is unknown.
+
+    Args:
+        state: "NEW" to test echo requests, or "ESTABLISHED" to test the replies to the host's own pings.
+    """
     if host is None:
         return "none"
     firewall = host.facts["firewall"]
@@ -146,13 +192,14 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     outcome = verdict_of(firewall, ping).outcome
     if outcome in ("drop", "reject"):
         return "all"
-    # Of undecidable rules only limits count: an address list treats all packets from one host the same way.
+    # Only a rate limit explains a partial loss: an address list treats all packets from one host the same way.
     if outcome == "undecidable" and any(_limits_rate(rule, ping) for rule in _rules(firewall)):
         return "some"
     return "none"
 
 
 def _limits_rate(rule: Rule, packet: FirstPacket) -> bool:
+    """Return whether a rule has a rate limit that may apply to the packet, and does more than log or count it."""
     only_logs = rule["target"] in (None, "LOG", "NFLOG")
     if only_logs or not _RATE_LIMIT.search(rule["text"]):
         return False
@@ -160,14 +207,19 @@ def _limits_rate(rule: Rule, packet: FirstPacket) -> bool:
 
 
 def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunnel: bool) -> bool:
-    """Whether a rule names the packet's own service, and picks among its packets by something other than a list of addresses.
+    """Return whether a rule whose match is undecidable nevertheless targets the packet's service.
 
-    A rule that picks by rate or by chance, whatever the port, hits tunnels too: they are most of the traffic.
+    It does if it matches on the port, or on the protocol for a packet without ports. Rules that select by an address list never count. A
+    rule that selects by rate or at random hits tunnels whatever the port, because they are most of the traffic.
+
+    Args:
+        rule_text: The text of a rule that may match the packet, as cited in the verdict.
+        is_tunnel: Whether the packet is tunnel traffic.
     """
     rule = next((rule for rule in _rules(firewall) if rule["text"] == rule_text), None)
     if rule is None or _ADDRESS_LIST.search(rule_text):
         return False
-    if is_tunnel and _THINNING.search(rule_text):
+    if is_tunnel and _RATE_OR_RANDOM_MATCH.search(rule_text):
         return True
     naming_field = "port" if packet.port else "protocol"
     return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
@@ -183,23 +235,29 @@ def _policy_text(chain: Chain) -> str:
 
 
 def source_networks(firewall: Firewall) -> Iterator[str]:
-    """The source networks and ranges that the rules match on."""
+    """Yield the source networks and address ranges on which the firewall's rules match."""
     for rule in _rules(firewall):
         for match in rule["matches"]:
             yield from _source_values(match)
 
 
 def source_classes(firewall: Firewall, addresses: tuple[str, ...]) -> list[list[str]]:
-    """Group the addresses so that no rule distinguishes those of a group."""
-    return _classes(frozenset(source_networks(firewall)), addresses)
+    """Group source addresses that the firewall treats alike, so that testing one address per group is enough."""
+    return _group_by_membership(frozenset(source_networks(firewall)), addresses)
 
 
 @lru_cache(maxsize=64)  # most hosts have the same rules and the same peers
-def _classes(networks: frozenset[str], addresses: tuple[str, ...]) -> list[list[str]]:
-    return list(group_by(addresses, lambda address: tuple(ip.is_in_range(address, network) for network in networks)).values())
+def _group_by_membership(networks: frozenset[str], addresses: tuple[str, ...]) -> list[list[str]]:
+    """Group the addresses that are in exactly the same subset of the networks."""
+    by_membership = group_by(addresses, lambda address: tuple(ip.is_in_range(address, network) for network in networks))
+    return list(by_membership.values())
 
 
 def _source_values(match: Match) -> Iterator[str]:
+    """Yield the source addresses, networks or ranges that one condition of a rule lists.
+
+    An nftables condition can concatenate fields, as in "10.0.0.1 . 2181". Only the source part of such a value is yielded.
+    """
     fields = fields_of(match)
     if "source" not in fields:
         return
@@ -213,6 +271,7 @@ def _source_values(match: Match) -> Iterator[str]:
 
 
 def _rulesets(firewall: Firewall) -> list[Firewall | Nftables]:
+    """Return the iptables ruleset, which is the top level of the firewall facts, and the nftables ruleset if there is one."""
     nftables = firewall.get("nftables")
     return [firewall, nftables] if nftables else [firewall]
 
@@ -228,6 +287,7 @@ def _rules(firewall: Firewall) -> Iterator[Rule]:
 
 
 def _rules_by_chain(firewall: Firewall) -> dict[str, list[Rule]]:
+    """Group the rules by chain name, in order, including the chains that have no rules."""
     by_chain: dict[str, list[Rule]] = {chain["name"]: [] for chain in _chains(firewall)}
     for rule in _rules(firewall):
         by_chain.setdefault(rule["chain"], []).append(rule)
@@ -239,13 +299,18 @@ def _hooks(outgoing: bool) -> tuple[str, ...]:
 
 
 def _base_chains(chains: list[Chain], outgoing: bool) -> list[Chain]:
-    """The hooked chains that a packet in this direction traverses, in the kernel's order."""
+    """Return the chains that are attached to the netfilter hooks for this direction, in the kernel's order."""
     hooks = _hooks(outgoing)
     hooked = [chain for chain in chains if chain["hook"] in hooks]
     return sorted(hooked, key=lambda chain: (hooks.index(chain["hook"]), chain["priority"] or 0))
 
 
 def _applies_to(chain: Chain, packet: FirstPacket) -> bool:
+    """Return whether a base chain sees the packet.
+
+    A packet that DNAT sends on to another address passes the forward hook instead of the input hook. A chain that is bound to interfaces
+    only sees their packets; if the packet's interface is unknown, the chain is assumed to see it.
+    """
     is_forwarded = packet.forwarded_by is not None
     if chain["hook"] == "input" and is_forwarded:
         return False
@@ -255,7 +320,7 @@ def _applies_to(chain: Chain, packet: FirstPacket) -> bool:
 
 
 class _Traversal:
-    """Runs packets through the chains."""
+    """A simulation of packets passing through one firewall's chains, with the results cached by chain and packet."""
 
     def __init__(self, rules_by_chain: dict[str, list[Rule]], networks: Sequence[tuple[str, str]]) -> None:
         self._rules_by_chain = rules_by_chain
@@ -264,10 +329,14 @@ class _Traversal:
 
     @property
     def visited(self) -> frozenset[str]:
+        """The names of the chains that any packet has passed through so far."""
         return frozenset(name for name, _packet in self._results)
 
     def run_base_chain(self, chain: Chain, packets: set[FirstPacket]) -> list[_ChainResult]:
-        """The decisions of a chain's rules and policy. A packet that the chain does not apply to is accepted."""
+        """Run packets through a base chain, and return every decision that its rules or its policy may make.
+
+        A packet that the chain does not see counts as accepted.
+        """
         policy = chain["policy"] or "ACCEPT"
         policy_outcome = _STOPPING_TARGETS.get(policy, "accept")
         policy_text = _policy_text(chain)
@@ -278,11 +347,15 @@ class _Traversal:
                 continue
             branches = self._run_chain(chain["name"], packet, _MAX_JUMPS)
             decisions += branches.decisions
-            decisions += [_ChainResult(policy_outcome, policy_text, chain["packets"], rest, chain["name"]) for rest in branches.returned]
+            for undecided in branches.returned:
+                decisions.append(_ChainResult(policy_outcome, policy_text, chain["packets"], undecided, chain["name"]))
         return decisions
 
     def _run_chain(self, name: str, packet: FirstPacket, jumps_left: int) -> _Branches:
-        """Run a packet through a chain's rules. If it reaches the end, it counts as returned."""
+        """Run a packet through the named chain, and return the possible decisions and the packets that return to the caller.
+
+        Reaching the end of the chain counts as returning. `jumps_left` limits the depth of further jumps.
+        """
         if (name, packet) in self._results:
             return self._results[name, packet]
         branches = _Branches(continuing={packet})
@@ -295,7 +368,10 @@ class _Traversal:
         return result
 
     def _run_rule(self, rule: Rule, branches: _Branches, jumps_left: int) -> None:
-        """Advance the branches by one rule. A packet that may match takes both branches."""
+        """Apply one rule to the packets that are still in the chain, updating `branches` in place.
+
+        If the match is undecidable (None), the packet goes both to the rule's target and to the next rule.
+        """
         arriving = branches.continuing
         branches.continuing = set()
         for packet in arriving:
@@ -309,7 +385,7 @@ class _Traversal:
             branches.continuing = {replace(packet, mark=None) for packet in branches.continuing}
 
     def _apply_target(self, rule: Rule, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
-        """Add what a matching rule does with a packet to the branches."""
+        """Apply a matching rule's target to the packet, and add the result to `branches`."""
         target = rule["target"] or ""
         text = rule["text"] or target
         if target in _STOPPING_TARGETS:
@@ -327,6 +403,11 @@ class _Traversal:
             branches.continuing.add(_mangle(rule, packet))
 
     def _jump(self, chain: str, is_goto: bool, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
+        """Run the packet through a user-defined chain, and add the results to the calling chain's `branches`.
+
+        A packet that comes back from a jump continues with the next rule; after a goto, it leaves the calling chain too. At the nesting
+        limit, both a drop and an accept are recorded, because the outcome is unknown.
+        """
         if jumps_left == 0:
             text = f"chains are nested too deeply at {chain}"
             branches.decisions += [_ChainResult("drop", text, None, packet), _ChainResult("accept", text, None, packet)]
@@ -339,7 +420,10 @@ class _Traversal:
             branches.continuing |= called.returned
 
     def _redirect(self, packet: FirstPacket, new_destination: str) -> FirstPacket:
-        """A packet after DNAT ("172.17.0.2:2181") or REDIRECT (":8080", "8080")."""
+        """Return the packet as rewritten by DNAT (to "172.17.0.2:2181") or REDIRECT (to ":8080" or "8080").
+
+        An incoming packet with a new address is forwarded through the interface on that address's network, or "" if that is unknown.
+        """
         address, port = _split_destination(new_destination)
         packet = replace(packet, state="DNAT")
         if port.isdecimal():
@@ -353,7 +437,7 @@ class _Traversal:
 
 
 def _split_destination(destination: str) -> tuple[str, str]:
-    """The address and the port, either of which may be empty."""
+    """Split a NAT destination such as "10.0.0.1:80", "10.0.0.1" or "80" into (address, port), with "" for a missing part."""
     if ":" not in destination and not destination.isdecimal():
         return destination, ""
     address, _colon, port = destination.rpartition(":")
@@ -361,7 +445,7 @@ def _split_destination(destination: str) -> tuple[str, str]:
 
 
 def _mangle(rule: Rule, packet: FirstPacket) -> FirstPacket:
-    """The packet after a rule that lets it continue."""
+    """Return the packet after a non-terminating rule, which may set its mark or exempt it from connection tracking."""
     target = rule["target"]
     if target == "MARK":
         return replace(packet, mark=set_mark(packet.mark, rule["option"] or ""))

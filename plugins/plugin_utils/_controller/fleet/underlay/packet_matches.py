@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the conditions of a firewall rule hold for a packet. None means that this cannot be decided."""
+"""Match the conditions of a firewall rule against a packet.
+
+Results are three-valued: None means that the match cannot be decided from what is known about the rule and the packet.
+"""
 
 from __future__ import annotations
 
@@ -19,29 +22,36 @@ _FIRST_UNPRIVILEGED_PORT = 1024
 _VIRTUAL_PORT_PREFIXES = ("tap", "vnet", "veth", "vif", "qvb", "qvo", "cali", "lxc")
 # Names of the cloud's ports in /etc/services, which nft prints before 0.9.1.
 _PORTS_BY_NAME = {"eforward": 2181, "spcsdlobby": 2888, "ciphire-serv": 3888, "http-alt": 8080, "webcache": 8080, "intermapper": 8181}
-# Other ICMP packets are not asked about.
+# The ICMP types in rules that match a ping and its reply. No other ICMP packets are simulated.
 _ECHO_REQUEST = ("any", "8", "8/0", "echo-request", "ping")
 _ECHO_REPLY = ("any", "0", "0/0", "echo-reply", "pong")
 
 
 class FirstPacket(Struct, frozen=True):
-    """The first packet of a connection, whole and unmarked: from another host to this one, or the other way round.
+    """The first packet of a connection to or from a host, unfragmented and initially unmarked.
 
-    An empty source, destination or link is not known.
+    An empty source, destination or link means that the value is unknown.
+
+    Attributes:
+        port: The destination port, or None if the protocol has no ports.
+        link: The ingress interface, or the egress interface of an outgoing packet.
+        mark: The firewall mark, or None after a rule has set it to an unknown value.
+        state: The conntrack state.
+        forwarded_by: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
     """
 
     protocol: str
     port: int | None = None
     source: str = ""
     destination: str = ""
-    link: str = ""  # ingress interface, or egress for an outgoing packet
+    link: str = ""
     outgoing: bool = False
-    mark: int | None = 0  # None if set to an unknown value
+    mark: int | None = 0
     state: str = "NEW"
-    forwarded_by: str | None = None  # the interface by which it leaves again after DNAT
+    forwarded_by: str | None = None
 
     def reversed(self) -> FirstPacket:
-        """The corresponding packet in the other direction."""
+        """Return the first packet of a connection to the same port in the opposite direction."""
         return FirstPacket(self.protocol, self.port, self.destination, self.source, self.link, not self.outgoing)
 
 
@@ -49,15 +59,20 @@ _EPHEMERAL_PORTS = range(32768, 61000)
 
 
 def rule_matches(rule: Rule, packet: FirstPacket) -> bool | None:
-    """Whether all conditions of a rule hold for a packet."""
-    return all_of([_holds(match, packet) for match in rule["matches"]])
+    """Return whether the packet meets all conditions of a rule, or None if that cannot be decided."""
+    return all_of([_match_condition(match, packet) for match in rule["matches"]])
 
 
 def fields_of(match: Match) -> list[str]:
+    """Return the names of the packet fields that a condition tests: several for an nftables concatenation, otherwise one."""
     return (match["field"] or "").split(CONCATENATION)
 
 
-def _holds(match: Match, packet: FirstPacket) -> bool | None:
+def _match_condition(match: Match, packet: FirstPacket) -> bool | None:
+    """Return whether the packet meets one condition of a rule, or None if that is undecidable or a field is unsupported.
+
+    A condition lists alternative values, of which any one may match, and can be negated.
+    """
     fields = fields_of(match)
     if not all(field in _MATCHERS for field in fields):
         return None
@@ -70,6 +85,7 @@ def _holds(match: Match, packet: FirstPacket) -> bool | None:
 
 
 def _match_concatenation(fields: list[str], value: str, packet: FirstPacket) -> bool | None:
+    """Return whether each part of an nftables value such as "10.0.0.1 . 2181" matches its field, or None if undecidable."""
     parts = value.split(CONCATENATION)
     return all_of(_MATCHERS[field](part, packet) for field, part in zip(fields, parts, strict=False))
 
@@ -78,6 +94,10 @@ def _match_concatenation(fields: list[str], value: str, packet: FirstPacket) -> 
 
 
 def _match_address(value: str, address: str) -> bool | None:
+    """Return whether a packet's address is in a rule's network or range (`value`), or None if that cannot be decided.
+
+    An empty address means that it is unknown.
+    """
     if value in ("0.0.0.0/0", "anywhere"):
         return True
     if address:
@@ -87,14 +107,17 @@ def _match_address(value: str, address: str) -> bool | None:
 
 
 def _match_source_type(value: str, packet: FirstPacket) -> bool:
+    """Return whether the source has the address type in a --src-type match; it is local for outgoing packets."""
     return _match_address_type(value, is_local=packet.outgoing)
 
 
 def _match_destination_type(value: str, packet: FirstPacket) -> bool:
+    """Return whether the destination has the address type in a --dst-type match; it is local if the packet is for this host."""
     return _match_address_type(value, is_local=not packet.outgoing and packet.forwarded_by is None)
 
 
 def _match_address_type(value: str, is_local: bool) -> bool:
+    """Return whether a rule's address type fits an address: LOCAL for the host's own, or UNICAST for any other."""
     address_type = "LOCAL" if is_local else "UNICAST"
     return value.upper() == address_type
 
@@ -103,12 +126,17 @@ def _match_address_type(value: str, is_local: bool) -> bool:
 
 
 def _match_in_link(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the packet arrives on the interface that a rule names, or None if its interface is unknown."""
     if packet.outgoing:
         return False
     return _match_link(value, packet.link)
 
 
 def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the packet leaves through the interface that a rule names, or None if its interface is unknown.
+
+    An incoming packet only has an egress interface if it is forwarded after DNAT.
+    """
     if packet.outgoing:
         return _match_link(value, packet.link)
     if packet.forwarded_by is None:
@@ -117,7 +145,10 @@ def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _match_link(value: str, link: str) -> bool | None:
-    """Whether an interface matches a name or a prefix such as "eth+". An empty link is an unknown interface other than lo."""
+    """Return whether an interface matches a rule's name or wildcard, such as "eth+", or None if that cannot be decided.
+
+    An empty `link` is an unknown interface other than lo.
+    """
     if value == "+":
         return True
     if not link:
@@ -128,6 +159,11 @@ def _match_link(value: str, link: str) -> bool | None:
 
 
 def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
+    """Evaluate a physdev match: False if it is meant for VMs or containers, and otherwise None (undecidable).
+
+    Traffic between hosts does not arrive through a VM's or container's bridge port. The value "+" comes from --physdev-is-bridged and
+    --physdev-is-in, which are assumed not to match the host's own traffic either.
+    """
     if value == "+" or value.startswith(_VIRTUAL_PORT_PREFIXES):
         return False
     return None
@@ -137,7 +173,10 @@ def _match_bridge_port(value: str, _packet: FirstPacket) -> bool | None:
 
 
 def _port_range(value: str) -> tuple[int, int]:
-    """The first and last port of "22", "2000-3000" or "ssh"."""
+    """Parse "22", "2000-3000" or a service name into (first port, last port).
+
+    Only the names of the cloud's own ports are known. Any other name, such as "ssh", gives (0, 0).
+    """
     first, _dash, last = value.partition("-")
     last = last or first
     if first.isdecimal() and last.isdecimal():
@@ -147,12 +186,16 @@ def _port_range(value: str) -> tuple[int, int]:
 
 
 def _match_port(value: str, packet: FirstPacket) -> bool:
+    """Return whether the packet's destination port matches a rule's port, port range or service name."""
     first, last = _port_range(value)
     return packet.port is not None and first <= packet.port <= last
 
 
 def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
-    """Whether the client's unknown, ephemeral source port is in the range; None if it may be."""
+    """Return whether the client's source port is in a rule's port range, or None if it may be.
+
+    The source port is ephemeral and unknown. A range of privileged ports never matches, and one with all ephemeral ports always does.
+    """
     first, last = _port_range(value)
     if packet.port is None or last < _FIRST_UNPRIVILEGED_PORT:
         return False
@@ -162,7 +205,10 @@ def _match_source_port(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
-    """Whether a packet with only SYN set matches a value such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask)."""
+    """Return whether a SYN packet matches a rule's TCP flags, such as "syn" or "SYN/FIN,SYN,RST,ACK" (flags/mask).
+
+    The result is None (undecidable) if the mask is not a list of flag names.
+    """
     if packet.protocol != "tcp":
         return False
     wanted, _slash, mask = value.lower().partition("/")
@@ -177,11 +223,13 @@ def _match_tcp_flags(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _match_state(value: str, packet: FirstPacket) -> bool:
+    """Return whether the packet has the conntrack state that a rule names; a first packet is still NEW after DNAT."""
     state = value.upper()
     return state == packet.state or (state == "NEW" and packet.state == "DNAT")
 
 
 def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
+    """Return whether a ping has the ICMP type that a rule names; it is an echo request if its state is NEW, or else a reply."""
     names = _ECHO_REQUEST if packet.state == "NEW" else _ECHO_REPLY
     return packet.protocol == "icmp" and value in names
 
@@ -190,7 +238,15 @@ def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
 
 
 def set_mark(mark: int | None, option: str) -> int | None:
-    """A mark after --set-xmark VALUE/MASK."""
+    """Return a packet's mark after --set-xmark, which clears the bits in MASK and then XORs in VALUE.
+
+    Args:
+        mark: The previous mark, or None if it is unknown.
+        option: "VALUE/MASK" or "VALUE".
+
+    Returns:
+        The new mark, or None if the option is malformed or some bits of an unknown mark remain.
+    """
     value, mask = _value_and_mask(option)
     if value is None:
         return None
@@ -200,6 +256,7 @@ def set_mark(mark: int | None, option: str) -> int | None:
 
 
 def _match_mark(value: str, packet: FirstPacket) -> bool | None:
+    """Return whether the packet's mark matches "VALUE/MASK", or None if the mark is unknown or the value is malformed."""
     wanted, mask = _value_and_mask(value)
     if wanted is None or packet.mark is None:
         return None
@@ -207,7 +264,7 @@ def _match_mark(value: str, packet: FirstPacket) -> bool | None:
 
 
 def _value_and_mask(text: str) -> tuple[int | None, int]:
-    """The numbers in "VALUE/MASK" or "VALUE". The value is None if they cannot be read."""
+    """Parse a firewall mark such as "0x1/0xff" or "1" into (value, mask); the value is None if the text is malformed."""
     value, _slash, mask = text.partition("/")
     try:
         if mask:
@@ -232,7 +289,7 @@ _MATCHERS: dict[str, Callable[[str, FirstPacket], bool | None]] = {
     "state": _match_state,
     "icmp_type": _match_icmp_type,
     "mark": _match_mark,
-    "fragment": lambda value, _packet: value != "yes",  # "0/0x1fff": none
+    "fragment": lambda value, _packet: value != "yes",  # the packet is whole; "0/0x1fff" also means "not a fragment"
     "family": lambda value, _packet: value.lower() in ("ipv4", "ip"),
     "packet_type": lambda value, _packet: value.lower() in ("host", "unicast"),
     "reverse_path": lambda value, _packet: value not in ("missing", "0", "false"),

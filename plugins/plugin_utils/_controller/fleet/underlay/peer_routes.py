@@ -21,6 +21,8 @@ from .routing import UNKNOWN_TABLES, RouteTable
 
 
 class RouteTo(PairEntry, kw_only=True):
+    """The route from a host to one of its tunnel peers or servers."""
+
     address: Annotated[str, "Address to be reached."]
     purpose: Annotated[str, "The purpose: tunnel, zookeeper or cassandra."]
     found: Annotated[bool | None, "Whether a route matches."] = None
@@ -39,12 +41,16 @@ class Target(Struct, frozen=True):
     """An address that a host must reach."""
 
     address: str
-    purpose: str
-    peer: str  # whose address it is
+    purpose: str  # tunnel, zookeeper or cassandra
+    peer: str  # the inventory name of the host with this address; empty if unknown
 
 
 def is_unremarkable(route_to: RouteTo) -> bool:
-    """Whether the route exists and uses the tunnel interface, which is by far the most common case, or is not known at all."""
+    """Return whether a route shows no sign of a problem.
+
+    That is so if it is usable and leaves through the tunnel interface where one is required, which is by far the most common case, or if
+    the route is unknown.
+    """
     if route_to.found is None:
         return True
     is_usable = route_to.found and route_to.type in (None, "unicast") and not route_to.linkdown
@@ -52,14 +58,20 @@ def is_unremarkable(route_to: RouteTo) -> bool:
 
 
 class RouteFinder:
-    """Looks up one host's routes to its targets."""
+    """A lookup of one host's routes to its tunnel peers and servers."""
 
     def __init__(self, host: Host, endpoint: Endpoint | None, traffic: Traffic) -> None:
+        """Index the host's routes.
+
+        Args:
+            endpoint: The host's tunnel endpoint, if it has one.
+            traffic: The measured traffic, which may show that an address is reachable despite a bad route.
+        """
         self._host = host
         self._traffic = traffic
         self._table = RouteTable.of(host)
         self._own_addresses = {source.address for source in host.sources}
-        # A route that was cut off may have been the better one.
+        # If the list of routes was truncated, the best match may be missing from it.
         self._has_all_routes = host.lists_all("routes")
         self._tunnel_source = ""
         self._tunnel_link = ""
@@ -70,34 +82,47 @@ class RouteFinder:
             self._required_link = _required_link(host, endpoint)
 
     def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
-        """One entry for each remote IPv4 target."""
-        for target in self._remote(targets):
+        """Yield the route to each distinct IPv4 target, except the host's own addresses."""
+        for target in self._remote_targets(targets):
             route, is_certain = self._look_up(target)
-            yield self._route_to(target, route, is_certain)
+            yield self._build_entry(target, route, is_certain)
 
     def distinct_routes(self, tunnel_peers: Iterable[Target]) -> Iterator[RouteTo]:
-        """Like all_routes, but with only one entry for the many peers that share an unremarkable route."""
+        """Yield the routes to remote tunnel peers, with only one entry for all the peers that share a healthy route.
+
+        A peer whose route is faulty or uncertain always gets its own entry.
+        """
         unremarkable_routes: set[int] = set()
-        for target in self._remote(tunnel_peers):
+        for target in self._remote_targets(tunnel_peers):
             route, is_certain = self._look_up(target)
             if is_certain and id(route) in unremarkable_routes:
                 continue
-            route_to = self._route_to(target, route, is_certain)
+            route_to = self._build_entry(target, route, is_certain)
             if is_certain and _is_usable(route) and is_unremarkable(route_to):
                 unremarkable_routes.add(id(route))
             yield route_to
 
-    def _remote(self, targets: Iterable[Target]) -> Iterator[Target]:
+    def _remote_targets(self, targets: Iterable[Target]) -> Iterator[Target]:
+        """Yield each distinct target whose address is IPv4 and does not belong to this host."""
         for target in dict.fromkeys(targets):
             if target.address not in self._own_addresses and ip.ipv4(target.address) is not None:
                 yield target
 
     def _look_up(self, target: Target) -> tuple[Route | None, bool]:
+        """Return the route to a target (None if there is none), and whether the lookup is certain.
+
+        Tunnel packets are sent from the host's tunnel address, which can change the routing rules that match.
+        """
         if target.purpose == "tunnel":
             return self._table.decide(target.address, self._tunnel_source, self._tunnel_link)
         return self._table.decide(target.address)
 
-    def _route_to(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
+    def _build_entry(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
+        """Build the entry for a target from the result of its route lookup.
+
+        `found` stays None, with a reason, if the host's routes are incomplete or the lookup is uncertain. Without a usable route, the entry
+        also records whether the address replied anyway.
+        """
         route_to = RouteTo(
             host=self._host.name,
             peer=target.peer,
@@ -131,7 +156,10 @@ def _is_usable(route: Route | None) -> bool:
 
 
 def _required_link(host: Host, endpoint: Endpoint) -> str | None:
-    """The interface that tunnel routes must use: the one with the tunnel address. None if any will do, as with an address on lo."""
+    """Return the interface that tunnel routes must use, which is the one with the tunnel address.
+
+    The result is None if any interface will do, as when the address is on lo.
+    """
     for source in host.sources:
         if source.address == endpoint.address and source.link == endpoint.link:
             return source.link
@@ -139,6 +167,8 @@ def _required_link(host: Host, endpoint: Endpoint) -> str | None:
 
 
 class NextHop(PairEntry, kw_only=True):
+    """A next hop towards a host's peers or servers, with its state in the neighbour table."""
+
     address: Annotated[str, "Address of the next hop."]
     link: Annotated[str | None, "Interface of the route."] = None
     purpose: Annotated[str, "Its role: gateway, tunnel, zookeeper or cassandra."]
@@ -148,7 +178,12 @@ class NextHop(PairEntry, kw_only=True):
 
 
 def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[], dict[str, str]]) -> Iterator[NextHop]:
-    """One entry for each next hop of the routes. The actual MAC addresses are only needed to check permanent entries."""
+    """Yield each distinct next hop of the routes, with its state in the host's neighbour table.
+
+    Args:
+        get_actual_macs: Returns the real MAC address of each IP address. It is only called to check permanent entries, which the kernel
+            never corrects.
+    """
     has_whole_table = host.lists_all("neighbours")
     neighbours = {neighbour["address"]: neighbour for neighbour in host.neighbours}
     for address, route in _first_route_by_hop(routes).items():
@@ -172,6 +207,7 @@ def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[
 
 
 def _first_route_by_hop(routes: Iterable[RouteTo]) -> dict[str, RouteTo]:
+    """Map each next hop (a gateway, or an on-link destination) to the first route that uses it."""
     by_hop: dict[str, RouteTo] = {}
     for route in routes:
         if route.found and route.link:
@@ -180,7 +216,10 @@ def _first_route_by_hop(routes: Iterable[RouteTo]) -> dict[str, RouteTo]:
 
 
 def actual_macs(fleet: Fleet) -> dict[str, str]:
-    """Hardware addresses by IP address: as the owner reports them, else as other hosts learnt them."""
+    """Map IP addresses to their real MAC addresses, as reported by their owners or else as learnt by other hosts.
+
+    Permanent neighbour entries are ignored, because they were configured and may be wrong.
+    """
     learnt = {}
     reported = {}
     for host in fleet.hosts:

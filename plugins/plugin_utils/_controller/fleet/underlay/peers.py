@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The addresses that a service must admit.
+"""The addresses that a firewall must admit to each service.
 
 They come from the cloud's own lists (tunnel zones, zoo.cfg, the ring, the agents in NSDB), because a run may cover only some hosts.
 """
@@ -27,13 +27,17 @@ class Peers(Struct, frozen=True):
     """The IPv4 addresses of a service's peers or clients."""
 
     addresses: tuple[str, ...] = ()
-    gap: str = ""  # why there may be more
+    gap: str = ""  # why the list may be incomplete; empty if it is complete
 
 
 class PeerLists:
-    """The peers of each service. A list of members includes the host itself, so that one fix suits them all."""
+    """A lookup of each service's peers and clients.
+
+    A list of members includes the host itself, so that the same firewall fix works on every member.
+    """
 
     def __init__(self, fleet: Fleet, is_limited: bool) -> None:
+        """Index the tunnel zones' members; `is_limited` is true if the run covers only part of the inventory."""
         self._fleet = fleet
         self._is_limited = is_limited
         self._outside_run = agents_outside_run(fleet)
@@ -43,28 +47,39 @@ class PeerLists:
         self._by_zones: dict[frozenset[str], tuple[Peers, tuple[str, ...]]] = {}
 
     def of_tunnels(self, host: Host, zone_type: str | None) -> tuple[Peers, tuple[str, ...]]:
-        """Return the members of the host's zones of this type, and the addresses of the live ones outside the run."""
-        own = (member.zone_id for member in self._memberships.get(host.name, ()))
-        zone_ids = frozenset(zone_id for zone_id in own if self._zones[zone_id].type == zone_type)
+        """Find the members of the host's tunnel zones of one type, "gre" or "vxlan".
+
+        Returns:
+            All members, and the addresses of the members that are alive but not included in this run.
+        """
+        host_zone_ids = (member.zone_id for member in self._memberships.get(host.name, ()))
+        zone_ids = frozenset(zone_id for zone_id in host_zone_ids if self._zones[zone_id].type == zone_type)
         if zone_ids not in self._by_zones:
             members = [member for member in self._members if member.zone_id in zone_ids]
-            is_whole = self._fleet.knows_zones("topology.rest", "topology.rest_details")
-            peers = Peers(_in_order(member.address for member in members), "" if is_whole else "the tunnel zone was only partly read")
-            self._by_zones[zone_ids] = peers, _in_order(member.address for member in members if member.host_id in self._outside_run)
+            is_complete = self._fleet.knows_zones("topology.rest", "topology.rest_details")
+            gap = "" if is_complete else "the tunnel zone was only partly read"
+            addresses = _sorted_addresses(member.address for member in members)
+            outside_run = _sorted_addresses(member.address for member in members if member.host_id in self._outside_run)
+            self._by_zones[zone_ids] = Peers(addresses, gap), outside_run
         return self._by_zones[zone_ids]
 
     def of_servers(self, host: Host, servers: Iterable[str]) -> Peers:
-        """Return the members of an ensemble or a ring, which the host knows by these names or addresses."""
+        """Resolve the members of a ZooKeeper ensemble or Cassandra ring, given as the names or addresses that the host uses.
+
+        The result's `gap` names the members, other than the host itself, that have no known address.
+        """
         by_server = {server: self.resolve(server) for server in servers}
         unknown = [server for server, addresses in by_server.items() if not addresses and self._fleet.whose(server, host.name) != host.name]
-        return Peers(_in_order(address for addresses in by_server.values() for address in addresses), _lacking_addresses(unknown))
+        members = [address for addresses in by_server.values() for address in addresses]
+        return Peers(_sorted_addresses(members), _describe_unresolved(unknown))
 
     def resolve(self, server: str) -> tuple[str, ...]:
-        """Return the addresses for which a name or address stands on any host."""
-        return _in_order([server, *self._lookups.get(server, ())])
+        """Return the IPv4 addresses to which any host resolves a server's name; an address resolves to itself."""
+        return _sorted_addresses([server, *self._addresses_by_name.get(server, ())])
 
     @cached_property
-    def _lookups(self) -> dict[str, set[str]]:
+    def _addresses_by_name(self) -> dict[str, set[str]]:
+        """The results of all hosts' name lookups, merged by name."""
         addresses: dict[str, set[str]] = {}
         for host in self._fleet.hosts:
             for lookup in host.facts["names"] or ():
@@ -72,20 +87,27 @@ class PeerLists:
         return addresses
 
     def of_clients(self, groups: tuple[str, ...], network: str) -> Peers:
-        """Return the hosts of the groups, and all agents in NSDB. network: the server's "address/length"; empty if it is unknown."""
+        """Return the source addresses of a server's clients: the hosts in the inventory groups, and all agents in NSDB.
+
+        The result's `gap` explains why clients may be missing.
+
+        Args:
+            network: The server's "address/length", or "" if it is unknown.
+        """
         fleet = self._fleet
         by_client = {host.name: _sources_of_host(host, network) for host in fleet.hosts if host.is_in(*groups)}
         for agent in fleet.topology.hosts.values():
             name = fleet.member(agent.id) or agent.name or agent.id
             by_client[name] = by_client.get(name) or _sources_of_agent(agent, network)
         unknown = [name for name, addresses in by_client.items() if not addresses]
-        gaps = [_lacking_addresses(unknown), *self._gaps_of_limited_run(groups)]
+        gaps = [_describe_unresolved(unknown), *self._gaps_of_limited_run(groups)]
         clients = [address for addresses in by_client.values() for address in addresses]
         if clients:
             clients.append(network.partition("/")[0])  # for the server's own tools
-        return Peers(_in_order(clients), ", and ".join(filter(None, gaps)))
+        return Peers(_sorted_addresses(clients), ", and ".join(filter(None, gaps)))
 
     def _gaps_of_limited_run(self, groups: tuple[str, ...]) -> Iterator[str]:
+        """Yield the reasons why a run on part of the inventory may not know all the clients in these groups."""
         if not self._is_limited:
             return
         if not (self._fleet.topology.hosts.was_read and self._fleet.knows_hosts("topology.rest")):
@@ -95,23 +117,29 @@ class PeerLists:
 
 
 def _sources_of_host(host: Host, network: str) -> tuple[str, ...]:
+    """Return the host's source address towards a server at "address/length", or all its addresses if the route is unknown."""
     source = source_towards(host, network.partition("/")[0])
-    return (source,) if source else _in_order(own.address for own in host.own_addresses)
+    return (source,) if source else _sorted_addresses(assigned.address for assigned in host.own_addresses)
 
 
 def _sources_of_agent(agent: NsdbHost, network: str) -> tuple[str, ...]:
-    """Return its addresses in the server's network, or else all of them: NSDB does not have its routes."""
+    """Return the addresses from which an agent in NSDB may connect to a server in `network`.
+
+    NSDB does not store routes. The result is therefore the agent's addresses in that network, or else all its addresses.
+    """
     addresses = routable_addresses(agent)
-    return _in_order([address for address in addresses if ip.is_in_network(network, address)] or addresses)
+    in_network = [address for address in addresses if ip.is_in_network(network, address)]
+    return _sorted_addresses(in_network or addresses)
 
 
-def _in_order(addresses: Iterable[str | None]) -> tuple[str, ...]:
-    """Sort the IPv4 addresses that can be another host's, and drop everything else."""
+def _sorted_addresses(addresses: Iterable[str | None]) -> tuple[str, ...]:
+    """Return the distinct IPv4 addresses in numerical order, dropping names, IPv6, loopback and wildcard addresses."""
     usable = {address for address in addresses if address and ip.is_ipv4_address(address) and not ip.is_local(address)}
     return tuple(sorted(usable, key=lambda address: ip.ipv4(address) or 0))
 
 
-def _lacking_addresses(names: list[str]) -> str:
+def _describe_unresolved(names: list[str]) -> str:
+    """Return a phrase that names the first few hosts without a known address, or "" if there are none."""
     if not names:
         return ""
     others = " and others" if len(names) > _SHOWN_NAMES else ""

@@ -36,14 +36,16 @@ _CLIENT_GROUPS = {
 
 
 class RequiredTraffic(Struct):
-    """Traffic that a host must receive or send, and its peers.
+    """Traffic that a host's firewall must let in or out.
 
-    packet            the packet of a typical client; without a source, from anywhere
-    senders           address by client, where they are known
-    senders_guessed   no clients are configured, so the senders are only candidates
-    unmeasured        the addresses of further senders, whose traffic the run has not measured
-    peers             everyone that a fix must admit
-    doubt             why the host may not need this traffic
+    Attributes:
+        name: The service, such as "tunnel" or "zookeeper".
+        packet: A typical client's packet. If its source is empty, it may come from anywhere.
+        senders: The address of each known client, keyed by its name or else by the address.
+        senders_guessed: Whether the senders are only candidates, because no configuration lists the clients.
+        unmeasured: The addresses of further senders, whose traffic the run did not measure.
+        peers: All the addresses that a firewall fix must admit.
+        doubt: Why the host may not need this traffic. Empty if it certainly does.
     """
 
     name: str
@@ -66,41 +68,54 @@ class RequiredTraffic(Struct):
 
 
 def networks_of(host: Host) -> Iterator[tuple[str, str]]:
-    """The networks of a host ("address/length"), each with its interface."""
-    for own in host.sources:
-        if not own.address.startswith(("127.", "169.254.")):
-            yield f"{own.address}/{own.prefix_length}", own.link
+    """Yield ("address/length", interface) for each of the host's IPv4 addresses, except loopback and link-local ones."""
+    for source in host.sources:
+        if not source.address.startswith(("127.", "169.254.")):
+            yield f"{source.address}/{source.prefix_length}", source.link
 
 
 # --- tunnels
 
 
 def tunnel_services(
-    fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed: Sequence[str], lists: PeerLists
+    fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists
 ) -> Iterator[RequiredTraffic]:
-    """The tunnel packets that an agent receives and sends. probed: the peers that it pings."""
-    incoming = [_zone_tunnel(fleet, host, endpoints, probed, lists)] if host.name in endpoints else _guessed_tunnels(fleet, host)
+    """Yield the incoming and the outgoing tunnel traffic that an agent host needs.
+
+    Args:
+        endpoints: The tunnel endpoints by host name. If the host has none, its tunnel protocol is guessed.
+        probed_peers: The names of the peers that the host pings.
+    """
+    if host.name in endpoints:
+        incoming = [_zone_tunnel(fleet, host, endpoints, probed_peers, peer_lists)]
+    else:
+        incoming = _guessed_tunnels(fleet, host)
     for received in incoming:
         yield received
         yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
 
 
-def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed: Sequence[str], lists: PeerLists) -> RequiredTraffic:
-    """The incoming tunnel traffic of a zone member: from its peers to its zone address, in the zone's protocol."""
+def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists) -> RequiredTraffic:
+    """Return the incoming tunnel traffic of a zone member: from its peers to its tunnel address, in the zone's protocol.
+
+    The sample packet comes from the first peer that the host pings, or else from a zone member outside the run. If there is neither and the
+    zones were not fully read, the result's `doubt` explains why the traffic may not be needed.
+    """
     endpoint = endpoints[host.name]
-    senders = {peer: str(endpoints[peer].address) for peer in probed if peer in endpoints}
-    peers, outside_run = lists.of_tunnels(host, endpoint.zone_type)
-    first_sender = next(iter(senders.values() or outside_run), "")
+    senders = {peer: str(endpoints[peer].address) for peer in probed_peers if peer in endpoints}
+    peers, outside_run = peer_lists.of_tunnels(host, endpoint.zone_type)
+    sender_addresses = tuple(senders.values()) or outside_run
+    first_sender = sender_addresses[0] if sender_addresses else ""
     packet = tunnel_packet(host, endpoint.zone_type, first_sender, str(endpoint.address), endpoint.link or "")
-    return RequiredTraffic(
-        "tunnel", packet, senders, unmeasured=outside_run, peers=peers, doubt="" if first_sender else _why_zones_are_incomplete(fleet)
-    )
+    doubt = "" if first_sender else _why_zones_are_incomplete(fleet)
+    return RequiredTraffic("tunnel", packet, senders, unmeasured=outside_run, peers=peers, doubt=doubt)
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
-    """The incoming tunnel traffic that a host without a known zone may need, one entry per possible protocol.
+    """Return the incoming tunnel traffic that a host without a known zone may need, with one entry per possible protocol.
 
-    If all zones have one type, that is used. Otherwise the tunnel port with traffic decides; if both or neither have any, both count.
+    If all zones have the same type, that protocol is assumed. Otherwise it is the protocol of the host's tunnel port that has carried
+    traffic. If both ports or neither have, both GRE and VXLAN are returned.
     """
     zone_types = {str(zone.type) for zone in overlay_zones(fleet).values()}
     if len(zone_types) != 1:
@@ -118,13 +133,17 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
+    """Return the topology's reason why the tunnel zones were not fully read, or "" if they were."""
     if fleet.knows_zones("topology.rest", "topology.rest_details"):
         return ""
     return fleet.topology.origin.reason
 
 
 def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destination: str = "", link: str = "") -> FirstPacket:
-    """A packet of the zone's tunnel protocol, as the host sends and expects it."""
+    """Build an incoming tunnel packet: GRE for a "gre" zone, and otherwise UDP to the host's VXLAN port.
+
+    An empty source, destination or link means that the value is unknown.
+    """
     if zone_type == "gre":
         return FirstPacket("gre", None, source, destination, link)
     return FirstPacket("udp", agents.tunnel_udp_port(host), source, destination, link)
@@ -137,14 +156,17 @@ def _has_traffic(port: Port | None) -> bool:
 # --- connections to the host's servers
 
 
-def server_services(fleet: Fleet, host: Host, traffic: Traffic, lists: PeerLists) -> Iterator[RequiredTraffic]:
-    """The services that a host's roles listen on, with configured or default ports."""
+def server_services(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+    """Yield the incoming traffic that the host's ZooKeeper, Cassandra, API and metadata services need.
+
+    Ports come from the host's configuration, or else are the defaults.
+    """
     if host.is_in("zookeeper"):
-        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic, lists)
-        yield from _ensemble_services(fleet, host, lists)
+        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic, peer_lists)
+        yield from _ensemble_services(fleet, host, peer_lists)
     if host.is_in("cassandra"):
-        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic, lists)
-        yield from _gossip(fleet, host, lists)
+        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic, peer_lists)
+        yield from _gossip_service(fleet, host, peer_lists)
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
         peers = Peers(gap="nothing lists the API's clients, such as Neutron's servers")
@@ -153,9 +175,13 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic, lists: PeerLists
         yield RequiredTraffic("metadata", FirstPacket("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
 
 
-def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, lists: PeerLists) -> RequiredTraffic:
-    """ZooKeeper or Cassandra, with the hosts that tried to connect as senders."""
-    packet = replace(_client_packet(fleet, host, _configured_addresses(fleet, name, lists), _CLIENT_GROUPS[name]), port=port)
+def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:
+    """Return the client traffic that the host's NSDB server must accept; `name` is "zookeeper" or "cassandra".
+
+    The senders are the other hosts that tried to connect to the port during the run.
+    """
+    server_addresses = _configured_addresses(fleet, name, peer_lists)
+    packet = replace(_client_packet(fleet, host, server_addresses, _CLIENT_GROUPS[name]), port=port)
     senders = {}
     for client in traffic.clients(host.name, f"tcp/{port}"):
         if client == host.name or client not in fleet.by_name:
@@ -164,57 +190,67 @@ def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traff
         if source:
             senders[client] = source
     network = next((network for network, _link in networks_of(host) if network.startswith(f"{packet.destination}/")), "")
-    return RequiredTraffic(name, packet, senders, peers=lists.of_clients(_CLIENT_GROUPS[name], network))
+    return RequiredTraffic(name, packet, senders, peers=peer_lists.of_clients(_CLIENT_GROUPS[name], network))
 
 
-def _ensemble_services(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraffic]:
-    """The connections from the other ZooKeeper servers."""
+def _ensemble_services(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+    """Yield the quorum and election traffic that a ZooKeeper server must accept from its peers, if it has any."""
     servers = [server["host"] for server in host.zookeeper_config["servers"] or ()]
     if len(servers) <= 1:
         return
-    peers = lists.of_servers(host, servers)
+    peers = peer_lists.of_servers(host, servers)
     packet = _client_packet(fleet, host, {*servers, *peers.addresses}, ("zookeeper",))
     ports = ensemble_ports(host)
-    yield _between_servers(fleet, host, "zookeeper_peers", replace(packet, port=ports.peer), peers)
-    yield _between_servers(fleet, host, "zookeeper_election", replace(packet, port=ports.election), peers)
+    yield _traffic_from_peers(fleet, host, "zookeeper_peers", replace(packet, port=ports.peer), peers)
+    yield _traffic_from_peers(fleet, host, "zookeeper_election", replace(packet, port=ports.election), peers)
 
 
-def _gossip(fleet: Fleet, host: Host, lists: PeerLists) -> Iterator[RequiredTraffic]:
-    """Gossip from other Cassandra nodes, only if this one runs but is cut off. If it is seen as up, gossip passes, maybe by TLS."""
-    members = [member for node in fleet.hosts if node.is_in("cassandra") for member in node.cassandra["ring"] or ()]
-    down_at = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
-    if len(members) == len(host.cassandra["ring"] or ()):  # no other node has given its view, as under --limit
-        down_at |= _address_if_alone(host)
-    if down_at and host.cassandra["running"]:
-        packet = replace(_client_packet(fleet, host, down_at, ("cassandra",)), port=gossip_port(host))
-        yield _between_servers(fleet, host, "cassandra_gossip", packet, lists.of_servers(host, (member["address"] for member in members)))
+def _gossip_service(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+    """Yield the gossip traffic that a Cassandra node must accept, but only if the node is running and appears to be cut off.
+
+    If the other nodes see it as up, gossip evidently gets through, possibly over TLS, so there is nothing to test.
+    """
+    nodes = [node for node in fleet.hosts if node.is_in("cassandra")]
+    members = [member for node in nodes for member in node.cassandra["ring"] or ()]  # every node's view of the ring
+    down_addresses = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
+    if len(members) == len(host.cassandra["ring"] or ()):  # no other node reported its view, as under --limit
+        down_addresses |= _address_if_isolated(host)
+    if down_addresses and host.cassandra["running"]:
+        packet = replace(_client_packet(fleet, host, down_addresses, ("cassandra",)), port=gossip_port(host))
+        peers = peer_lists.of_servers(host, (member["address"] for member in members))
+        yield _traffic_from_peers(fleet, host, "cassandra_gossip", packet, peers)
 
 
-def _address_if_alone(host: Host) -> set[str]:
-    """Return a Cassandra node's address if it sees all other nodes as down."""
+def _address_if_isolated(host: Host) -> set[str]:
+    """Return a set with a Cassandra node's own address if it sees no other node of its ring as up, or else an empty set."""
     ring = host.cassandra["ring"] or []
-    up_at = {member["address"] for member in ring if member["up"]}
-    return up_at if len(up_at) == 1 < len(ring) else set()
+    up_addresses = {member["address"] for member in ring if member["up"]}
+    is_isolated = len(up_addresses) == 1 and len(ring) > 1
+    return up_addresses if is_isolated else set()
 
 
-def _between_servers(fleet: Fleet, host: Host, name: str, packet: FirstPacket, peers: Peers) -> RequiredTraffic:
+def _traffic_from_peers(fleet: Fleet, host: Host, name: str, packet: FirstPacket, peers: Peers) -> RequiredTraffic:
     """Return the traffic that every other member of an ensemble or a ring sends to the host."""
     senders = {fleet.named(address) or address: address for address in peers.addresses}
     senders.pop(host.name, None)
     return RequiredTraffic(name, packet, senders, peers=peers)
 
 
-def _configured_addresses(fleet: Fleet, service: str, lists: PeerLists) -> set[str]:
-    """The addresses or names at which the agents' configurations look for a service."""
+def _configured_addresses(fleet: Fleet, service: str, peer_lists: PeerLists) -> set[str]:
+    """Return the server names and addresses that any host has configured for an NSDB service, and what they resolve to."""
     servers = {server for host in fleet.hosts for server in host.servers(service)}
     names = set(map(host_of, servers))
-    return names.union(*map(lists.resolve, names))
+    return names.union(*map(peer_lists.resolve, names))
 
 
 def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], client_groups: tuple[str, ...]) -> FirstPacket:
-    """A client's packet, sent to the address in its configuration if that is known.
+    """Build a typical client's TCP packet to a server on this host, leaving the port for the caller to set.
 
-    Otherwise, assume any client on one of the host's networks and an unknown interface.
+    If the host has one of the `configured_addresses` that clients use, the packet goes to that address, preferably from a client on the
+    same network. Otherwise it comes from a client on any of the host's networks, and its destination and interface are unknown.
+
+    Args:
+        client_groups: The inventory groups from which to pick the client.
     """
     networks = [network for network, _link in networks_of(host)]
     listening = next((assigned for assigned in host.addresses if assigned["address"] in configured_addresses), None)
@@ -227,13 +263,17 @@ def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], cli
 
 
 def _candidate_senders(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> dict[str, str]:
-    """An address of some other host of the groups in each network of this one, as RequiredTraffic.senders."""
+    """Pick one possible client from the inventory groups on each of the host's networks.
+
+    Returns:
+        Each client's address, keyed by itself to fit RequiredTraffic.senders.
+    """
     addresses = (_local_client(fleet, host, groups, [network]) for network, _link in networks_of(host))
     return {address: address for address in addresses if address}
 
 
 def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: Sequence[str]) -> str:
-    """The first address of another host of the groups in one of the networks; empty when there is none."""
+    """Return the first address, in fleet order, that another host in the groups has in one of the networks, or ""."""
     candidates: list[FleetAddress] = []
     for network in networks:
         for candidate in fleet.inside(network):
@@ -246,7 +286,7 @@ def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: S
 
 
 def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
-    """A remote client's source address, taken from its default route's interface."""
+    """Return the address on the default route's interface of some other host in the groups, or "" if none is known."""
     for other in fleet.hosts:
         if other is not host and other.is_in(*groups):
             source = egress(other, "").source
@@ -259,9 +299,10 @@ def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
 
 
 def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTraffic]]:
-    """The agent's outgoing connections: by service and port, the first packet to each configured server.
+    """Yield the agent's outgoing connections to its configured NSDB servers, as one list for each service and port.
 
-    one_per_port   leave out further servers with the same port, because the firewall treats them all alike
+    Args:
+        one_per_port: Keep only the first server on each port, for a firewall that treats all servers alike.
     """
     for name, default_port in DEFAULT_CLIENT_PORTS.items():
         by_port: dict[int, list[RequiredTraffic]] = {}
@@ -278,6 +319,7 @@ def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTra
 
 @lru_cache(maxsize=256)
 def _split_server(server: str, default_port: int) -> tuple[str, int]:
+    """Split "host:port" or a bare host into (host, port)."""
     port = server.rpartition(":")[2]
     has_port = host_of(server) != server and port.isdecimal()
     return host_of(server), (int(port) if has_port else default_port)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Route lookups, and the routes that a host's neighbours have, from which it can restore its own."""
+"""Look up routes as a host's kernel would, and suggest replacements for missing routes from those of other hosts."""
 
 from __future__ import annotations
 
@@ -30,61 +30,86 @@ class Egress(Struct, frozen=True):
 
 
 def egress(host: Host, destination: str) -> Egress:
-    """The source address and interface for a destination, from its connected network or else the default route."""
+    """Estimate the source address and interface that the host uses for a destination, without a full route lookup.
+
+    An address on the destination's network wins. Otherwise the address on the default route's interface is used, if there is one.
+    """
     number = ip.ipv4(destination)
     default = None
-    for own in host.sources:
-        if number is not None and ip.prefix(number, own.prefix_length) == ip.prefix(own.number, own.prefix_length):
-            return Egress(own.address, own.link)
-        if own.has_default_route:
-            default = own
+    for source in host.sources:
+        if number is not None and ip.prefix(number, source.prefix_length) == ip.prefix(source.number, source.prefix_length):
+            return Egress(source.address, source.link)
+        if source.has_default_route:
+            default = source
     return Egress(default.address, default.link) if default else Egress()
 
 
 def source_towards(host: Host, destination: str) -> str | None:
-    """Return the address from which the host's routes send to an IPv4 address; None if they do not show it."""
-    route = RouteTable.of(host).lookup(destination) if ip.is_ipv4_address(destination) else None
+    """Return the source address that the host's routes select for an IPv4 destination, or None if it is unknown.
+
+    This is the route's `src`, or else the host's address on the next hop's network.
+    """
+    if not ip.is_ipv4_address(destination):
+        return None
+    route = RouteTable.of(host).lookup(destination)
     if route is None:
         return None
     return route["source"] or host.address_beside(route["gateway"] or destination)
 
 
 def routable_addresses(agent: NsdbHost) -> list[str]:
-    """Return the IPv4 addresses that an agent has reported to NSDB, except those that any host may have."""
+    """Return the IPv4 addresses that an agent reported to NSDB, except host-local ones such as those of lo and docker0."""
     links = {address: interface.name for interface in agent.interfaces.known for address in interface.addresses}
     return [address for address in agent.addresses if ip.is_ipv4_address(address) and not ip.is_everywhere(address, links.get(address, ""))]
 
 
 def is_default(route: Route) -> bool:
+    """Return whether the route is a default route."""
     return route["destination"] in ("default", "0.0.0.0/0")
 
 
 class RouteTable:
-    """Routes a host's outgoing packets: policy rules, then longest prefix match in the selected table."""
+    """A host's routing of its own outgoing packets: policy rules, then longest prefix match in the selected table."""
 
     def __init__(self, routes: Iterable[Route], rules: Sequence[RoutingRule] = ()) -> None:
+        """Index the routes of the main table, and the tables to which the policy rules (`ip rule`) refer."""
         self._main = PrefixTable(routes)
-        # Without rules of its own a host has only the main table, so its lookups need not match any rule.
-        has_own_rules = not all(rule["usual"] for rule in rules)
-        self._rules = [(rule, self._table_of(rule)) for rule in rules if has_own_rules and _can_decide(rule)]
+        # With only the kernel's default ("usual") rules, lookups can go straight to the main table.
+        has_custom_rules = not all(rule["usual"] for rule in rules)
+        self._rules = [(rule, self._table_of(rule)) for rule in rules if has_custom_rules and _affects_remote_traffic(rule)]
 
     @classmethod
     def of(cls, host: Host) -> RouteTable:
+        """Build the table from a host's collected routes and policy rules."""
         return cls(host.routes, host.routing_rules)
 
     def _table_of(self, rule: RoutingRule) -> PrefixTable | None:
-        """The table that a rule consults; None if it was not collected."""
+        """Return the routing table that a policy rule looks up, or None if that table was not collected."""
         if rule["table"] == "main":
             return self._main
         return None if rule["routes"] is None else PrefixTable(rule["routes"])
 
     def lookup(self, address: str, source: str = "", link: str = "") -> Route | None:
-        """The route to an address; of several next hops the one by `link`, if there is one. None without a route."""
+        """Return the route to an IPv4 address, or None if there is none.
+
+        Args:
+            source: The packet's source address, or "" if it is unknown.
+            link: The interface to prefer among the next hops of a multipath route.
+        """
         route, _is_certain = self.decide(address, source, link)
         return route
 
     def decide(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
-        """The route as in lookup(), and whether it is certain: a rule may use an uncollected table, or match on an unknown value."""
+        """Find the route to an IPv4 address by trying the policy rules in order, and then the main table.
+
+        Args:
+            source: The packet's source address, or "" if it is unknown.
+            link: The interface to prefer among the next hops of a multipath route.
+
+        Returns:
+            The route (None if there is none), and whether it is certain. It is uncertain if a rule had to be skipped because its table was
+            not collected, or because it matches on an unknown value.
+        """
         is_certain = True
         for rule, table in self._rules:
             matches = _rule_matches(rule, address, source)
@@ -101,26 +126,35 @@ class RouteTable:
                 continue
             if matches:
                 return route, is_certain
-            is_certain = False
+            is_certain = False  # the rule has a route, but may not match
         return self._main.lookup(address, link), is_certain
 
 
-def _can_decide(rule: RoutingRule) -> bool:
-    """Of the kernel's three default rules, only that of the main table leads to other hosts."""
-    return rule["table"] == "main" if rule["usual"] else rule["action"] != "nop"
+def _affects_remote_traffic(rule: RoutingRule) -> bool:
+    """Return whether a policy rule can determine the route to another host.
+
+    Of the kernel's three default ("usual") rules, only the one for the main table leads to other hosts.
+    """
+    if rule["usual"]:
+        return rule["table"] == "main"
+    return rule["action"] != "nop"
 
 
 def _route_for_action(action: str) -> Route:
-    """The equivalent of a rule that consults no table, such as "blackhole"."""
+    """Build a default route with the same effect as a policy rule's action, such as "blackhole", that looks up no table."""
     return Route(destination="default", type=action, gateway=None, link=None, source=None, metric=0, linkdown=False, multipath=False)
 
 
 def _suppresses(rule: RoutingRule, route: Route) -> bool:
+    """Return whether a policy rule ignores the route that it found, as "suppress_prefixlength 0" does with a default route."""
     return route["destination"] == "default" and "suppress_prefixlength 0" in rule["other"]
 
 
 def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
-    """Whether a rule matches an unmarked local packet; None if undecidable."""
+    """Return whether a policy rule matches an unmarked packet that the host itself sends from `source` to `address`.
+
+    The result is None if it depends on an unknown (empty) source, or on a selector that is not modelled.
+    """
     mark, _slash, _mask = (rule["mark"] or "0").partition("/")
     conditions: list[bool | None] = [
         rule["in_link"] in (None, "lo"),
@@ -140,7 +174,7 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
 
 @lru_cache(maxsize=1024)
 def _mask_and_start(destination: str) -> tuple[int, int] | None:
-    """The mask and the first address of an IPv4 destination."""
+    """Return a route destination's (netmask, first address) as integers, or None if it is not an IPv4 network."""
     network = ip.route_network(destination)
     if network is None or network.version != 4:
         return None
@@ -148,9 +182,10 @@ def _mask_and_start(destination: str) -> tuple[int, int] | None:
 
 
 class PrefixTable:
-    """Longest prefix match among IPv4 routes; of equal prefixes the lowest metric wins."""
+    """One IPv4 routing table, in which the longest prefix wins, and then the lowest metric."""
 
     def __init__(self, routes: Iterable[Route]) -> None:
+        """Index the routes by netmask and network, keeping for each network the lowest-metric route with all its next hops."""
         by_mask: dict[int, dict[int, list[Route]]] = {}
         for route in routes:
             network = _mask_and_start(route["destination"])
@@ -160,23 +195,31 @@ class PrefixTable:
             best = by_mask.setdefault(mask, {}).setdefault(start, [])
             if not best or route["metric"] < best[0]["metric"]:
                 best[:] = [route]
-            elif _share_traffic(route, best[0]):
+            elif _are_same_multipath(route, best[0]):
                 best.append(route)
         self._by_mask = sorted(by_mask.items(), reverse=True)
 
     def lookup(self, address: str, link: str = "") -> Route | None:
+        """Return the best route to an IPv4 address, or None if there is none.
+
+        Among the next hops of a multipath route, the one on the interface `link` is preferred, and otherwise the first.
+        """
         number = ip.ipv4(address)
         if number is None:
             return None
         for mask, by_start in self._by_mask:
             next_hops = by_start.get(number & mask)
-            if next_hops:
-                return next((route for route in next_hops if link and route["link"] == link), next_hops[0])
+            if not next_hops:
+                continue
+            for route in next_hops:
+                if link and route["link"] == link:
+                    return route
+            return next_hops[0]
         return None
 
 
-def _share_traffic(route: Route, other: Route) -> bool:
-    """Whether two routes to one destination are next hops of the same multipath route."""
+def _are_same_multipath(route: Route, other: Route) -> bool:
+    """Return whether two routes to one destination are next hops of the same multipath route."""
     return route["multipath"] and other["multipath"] and route["metric"] == other["metric"]
 
 
@@ -184,25 +227,32 @@ _MAX_ROUTES = 200  # a host that speaks BGP may have a full table
 
 
 class UsualRoutes:
-    """The fleet's routes through gateways. They are read only once a host lacks one."""
+    """The fleet's most common routes through gateways, used to suggest a replacement for a missing route.
+
+    They are only counted once a host turns out to lack a route.
+    """
 
     def __init__(self, hosts: Iterable[Host]) -> None:
         self._hosts = hosts
 
     @cached_property
     def _most_common_first(self) -> list[tuple[str, str]]:
+        """The (destination, gateway) pairs of the fleet's most common routes, in descending order of frequency."""
         counts = Counter((route["destination"], route["gateway"]) for host in self._hosts for route in host.routes if route["gateway"])
         return [route for route, _count in counts.most_common(_MAX_ROUTES)]
 
     def towards(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
-        """The fleet's most common (destination, gateway) that would take the host to an address; (None, None) if it is on link.
+        """Suggest a route from the host to an address, choosing the fleet's most common route that the host could use.
 
-        Without an address or a matching route, the destination is "default", and the gateway may be None.
+        Returns:
+            (destination, gateway), or (None, None) if the address is on link. If no address is given or no specific route covers it, the
+            destination is "default", and the gateway is None unless a usable one is known.
         """
         if host.address_beside(address):
             return None, None
         default_gateway = None
         for destination, gateway in self._most_common_first:
+            # The gateway must be on one of the host's networks, and must not be the host itself.
             is_usable = host.address_beside(gateway) not in (None, gateway)
             if is_usable and ip.is_in_network(destination, address):
                 return destination, gateway

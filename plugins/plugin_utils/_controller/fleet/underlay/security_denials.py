@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What SELinux and AppArmor denied to the cloud's services in the last hour."""
+"""The SELinux and AppArmor denials that affected the cloud's services in the last hour."""
 
 from __future__ import annotations
 
@@ -21,11 +21,13 @@ System = Literal["selinux", "apparmor"]
 
 
 class SecurityDenials(HostEntry, kw_only=True):
+    """The mode and recent denials of SELinux or AppArmor on one host."""
+
     system: Annotated[str, "selinux or apparmor."]
     mode: Annotated[str | None, "enforcing, permissive or disabled (SELinux); enabled or disabled (AppArmor)."] = None
     refused: Annotated[list[str] | None, "Enforced denials: program, action, object."] = None
     noted: Annotated[list[str] | None, "Denials that were logged but not enforced."] = None
-    programs: Annotated[list[str], "Whose programs were refused something: agent, bgp, vm, zookeeper, cassandra, api."]
+    programs: Annotated[list[str], "The services that had an action denied: agent, bgp, vm, zookeeper, cassandra, api."]
     log_read: Annotated[bool, "The log was read, or a denial was found anyway."]
 
 
@@ -34,7 +36,7 @@ _RECENT_S = 3600
 # AppArmor profiles and SELinux types of VMs.
 _VM_LABELS = ("libvirt-", "svirt", "virt_")
 _NETWORK_OBJECT = re.compile(r"\btun|\btap|\bnet\b|netif|net_(?:admin|raw|bind)|(?:tcp|udp|rawip|packet|netlink\w*)_socket|\binet")
-# Those of containers, whose denials don't affect the host's services.
+# Profiles and types of containers, whose denials don't affect the host's services.
 _CONTAINER_LABELS = re.compile(
     r"docker-default|containers-default|cri-containerd|crio-default|lxc-|lxd-|snap\.|container\w*_t$|spc_t$|svirt_lxc_net_t$"
 )
@@ -42,12 +44,16 @@ _CONTAINER_LABELS = re.compile(
 
 @fleet_fact("access_control")
 def build_access_control(fleet: Fleet) -> Built[Iterable[SecurityDenials]]:
-    """SELinux and AppArmor denials for the cloud's services in the last hour, per host."""
-    refusals = [_refusals(host, system) for host in fleet.hosts for system in _SYSTEMS]
-    return refusals, about(evidence=["underlay.security", "underlay.kernel_log"])
+    """List each host's SELinux and AppArmor denials for the cloud's services in the last hour."""
+    entries = [_summarise_denials(host, system) for host in fleet.hosts for system in _SYSTEMS]
+    return entries, about(evidence=["underlay.security", "underlay.kernel_log"])
 
 
-def _refusals(host: Host, system: System) -> SecurityDenials:
+def _summarise_denials(host: Host, system: System) -> SecurityDenials:
+    """Summarise a host's recent SELinux or AppArmor denials, separating enforced ones from those that were only logged.
+
+    If the evidence is incomplete, an empty list of denials becomes None (unknown).
+    """
     security = host.facts["security"]
     if security is None:
         return SecurityDenials(host=host.name, system=system, programs=[], log_read=False, reason=host.why("security"))
@@ -79,6 +85,7 @@ def _refusals(host: Host, system: System) -> SecurityDenials:
 
 
 def _mode(security: Security, system: System) -> str | None:
+    """Return SELinux's mode, or "enabled" or "disabled" for AppArmor; None if it is unknown."""
     if system == "selinux":
         selinux = security["selinux"]
         return selinux["mode"] if selinux else None
@@ -89,7 +96,10 @@ def _mode(security: Security, system: System) -> str | None:
 
 
 def _is_relevant(denial: Denial, system: System, host: Host) -> bool:
-    """Whether a denial is recent, comes from this system, and affects one of the cloud's services."""
+    """Return whether a denial is recent, comes from this security system, and affects one of the cloud's services.
+
+    A denial that only affects a VM counts if it concerns networking, or if a VM on the host has lost its tap.
+    """
     is_recent = denial["age_s"] is not None and denial["age_s"] <= _RECENT_S
     if not is_recent or denial["system"] != system:
         return False
@@ -101,23 +111,28 @@ def _is_relevant(denial: Denial, system: System, host: Host) -> bool:
 
 
 def _is_about_network(denial: Denial) -> bool:
+    """Return whether a denial concerns a network resource, such as a tap device, a socket or a network capability."""
     return any(_NETWORK_OBJECT.search(text or "") for text in (denial["object"], denial["object_class"], denial["action"]))
 
 
 def _has_detached_tap(host: Host) -> bool:
-    """Whether a tap is up without a VM behind it, and that VM was not simply stopped."""
+    """Return whether the host has a tap that is up but has no carrier, and whose VM is not known to be stopped or suspended."""
     detached = (name for name, tap in host.taps.items() if tap["admin_up"] and tap["carrier"] is False)
     return any(condition_behind(host, name) not in ("stopped", "suspended") for name in detached)
 
 
 def _was_enforced(denial: Denial, system_is_enforcing: bool) -> bool:
+    """Return whether a denial blocked the action, going by the system's mode if the log entry does not specify it."""
     if denial["enforced"] is None:
         return system_is_enforcing
     return denial["enforced"]
 
 
 def _affected_programs(denial: Denial, host: Host) -> list[str]:
-    """The cloud services affected by a denial; empty if none."""
+    """Return the cloud services, such as "agent", "bgp" or "vm", to which the denied process may belong.
+
+    Processes in containers belong to none. On a gateway, `ip` counts as BGP, because the agent uses it to set up the BGP namespaces.
+    """
     process_name = denial["command"] or ""
     labels = (denial["subject"] or "").split(":")
     if any(map(_CONTAINER_LABELS.match, labels)):
@@ -131,6 +146,6 @@ def _affected_programs(denial: Denial, host: Host) -> list[str]:
 
 
 def _describe(denial: Denial) -> str:
-    """A denial as "program action object"."""
+    """Format a denial as "program action object", leaving out unknown parts."""
     parts = (denial["command"], denial["action"], denial["object"])
     return " ".join(filter(None, parts))

@@ -22,6 +22,8 @@ from .routing import egress
 
 
 class ServerPath(PairEntry, kw_only=True):
+    """The result of pinging a ZooKeeper, Cassandra or API server from one of its clients."""
+
     address: Annotated[str, "Address of the server."]
     ping: ServerPing | None = None
     lost: Annotated[int | None, "Packets without a reply (count)."] = None
@@ -37,14 +39,20 @@ _USUAL_MTU = 1500
 _COMMAND_ID = "underlay.ping_servers"
 
 
-# --- who pings whom
+# --- planning the pings
 
 
 def plan(fleet: Fleet, round_two: Mapping[str, RoundTwo], api_addresses: Sequence[str]) -> dict[str, RoundTwo]:
-    """Probe parameters by host. Each server is pinged by a few hosts, spread evenly over its clients.
+    """Choose which hosts ping which servers in the second collection round.
 
-    round_two       by host its other parameters, which name the servers that it uses
-    api_addresses   addresses of the API servers, to which agent hosts send packets, too
+    Each server is pinged by a few hosts, spread evenly over its clients.
+
+    Args:
+        round_two: Each host's other parameters for that round, which name the servers that it uses.
+        api_addresses: The addresses of the API servers, which agent hosts also ping.
+
+    Returns:
+        The parameters `server_addresses` and `server_payload` (in bytes) for each chosen host, by name.
     """
     clients_by_server: dict[str, list[str]] = {}
     for host in fleet.hosts:
@@ -52,8 +60,8 @@ def plan(fleet: Fleet, round_two: Mapping[str, RoundTwo], api_addresses: Sequenc
             clients_by_server.setdefault(address, []).append(host.name)
     servers_by_client: dict[str, list[str]] = {}
     # Start with a different client for each server, to spread the load.
-    for start, address in enumerate(sorted(clients_by_server)):
-        for client in _sample(clients_by_server[address], start):
+    for offset, address in enumerate(sorted(clients_by_server)):
+        for client in _sample_clients(clients_by_server[address], offset):
             addresses = servers_by_client.setdefault(client, [])
             if len(addresses) < _SERVERS_PER_CLIENT:
                 addresses.append(address)
@@ -63,15 +71,18 @@ def plan(fleet: Fleet, round_two: Mapping[str, RoundTwo], api_addresses: Sequenc
     }
 
 
-def _sample(clients: list[str], start: int) -> list[str]:
-    """A few clients at equal distances."""
+def _sample_clients(clients: list[str], offset: int) -> list[str]:
+    """Pick up to CLIENTS_PER_SERVER evenly spaced clients from a non-empty list, starting at `offset` and wrapping around."""
     count = min(CLIENTS_PER_SERVER, len(clients))
     step = len(clients) // count
-    return [clients[(start + number * step) % len(clients)] for number in range(count)]
+    return [clients[(offset + number * step) % len(clients)] for number in range(count)]
 
 
 def _used_servers(fleet: Fleet, host: Host, parameters: RoundTwo, api_addresses: Sequence[str]) -> list[str]:
-    """The addresses of the servers in a host's configuration that are not the host itself."""
+    """Return the distinct addresses of the ZooKeeper, Cassandra and API servers that a host uses, other than itself.
+
+    `parameters` are the host's parameters for the second collection round, which list its configured servers.
+    """
     configured = [
         *parameters.get("zookeeper_servers", ()),
         *parameters.get("cassandra_servers", ()),
@@ -86,7 +97,10 @@ def _used_servers(fleet: Fleet, host: Host, parameters: RoundTwo, api_addresses:
 
 
 def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
-    """The ping payload that fills the smallest MTU of the client and its servers."""
+    """Return the ping payload size that fills the smallest MTU of the client and the servers at these addresses.
+
+    The MTU is clamped to between 576 and 1500 bytes.
+    """
     mtus = [_USUAL_MTU]
     for name in (client, *map(fleet.named, addresses)):
         if name in fleet.by_name:
@@ -95,7 +109,7 @@ def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
 
 
 def _mtus(host: Host) -> Iterator[int]:
-    """MTUs of the interfaces that have IPv4 addresses."""
+    """Yield the MTUs of the host's interfaces that have an IPv4 address, except lo."""
     for assigned in host.addresses:
         if assigned["family"] != "inet" or assigned["link"] == "lo":
             continue
@@ -109,8 +123,9 @@ def _mtus(host: Host) -> Iterator[int]:
 
 @fleet_fact("server_paths")
 def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built[Iterable[ServerPath] | None]:
-    """Packets from hosts to the servers of ZooKeeper, Cassandra and the API that they use, from a few hosts to each server; null without a
-    second round.
+    """List the results of pinging each ZooKeeper, Cassandra and API server from a few of the hosts that use it.
+
+    Null without a second round.
     """
     if not any(host.facts["server_pings"] for host in fleet.hosts):
         return None, about("not_applicable", NO_SECOND_ROUND, [_COMMAND_ID])
@@ -124,6 +139,7 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built
 
 
 def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
+    """Build the entry for a host's pings to one server, with the packet loss and whether the server's firewall explains it."""
     address = ping["peer"] or ""
     path = ServerPath(host=host.name, peer=fleet.named(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"])
     sent = ping["sent"]
@@ -144,8 +160,9 @@ def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
 def build_tunnel_pairs(
     fleet: Fleet, pinged_pairs: Iterable[TunnelPair] | None, server_paths: Iterable[ServerPath] | None, traffic: Traffic
 ) -> Built[Iterable[TunnelPair] | None]:
-    """Probes from one tunnel address to another; null when no second round was made: pairs that were planned (sampled in large fleets) or
-    made.
+    """List the pings between tunnel addresses that were planned or sent.
+
+    Large fleets use a sample of the pairs. Null without a second round.
     """
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if pinged_pairs is None:
@@ -155,10 +172,13 @@ def build_tunnel_pairs(
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
-    """Add evidence from other traffic to the tunnel pairs whose pings went unanswered."""
-    is_filtered = _ping_filter(fleet, pairs, paths, traffic)
+    """Yield all tunnel pairs, adding evidence from other traffic to those that lost every ping.
+
+    Such a pair records whether its pings are filtered (`filtered`), and whether its tunnel packets arrive anyway (`measured`).
+    """
+    is_filtered = _build_ping_filter_test(fleet, pairs, paths, traffic)
     for pair in pairs:
-        # A filter would have dropped the same ping again.
+        # If a repeated ping was answered, no filter is to blame: it would have dropped that ping too.
         if pair.received != 0 or pair.answered_again:
             yield pair
             continue
@@ -166,33 +186,35 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
         yield replace(pair, filtered=filtered, measured=traffic.tunnelled(pair.host, pair.peer))
 
 
-def _ping_filter(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Callable[[TunnelPair], bool]:
-    """A test of whether the network between two hosts drops pings.
+def _build_ping_filter_test(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Callable[[TunnelPair], bool]:
+    """Return a function that tests whether the network between the two hosts of a tunnel pair filters pings.
 
-    Pings count as filtered between two networks if no server across them answers any, but one accepts connections. If no host answers
-    any ping at all while servers accept connections, that holds for every pair.
+    Pings count as filtered between two subnets if no ping between them was answered, although a server responds to TCP connections across
+    them. If servers respond to TCP but no ping at all was answered, pings count as filtered for every pair.
     """
-    networks = ip.Networks({ip.subnet(own.address, own.prefix_length) for host in fleet.hosts for own in host.sources})
+    networks = ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.sources})
 
-    def ends(probe: TunnelPair | ServerPath) -> frozenset[str]:
-        """The networks of both ends; fewer than two if they are equal or unknown."""
+    def subnets_of(probe: TunnelPair | ServerPath) -> frozenset[str]:
+        """Return the subnets of a ping's source and destination; fewer than two if they are the same or unknown."""
         if isinstance(probe, TunnelPair):
             addresses = probe.from_address, probe.to_address
         else:
             addresses = egress(fleet.by_name[probe.host], probe.address).source, probe.address
         return frozenset(map(networks.of, addresses)) - {""}
 
-    tcp_only = {ends(path) for path in paths if _answers_only_tcp(path, traffic)}
+    tcp_only = {subnets_of(path) for path in paths if _answers_only_tcp(path, traffic)}
     if not tcp_only:
         return lambda _pair: False
-    answered = {ends(path) for path in paths if path.ping and path.ping["received"]}
-    answered |= {ends(pair) for pair in pairs if pair.received}
-    filtered = {between for between in tcp_only - answered if len(between) == 2}
-    return lambda pair: not answered or ends(pair) in filtered
+    answered = {subnets_of(path) for path in paths if path.ping and path.ping["received"]}
+    answered |= {subnets_of(pair) for pair in pairs if pair.received}
+    if not answered:
+        return lambda _pair: True
+    filtered = {network_pair for network_pair in tcp_only - answered if len(network_pair) == 2}
+    return lambda pair: subnets_of(pair) in filtered
 
 
 def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
-    """Whether a server answers connections but no ping, although its own firewall lets pings in."""
+    """Return whether a server responds to connections but not to pings, although its own firewall lets pings in."""
     if path.ping is None or path.ping["received"] != 0 or path.filtered != "none":
         return False
     return traffic.reached(path.host, path.address).outcome is not None

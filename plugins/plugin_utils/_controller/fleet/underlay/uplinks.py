@@ -17,6 +17,8 @@ from ..majority import most_common
 
 
 class Uplink(HostEntry, kw_only=True):
+    """An interface that connects a gateway to the outside."""
+
     name: Annotated[str | None, "Name of the interface."] = None
     mtu: Annotated[int | None, "Its MTU, in bytes."] = None
     common_mtu: Annotated[int | None, "The most frequent MTU of the gateways' uplinks, in bytes."] = None
@@ -24,13 +26,19 @@ class Uplink(HostEntry, kw_only=True):
     merging_links: Annotated[list[str] | None, "The uplink and its lower interfaces, where LRO is enabled."] = None
 
 
-# Taps, the agent's tunnel and internal ports, and the ends of BGP namespaces.
-_NO_UPLINKS = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
+# Taps, the agent's tunnel and internal ports, and the links to BGP namespaces.
+_NON_UPLINK_PREFIXES = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
 
 
 @intermediate("uplink_names")
 def names_by_host(fleet: Fleet, purposes: Purposes) -> dict[str, list[str]]:
-    """The bound interfaces that connect the cloud to the outside."""
+    """Return the names of each host's uplinks: the bound interfaces that connect the cloud to the outside.
+
+    If NSDB's port bindings were not read, the uplinks are inferred from each host's datapath.
+
+    Args:
+        purposes: The purpose of each port binding, such as "uplink".
+    """
     if not fleet.topology.bindings.was_read:
         return {host.name: _datapath_uplinks(host) for host in fleet.hosts}
     names: dict[str, list[str]] = {}
@@ -41,14 +49,17 @@ def names_by_host(fleet: Fleet, purposes: Purposes) -> dict[str, list[str]]:
 
 
 def _datapath_uplinks(host: Host) -> list[str]:
-    """Uplinks according to the datapath, for when NSDB is unavailable: ports that are neither taps nor MidoNet's own."""
-    candidates = [name for name in host.port_names or () if not name.startswith(_NO_UPLINKS)]
+    """Infer a host's uplinks without NSDB: the datapath ports that lead off the host and are neither taps nor MidoNet's own."""
+    candidates = [name for name in host.port_names or () if not name.startswith(_NON_UPLINK_PREFIXES)]
     return sorted(name for name in candidates if host.link(name) and leads_off_host(host, name))
 
 
 @fleet_fact("uplinks")
 def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[Iterable[Uplink]]:
-    """The bound interfaces by which each gateway reaches the outside; a null entry for a gateway whose uplinks are unknown."""
+    """List the bound interfaces through which each gateway reaches the outside.
+
+    A gateway whose uplinks are unknown has one entry with null values.
+    """
     uplinks: list[Uplink] = []
     for gateway in fleet.in_group("gateway"):
         uplinks += _uplinks_of(fleet, gateway, uplink_names.get(gateway.name, []))
@@ -62,17 +73,20 @@ def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[
 
 
 def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
-    """A gateway's uplinks, or a null entry if they are unknown."""
+    """Yield an entry for each of a gateway's uplinks, or one with only a reason if neither NSDB nor the datapath was read."""
     for name in sorted(set(names)):
         # An interface that does not exist is a different fault.
         if not gateway.lacks_link(name):
-            yield _uplink(gateway, name)
+            yield _build_uplink(gateway, name)
     if not fleet.topology.bindings.was_read and gateway.port_names is None:
         yield Uplink(host=gateway.name, reason=f"{fleet.topology.origin.reason}; {gateway.why('datapath')}")
 
 
-def _uplink(gateway: Host, name: str) -> Uplink:
-    """An entry that is not yet compared with the other gateways."""
+def _build_uplink(gateway: Host, name: str) -> Uplink:
+    """Build an uplink's entry, with its MTU and the interfaces at or below it that have LRO enabled (`merging_links`).
+
+    The caller adds the comparison with other gateways.
+    """
     link = gateway.link(name)
     if link is None:
         return Uplink(host=gateway.name, name=name, reason=gateway.why("links"))
@@ -87,7 +101,7 @@ def _uplink(gateway: Host, name: str) -> Uplink:
 
 
 def _with_lower_links(host: Host, name: str) -> set[str]:
-    """A link and its lower devices: a VLAN's parent or a bond's members."""
+    """Return the names of an interface and of all devices below it, such as a VLAN's parent and a bond's members."""
     links = host.links or {}
     names = {name}
     pending = [name]
