@@ -20,6 +20,8 @@ from ..majority import most_common
 
 
 class EnsembleServer(HostEntry, kw_only=True):
+    """A ZooKeeper server's ID and server list, compared with those of the other servers."""
+
     my_id: Annotated[int | None, "Number in its file myid."] = None
     my_id_listed: Annotated[bool | None, "Whether its own server list has that number."] = None
     listed: Annotated[list[str] | None, "Numbers in its server list."] = None
@@ -48,26 +50,33 @@ _ServerList = tuple[_ServerLine, ...]
 
 @fleet_fact("ensemble_servers")
 def build_ensemble_servers(fleet: Fleet) -> Built[list[EnsembleServer]]:
-    """The configuration of each ZooKeeper server."""
+    """List each ZooKeeper server's ID and server list, compared with those of the other servers."""
     servers = fleet.in_group("zookeeper")
-    common = _common_server_list(fleet, servers)
+    majority_list = _common_server_list(fleet, servers)
     id_counts = Counter(host.zookeeper_config["my_id"] for host in servers)
-    entries = [_ensemble_server(fleet, host, common, id_counts) for host in servers]
+    entries = [_ensemble_server(fleet, host, majority_list, id_counts) for host in servers]
     return entries, about(evidence=["zookeeper.config", "underlay.names"])
 
 
 def configured_servers(host: Host) -> list[Server]:
-    """The server.N lines of a host's zoo.cfg; empty if it was not read."""
+    """Return the server.N lines of a host's zoo.cfg, or an empty list if the file was not read."""
     return host.zookeeper_config["servers"] or []
 
 
 def own_line(host: Host) -> Server | None:
-    """The server line with the number in the host's myid file."""
-    return next((server for server in configured_servers(host) if server["id"] == host.zookeeper_config["my_id"]), None)
+    """Return the server.N line of the host's zoo.cfg whose N is in its myid file, or None if there is no such line."""
+    for server in configured_servers(host):
+        if server["id"] == host.zookeeper_config["my_id"]:
+            return server
+    return None
 
 
 def is_observer(fleet: Fleet, host: Host) -> bool:
-    """Tell whether a server has no vote. Without a mode, go by the list that most servers have, or else by its own line."""
+    """Return whether a ZooKeeper server is an observer, which has no vote.
+
+    The server's reported mode decides if it has joined the ensemble. Otherwise the server list that most servers have decides, and failing
+    that, the server's line in its own zoo.cfg.
+    """
     if host.zookeeper["mode"] in ("leader", "follower", "observer"):
         return host.zookeeper["mode"] == "observer"
     for line in _common_server_list(fleet, fleet.in_group("zookeeper")) or ():
@@ -78,10 +87,10 @@ def is_observer(fleet: Fleet, host: Host) -> bool:
 
 
 def count_voters(fleet: Fleet, servers: list[Host]) -> int:
-    """How many servers vote: by the configuration that most have, or by the inventory when none was read."""
-    common = _common_server_list(fleet, servers)
-    if common:
-        return _count_voting_lines(common)
+    """Count the voters in the server list that most servers have, or count `servers` if that list is unknown or empty."""
+    majority_list = _common_server_list(fleet, servers)
+    if majority_list:
+        return _count_voting_lines(majority_list)
     return len(servers)
 
 
@@ -90,7 +99,7 @@ def _count_voting_lines(lines: _ServerList) -> int:
 
 
 def _server_list(fleet: Fleet, host: Host) -> _ServerList | None:
-    """A host's server lines in a form that can be compared; None if they were not read."""
+    """Return a host's server.N lines, normalised and sorted for comparison, or None if its zoo.cfg was not read."""
     servers = host.zookeeper_config["servers"]
     if servers is None:
         return None
@@ -98,6 +107,7 @@ def _server_list(fleet: Fleet, host: Host) -> _ServerList | None:
 
 
 def _server_line(fleet: Fleet, host: Host, server: Server) -> _ServerLine:
+    """Normalise a server.N line of the host's zoo.cfg, replacing its name or address by the inventory name where possible."""
     return _ServerLine(
         id=str(server["id"]),
         host=fleet.whose(server["host"], host.name) or server["host"],
@@ -108,19 +118,26 @@ def _server_line(fleet: Fleet, host: Host, server: Server) -> _ServerLine:
 
 
 def _common_server_list(fleet: Fleet, servers: list[Host]) -> _ServerList | None:
+    """Return the list of server.N lines that most of the servers have, or None if no zoo.cfg was read."""
     server_lists = (_server_list(fleet, host) for host in servers)
     return most_common(lines for lines in server_lists if lines is not None)
 
 
-def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_counts: Counter[int | None]) -> EnsembleServer:
+def _ensemble_server(fleet: Fleet, host: Host, majority_list: _ServerList | None, id_counts: Counter[int | None]) -> EnsembleServer:
+    """Build a ZooKeeper server's entry by comparing its ID and server list with those of the other servers.
+
+    Args:
+        majority_list: The server list that most servers have, or None if none was read.
+        id_counts: How many servers have each ID in their myid file.
+    """
     my_id = host.zookeeper_config["my_id"]
     lines = _server_list(fleet, host)
     entry = EnsembleServer(
         host=host.name,
         my_id=my_id,
-        listed=_ids(lines),
-        same_list=_is_same_list(fleet, lines, common),
-        common_ids=_ids(common),
+        listed=_server_ids(lines),
+        same_list=_is_same_list(fleet, lines, majority_list),
+        common_ids=_server_ids(majority_list),
         loopback=_own_loopback_address(host),
     )
     if my_id is not None:
@@ -140,49 +157,59 @@ def _ensemble_server(fleet: Fleet, host: Host, common: _ServerList | None, id_co
 
 
 def _own_loopback_address(host: Host) -> str:
-    """The loopback address on which the server takes votes, because its own name resolves to it. Empty if it does not."""
+    """Return the loopback address to which a ZooKeeper server's own name resolves, or "" if it does not or that is harmless.
+
+    ZooKeeper listens for votes on the address of its own server.N line, so its peers cannot reach it on loopback.
+    """
     server = own_line(host)
-    if server is None or _listens_for_others(host):
+    if server is None or _is_loopback_harmless(host):
         return ""
     for lookup in host.facts["names"] or ():
-        is_own_line = lookup["name"].partition(".")[0] == server["host"].partition(".")[0]
-        if is_own_line and lookup["addresses"] and ip.is_loopback(lookup["addresses"][0]):
+        is_own_name = ip.short_name(lookup["name"]) == ip.short_name(server["host"])
+        if is_own_name and lookup["addresses"] and ip.is_loopback(lookup["addresses"][0]):
             return lookup["addresses"][0]
     return ""
 
 
-def _listens_for_others(host: Host) -> bool:
-    """Whether a name that resolves to loopback is harmless: the server is alone, or has joined anyway (quorumListenOnAllIPs)."""
+def _is_loopback_harmless(host: Host) -> bool:
+    """Return whether a ZooKeeper server works even if its own name resolves to loopback.
+
+    It does if it has no peers, or if it has joined the ensemble anyway, as with quorumListenOnAllIPs.
+    """
     return len(configured_servers(host)) < 2 or host.zookeeper["mode"] in ("leader", "follower", "observer")
 
 
-def _ids(lines: _ServerList | None) -> list[str] | None:
+def _server_ids(lines: _ServerList | None) -> list[str] | None:
     if lines is None:
         return None
     return [line.id for line in lines]
 
 
 def _is_listed_under_own_id(fleet: Fleet, host: Host) -> bool:
-    """Whether the server's own list gives the ID in its myid file to this host."""
+    """Return whether the host's zoo.cfg assigns the ID in its myid file to this host."""
     server = own_line(host)
     return server is not None and fleet.whose(server["host"], host.name) == host.name
 
 
-def _is_same_list(fleet: Fleet, lines: _ServerList | None, common: _ServerList | None) -> bool | None:
-    """Whether two lists name the same servers; None if they differ only in unresolved names."""
-    if lines is None or common is None:
+def _is_same_list(fleet: Fleet, lines: _ServerList | None, majority_list: _ServerList | None) -> bool | None:
+    """Return whether two sorted server lists name the same servers.
+
+    The result is None if a list is unknown, or if they only differ in unresolved names, which may refer to the same host.
+    """
+    if lines is None or majority_list is None:
         return None
-    if lines == common:
+    if lines == majority_list:
         return True
-    if len(lines) != len(common):
+    if len(lines) != len(majority_list):
         return False
-    for line, common_line in zip(lines, common, strict=True):
-        if line != common_line and not _differ_only_in_unresolved_name(fleet, line, common_line):
+    for line, majority_line in zip(lines, majority_list, strict=True):
+        if line != majority_line and not _differ_only_in_unresolved_name(fleet, line, majority_line):
             return False
     return None
 
 
 def _differ_only_in_unresolved_name(fleet: Fleet, line: _ServerLine, other: _ServerLine) -> bool:
+    """Return whether two server.N lines are equal apart from their hosts, at least one of which could not be resolved."""
     if replace(line, host=other.host) != other:
         return False
     return None in (fleet.whose(line.host), fleet.whose(other.host))

@@ -20,6 +20,8 @@ from .config import configured_servers, count_voters, is_observer
 
 
 class Ensemble(Struct, kw_only=True):
+    """The quorum and leadership of the ZooKeeper ensemble."""
+
     voters: Annotated[int, "Servers that vote, by the configuration that most have."]
     quorum_needed: Annotated[int, "Voters that must serve."]
     serving: Annotated[list[str] | None, "Voting servers that serve."] = None
@@ -42,6 +44,8 @@ class Ensemble(Struct, kw_only=True):
 
 
 class EnsembleState(HostEntry, kw_only=True):
+    """One ZooKeeper server's role and state in the ensemble."""
+
     mode: Annotated[Mode | None, "Its role in the ensemble."] = None
     serving: Annotated[bool | None, "Whether it serves: a member of a quorum, or alone."] = None
     read_only: Annotated[bool | None, "Whether it serves read-only clients only."] = None
@@ -49,11 +53,15 @@ class EnsembleState(HostEntry, kw_only=True):
 
 
 class Access(HostEntry, kw_only=True):
+    """The effect of a ZooKeeper server's authentication settings on MidoNet's clients."""
+
     refuses_clients: Annotated[bool | None, "It requires authentication, and no client has a session on any server that does."] = None
-    all_refuse: Annotated[bool, "The same holds for every server."]
+    all_refuse: Annotated[bool, "Every server refuses clients in this way."]
 
 
 class Voter(HostEntry, kw_only=True):
+    """A voting ZooKeeper server, with the other voters' attempts to reach its election port."""
+
     running: Annotated[bool | None, "Whether the server runs."] = None
     witnesses: Annotated[
         int | None, "Other voters that tried to connect and reach at least one voter (count); null when there is none."
@@ -71,46 +79,46 @@ _NOT_ATTEMPTED = ("no_tool", "unresolved", None)  # results that say nothing abo
 
 @fleet_fact("ensemble_states")
 def build_ensemble_states(fleet: Fleet) -> Built[list[EnsembleState]]:
-    """Each ZooKeeper server's state, corrected by evidence from the other servers."""
+    """List each ZooKeeper server's state, corrected by evidence from the other servers."""
     servers = fleet.in_group("zookeeper")
-    return _states(fleet, servers, count_voters(fleet, servers)), about(evidence=_STATUS_COMMAND_IDS)
+    return _corrected_states(fleet, servers, count_voters(fleet, servers)), about(evidence=_STATUS_COMMAND_IDS)
 
 
 @fleet_fact("ensemble")
 def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[Ensemble | None]:
-    """The ZooKeeper ensemble; null when the run has no server."""
+    """Summarise the quorum and leadership of the ZooKeeper ensemble; null if the run has no ZooKeeper server."""
     servers = fleet.in_group("zookeeper")
     if not servers:
         return None, about("not_applicable", NO_SERVER)
     command_ids = ("zookeeper.config", *_STATUS_COMMAND_IDS)
-    source = about(shared=[{"host": host.name, "item": command_id} for host in servers for command_id in command_ids])
-    return _ensemble(fleet, ensemble_states, max(count_voters(fleet, servers), 1)), source
+    provenance = about(shared=[{"host": host.name, "item": command_id} for host in servers for command_id in command_ids])
+    return _summarise_ensemble(fleet, ensemble_states, max(count_voters(fleet, servers), 1)), provenance
 
 
 @fleet_fact("zookeeper_voters")
 def build_zookeeper_voters(fleet: Fleet) -> Built[list[Voter] | None]:
-    """Voters of the ZooKeeper ensemble, and who reaches them for elections; null without a second round."""
+    """List the ensemble's voters, and whether the other voters can reach their election ports; null without a second round."""
     servers = fleet.in_group("zookeeper")
     witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
     if not witnesses:
         return None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,))
     results = _election_port_results(fleet, witnesses)
-    voters = [_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
+    voters = [_build_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
     return voters, about(evidence=["agent.processes"], shared=[{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
 
 
 @fleet_fact("zookeeper_access")
 def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
-    """Whether each ZooKeeper server that serves also lets MidoNet's clients in."""
+    """List the ZooKeeper servers that may be serving, and whether they lock MidoNet's clients out by requiring authentication."""
     servers = [host for host in fleet.in_group("zookeeper") if host.zookeeper["serving"] is not False]
-    strict = [host for host in servers if host.zookeeper["requires_authentication"]]
-    # Clients have the same credentials for all servers, and may all have chosen another one.
-    are_refused = _have_no_sessions(fleet, strict) if strict else False
+    authenticating = [host for host in servers if host.zookeeper["requires_authentication"]]
+    # Clients use the same credentials everywhere, so a session on any of these servers shows that authentication works.
+    are_refused = _have_no_sessions(fleet, authenticating) if authenticating else False
     entries = [
         Access(
             host=host.name,
-            refuses_clients=host.zookeeper["requires_authentication"] and are_refused,
-            all_refuse=bool(are_refused) and len(strict) == len(servers),
+            refuses_clients=host.zookeeper["requires_authentication"] and are_refused,  # None if unknown
+            all_refuse=bool(are_refused) and len(authenticating) == len(servers),
             reason=None if host.zookeeper["config"] else host.why("zookeeper"),
         )
         for host in servers
@@ -119,11 +127,14 @@ def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
 
 
 def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
-    """Whether none of these servers has a client, going by their own lists, or else by the clients' sockets; None if unknown."""
-    listings = [host.zookeeper["clients"] for host in servers]
-    if any(listings):
+    """Return whether none of these ZooKeeper servers has a client, or None if that is unknown.
+
+    The servers' own client lists decide. If a list is missing, the sockets on the client hosts are used instead.
+    """
+    client_lists = [host.zookeeper["clients"] for host in servers]
+    if any(client_lists):
         return False
-    if None not in listings:
+    if None not in client_lists:
         return True
     if all(host.nsdb["sessions"] is None for host in fleet.hosts):
         return None
@@ -133,57 +144,70 @@ def _have_no_sessions(fleet: Fleet, servers: list[Host]) -> bool | None:
 # --- the state of each server
 
 
-def _states(fleet: Fleet, servers: list[Host], voters: int) -> list[EnsembleState]:
-    """Each server's state in the ensemble: its own report, corrected by evidence from the other servers."""
+def _corrected_states(fleet: Fleet, servers: list[Host], voter_count: int) -> list[EnsembleState]:
+    """Return each ZooKeeper server's state, inferring it from the other servers where its own report is misleading or missing.
+
+    This concerns a leader that accepts no clients, and servers that cannot be queried because they only accept TLS.
+    """
     states = [_reported_state(fleet, host) for host in servers]
-    leader = _leader_without_clients(fleet, states, voters)
+    leader = _leader_without_clients(fleet, states, voter_count)
     if leader:
         leader.mode = "leader"
         leader.serving = True
         leader.read_only = False
-    for follower in _followers_behind_tls(fleet, states, voters):
+    for follower in _followers_behind_tls(fleet, states, voter_count):
         follower.mode = "follower"
         follower.serving = True
         follower.read_only = False
     return states
 
 
-def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voters: int) -> list[EnsembleState]:
-    """The TLS-only voters, which cannot be queried, if the leader reports all its followers as in sync; else none."""
+def _followers_behind_tls(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> list[EnsembleState]:
+    """Return the states of the TLS-only voters that can be assumed to follow the leader.
+
+    Such servers cannot be queried. They are only returned if the leader reports that all other voters are in sync with it.
+    """
     hosts = [fleet.by_name[state.host] for state in states]
-    if not any(host.zookeeper["followers_synced"] == voters - 1 for host in hosts):
+    if not any(host.zookeeper["followers_synced"] == voter_count - 1 for host in hosts):
         return []
     return [state for state, host in zip(states, hosts, strict=True) if host.zookeeper["tls_only"] and _is_voter(fleet, host)]
 
 
 def _reported_state(fleet: Fleet, host: Host) -> EnsembleState:
+    """Return a ZooKeeper server's state as the server itself reports it, with a reason if the report is incomplete."""
     zookeeper = host.zookeeper
+    is_incomplete = zookeeper["serving"] is None or bool(zookeeper["probe_failure"])
     return EnsembleState(
         host=host.name,
         observer=is_observer(fleet, host),
         mode=zookeeper["mode"],
         serving=zookeeper["serving"],
         read_only=zookeeper["read_only"],
-        reason=host.why("zookeeper") if zookeeper["serving"] is None or zookeeper["probe_failure"] else None,
+        reason=host.why("zookeeper") if is_incomplete else None,
     )
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
+    """Return the inventory names of the NSDB servers to which any host has a socket open."""
     sessions = (session for host in fleet.hosts for session in host.nsdb["sessions"] or ())
     return {fleet.named(ip.host_of(session["server"])) for session in sessions}
 
 
-def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: int) -> EnsembleState | None:
-    """The leader if it takes no clients (leaderServes=no). It answers like a server without a quorum, but has followers."""
+def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> EnsembleState | None:
+    """Find, by elimination, a leader that does not report itself as the leader; return None if there is none.
+
+    With leaderServes=no, the leader responds like a server without a quorum, and a TLS-only leader cannot be queried at all. Either is
+    recognised because every other voter is a serving follower, so the states of all voters must be available.
+    """
     states = [state for state in states if not state.observer]
-    if voters < 2 or len(states) != voters:
+    if voter_count < 2 or len(states) != voter_count:
         return None
-    others = [state for state in states if state.mode != "follower" or not state.serving]
-    if len(others) != 1:
+    non_followers = [state for state in states if state.mode != "follower" or not state.serving]
+    if len(non_followers) != 1:
         return None
-    candidate = others[0]
+    candidate = non_followers[0]
     zookeeper = fleet.by_name[candidate.host].zookeeper
-    if zookeeper["tls_only"]:  # it could not be asked, but all the others follow somebody
+    if zookeeper["tls_only"]:  # it could not be queried, but all the other voters are following a leader
         return candidate
     is_alive = zookeeper["ruok"] == "imok" and zookeeper["running"] is not False
     return candidate if is_alive and candidate.serving is False else None
@@ -192,18 +216,23 @@ def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voters: i
 # --- the quorum
 
 
-def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensemble:
+def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> Ensemble:
+    """Work out the ensemble's quorum and leaders from the states of its servers.
+
+    `voter_count` comes from the configuration, and may include servers outside this run. Values that depend on those servers, or on servers
+    in an unknown state, are None, and `reason` explains why.
+    """
     modes = {state.host: state.mode for state in states}
-    serving, down, unknown = _voters_by_state(states, voters)
+    serving, down, unknown = _voters_by_state(states, voter_count)
     standalone = sorted(name for name, mode in modes.items() if mode == "standalone")
     leaders = [name for name, mode in modes.items() if _is_leader(mode, name in serving)]
-    # The leader may be one of the servers that did not answer or report their mode.
+    # The leader may be one of the servers that did not respond or report their mode.
     possible_leaders = unknown + [name for name in serving if modes[name] is None]
-    # Left out by --limit, or missing from the inventory.
-    absent_count = max(0, voters - len(serving) - len(down) - len(unknown))
-    quorum = voters // 2 + 1
+    # Voters that are excluded by --limit, or missing from the inventory.
+    absent_count = max(0, voter_count - len(serving) - len(down) - len(unknown))
+    quorum = voter_count // 2 + 1
     ensemble = Ensemble(
-        voters=voters,
+        voters=voter_count,
         quorum_needed=quorum,
         serving=serving,
         serving_count=len(serving),
@@ -222,8 +251,9 @@ def _ensemble(fleet: Fleet, states: list[EnsembleState], voters: int) -> Ensembl
     if len(leaders) == 1:
         ensemble.followers_synced = fleet.by_name[leaders[0]].zookeeper["followers_synced"]
     if absent_count:
-        ensemble.reason = f"this run does not include {absent_count} of the {voters} voters"
-        ensemble.has_quorum = _leader_confirms_all_voters(ensemble) or ensemble.has_quorum
+        ensemble.reason = f"this run does not include {absent_count} of the {voter_count} voters"
+        if _leader_confirms_all_voters(ensemble):
+            ensemble.has_quorum = True
     if possible_leaders:
         ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
     return ensemble
@@ -234,17 +264,18 @@ def _observers(states: list[EnsembleState]) -> list[str]:
 
 
 def _leader_confirms_all_voters(ensemble: Ensemble) -> bool:
+    """Return whether the leader reports all other voters as in sync, and no voter is known to be down."""
     synced = ensemble.followers_synced
     return synced is not None and synced >= ensemble.voters - 1 and not ensemble.down
 
 
-def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str], list[str], list[str]]:
-    """The voters that serve the ensemble, those that don't, and those whose state is unknown."""
+def _voters_by_state(states: list[EnsembleState], voter_count: int) -> tuple[list[str], list[str], list[str]]:
+    """Split the names of the voters into (serving the ensemble, not serving it, unknown)."""
     names: dict[bool | None, list[str]] = {True: [], False: [], None: []}
     for state in states:
         if state.observer:
             continue
-        if state.mode == "standalone" and voters > 1:
+        if state.mode == "standalone" and voter_count > 1:
             # A standalone server does not serve the ensemble's data.
             names[False].append(state.host)
         else:
@@ -253,6 +284,7 @@ def _voters_by_state(states: list[EnsembleState], voters: int) -> tuple[list[str
 
 
 def _is_leader(mode: str | None, is_serving: bool) -> bool:
+    """Return whether a server leads the ensemble; a standalone server counts as its own leader while it is serving."""
     if mode == "standalone":
         return is_serving
     # A leader that refused another command is still the leader. A separate check reports that it is not serving.
@@ -260,6 +292,7 @@ def _is_leader(mode: str | None, is_serving: bool) -> bool:
 
 
 def _has_quorum(quorum: int, serving: int, unknown: int) -> bool | None:
+    """Return whether at least `quorum` voters are serving, or None if that depends on the voters whose state is unknown."""
     if serving >= quorum:
         return True
     if serving + unknown < quorum:
@@ -271,7 +304,7 @@ def _has_quorum(quorum: int, serving: int, unknown: int) -> bool | None:
 
 
 def other_voters(fleet: Fleet, host: Host) -> list[Server]:
-    """The other voters in a server's list that have an election port."""
+    """Return the server.N lines of the host's zoo.cfg for the other voters that have an election port."""
     voters = []
     for server in configured_servers(host):
         takes_part_in_elections = server["election_port"] and not server["observer"]
@@ -281,7 +314,7 @@ def other_voters(fleet: Fleet, host: Host) -> list[Server]:
 
 
 def _is_own_line(fleet: Fleet, host: Host, server: Server) -> bool:
-    """Whether a line of the host's server list means the host itself."""
+    """Return whether a server.N line in the host's zoo.cfg refers to the host itself, by ID or by address."""
     if server["id"] == host.zookeeper_config["my_id"]:
         return True
     address = server["host"]
@@ -289,7 +322,7 @@ def _is_own_line(fleet: Fleet, host: Host, server: Server) -> bool:
 
 
 def election_address(server: Server) -> str:
-    """A voter's election endpoint, as address:port."""
+    """Format a voter's election endpoint as "10.0.0.1:3888" or "[fd00::1]:3888"."""
     address = server["host"]
     if ":" in address:
         address = f"[{address}]"
@@ -297,7 +330,10 @@ def election_address(server: Server) -> str:
 
 
 def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dict[str, str]]:
-    """Connection results by voter, then by witness."""
+    """Return the results of connecting to the election ports, as {voter: {witness: result}}.
+
+    A witness is a ZooKeeper server that tried to connect to the other voters. A result is "open", or a failure such as "timeout".
+    """
     results: dict[str, dict[str, str]] = {}
     for witness in witnesses:
         attempts = _attempts_by_voter(fleet, witness)
@@ -310,15 +346,21 @@ def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dic
 
 
 def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
+    """Return the results of one server's connections to the other voters' election ports, by the voter's inventory name.
+
+    Connections that could not be attempted, because a tool is missing or a name did not resolve, are left out.
+    """
     by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
     return {fleet.named(ip.host_of(server)): str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:
+    """Return whether a server takes part in elections: it is not an observer, and its zoo.cfg lists other voters."""
     return not is_observer(fleet, host) and bool(other_voters(fleet, host))
 
 
-def _voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
+def _build_voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
+    """Build a voter's entry from the results that other servers (the witnesses) got when connecting to its election port."""
     failures = {witness: result for witness, result in result_by_witness.items() if result != "open"}
     voter = Voter(host=host.name, running=host.zookeeper["running"], results=sorted(set(failures.values())))
     if result_by_witness:

@@ -21,6 +21,8 @@ from .ensemble import NO_SERVER
 
 
 class ZookeeperSessions(Struct, kw_only=True):
+    """The number of agents that can reach ZooKeeper, and how many of them lack a session."""
+
     clients: Annotated[int | None, "Agents that run and can connect to a server (count)."] = None
     without: Annotated[int | None, "Those of them that have no session (count)."] = None
     refusal: Annotated[str | None, "The servers that log refused sessions, and their message."] = None
@@ -29,13 +31,17 @@ class ZookeeperSessions(Struct, kw_only=True):
 
 
 class EnsembleClient(HostEntry, kw_only=True):
+    """An agent, and whether any ZooKeeper server lists it as a client."""
+
     running: Annotated[bool | None, "Whether the agent runs."] = None
     uptime_s: Annotated[int | None, "For how long, in seconds."] = None
     is_client: Annotated[bool | None, "Whether a server has a connection from one of the addresses of the host."] = None
 
 
 class ZookeeperLoad(HostEntry, kw_only=True):
-    peer: Annotated[str, "Inventory name of that client; empty when it is none of the inventory."]
+    """A ZooKeeper server's busiest client, compared with the server's connection limit per address."""
+
+    peer: Annotated[str, "Inventory name of the busiest client; empty if it is not in the inventory."]
     serving: Annotated[bool | None, "The server serves clients."] = None
     client: Annotated[str | None, "Address of the client with the most connections; null when none has any."] = None
     connections: Annotated[int | None, "Its connections (count)."] = None
@@ -45,42 +51,42 @@ class ZookeeperLoad(HostEntry, kw_only=True):
 
 
 _CLIENTS_COMMAND_ID = "zookeeper.cons"
-_SETTLED_S = 60  # by then, an agent that has started has a session
+_STARTUP_GRACE_S = 60  # an agent should have a session this long after it starts
 _RECENT_REFUSAL_S = 900
 _MAX_CITED_AGENTS = 50
 
 
 @fleet_fact("zookeeper_sessions")
 def build_zookeeper_sessions(fleet: Fleet) -> Built[ZookeeperSessions | None]:
-    """How many agents that reach ZooKeeper have a session; null when the run has no server."""
+    """Summarise how many of the agents that can reach ZooKeeper have a session; null without a server or a second round."""
     servers = fleet.in_group("zookeeper")
     if not servers:
         return None, about("not_applicable", NO_SERVER)
     if all(host.nsdb["zookeeper"] is None for host in fleet.agents):
         return None, about("not_applicable", NO_SECOND_ROUND)
-    source = about(shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents[:_MAX_CITED_AGENTS]])
-    return _sessions(fleet, servers), source
+    provenance = about(shared=[{"host": host.name, "item": "nsdb.sessions"} for host in fleet.agents[:_MAX_CITED_AGENTS]])
+    return _summarise_sessions(fleet, servers), provenance
 
 
 @fleet_fact("zookeeper_members")
 def build_zookeeper_members(fleet: Fleet) -> Built[list[EnsembleClient]]:
-    """Agents, and whether they are clients of the ensemble."""
+    """List the agents, and whether each is a client of the ZooKeeper ensemble."""
     servers = fleet.in_group("zookeeper")
     shared = [{"host": host.name, "item": _CLIENTS_COMMAND_ID} for host in servers]
-    connections = _connections(fleet, servers)
+    connections = _gather_connections(fleet, servers)
     clients = [_ensemble_client(host, connections) for host in fleet.agents] if servers else []
     return clients, about(evidence=["agent.processes", "underlay.ip_addr"], shared=shared)
 
 
 @fleet_fact("zookeeper_loads")
 def build_zookeeper_loads(fleet: Fleet) -> Built[list[ZookeeperLoad]]:
-    """Every ZooKeeper server, with the client that has the most connections to it."""
-    loads = [_load(fleet, host) for host in fleet.in_group("zookeeper")]
+    """List the ZooKeeper servers, each with the client that has the most connections to it."""
+    loads = [_connection_load(fleet, host) for host in fleet.in_group("zookeeper")]
     return loads, about(evidence=[_CLIENTS_COMMAND_ID, "zookeeper.conf", "zookeeper.log"])
 
 
-def _logged(host: Host, signature: str) -> Iterator[Signature]:
-    """The messages with this signature in a server's log."""
+def _log_messages(host: Host, signature: str) -> Iterator[Signature]:
+    """Yield the messages of one known kind, such as "zookeeper_session_refused", from a ZooKeeper server's log."""
     log = host.zookeeper["log"]
     if log is not None:
         yield from (message for message in log["signatures"] if message["signature"] == signature)
@@ -89,8 +95,12 @@ def _logged(host: Host, signature: str) -> Iterator[Signature]:
 # --- sessions that the agents report
 
 
-def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
-    """How many of the agents that run, and can connect to a server, have a session."""
+def _summarise_sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
+    """Count the agents that should have a ZooKeeper session, and those among them that have none.
+
+    The counts are None if none of these agents could report its sessions. If servers recently logged that they refused sessions, the result
+    quotes the first server's message and gives the remedy for it.
+    """
     counts = {host.name: host.nsdb["zookeeper_sessions"] for host in fleet.agents if _should_have_session(host)}
     known_counts = [count for count in counts.values() if count is not None]
     refusals = {host.name: message for host in servers if (message := _recent_refusal(host))}
@@ -108,15 +118,16 @@ def _sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
 
 
 def _should_have_session(host: Host) -> bool:
+    """Return whether the host's agent is running, has had time to start up, and can connect to a ZooKeeper server."""
     uptime_s = host.agent["uptime_s"] or 0
-    if not host.agent["running"] or uptime_s < _SETTLED_S:
+    if not host.agent["running"] or uptime_s < _STARTUP_GRACE_S:
         return False
     return any(attempt["result"] == "open" for attempt in host.nsdb["zookeeper"] or ())
 
 
 def _recent_refusal(host: Host) -> str:
-    """A server's message about recently refused sessions, or ""."""
-    for message in _logged(host, "zookeeper_session_refused"):
+    """Return a ZooKeeper server's log message about a refused session, if it is recent or undated, or else ""."""
+    for message in _log_messages(host, "zookeeper_session_refused"):
         if message["age_s"] is None or message["age_s"] < _RECENT_REFUSAL_S:
             return message["message"]
     return ""
@@ -126,14 +137,15 @@ def _recent_refusal(host: Host) -> str:
 
 
 class _Connections(Struct, frozen=True):
-    """The clients of all servers, and the gaps in that list."""
+    """The clients of all ZooKeeper servers, and the servers whose clients are unknown."""
 
     clients: set[str]  # addresses, and the names of servers that have a client on their own host
     unresponsive_servers: list[Host]
     servers_outside_inventory: list[str]
 
 
-def _connections(fleet: Fleet, servers: list[Host]) -> _Connections:
+def _gather_connections(fleet: Fleet, servers: list[Host]) -> _Connections:
+    """Merge the ZooKeeper servers' client lists, noting the servers that gave no complete list or are not in the inventory."""
     clients: set[str] = set()
     unresponsive = []
     outside_inventory: set[str] = set()
@@ -144,13 +156,13 @@ def _connections(fleet: Fleet, servers: list[Host]) -> _Connections:
             unresponsive.append(host)
             continue
         for address in addresses:
-            # A client on the server's own host may come by the loopback address.
+            # A client on the server's own host may connect from the loopback address.
             clients.add(host.name if ip.is_loopback(address) else address)
     return _Connections(clients, unresponsive, sorted(outside_inventory))
 
 
 def _client_addresses(host: Host) -> list[str] | None:
-    """The addresses of a server's clients; empty if it is not serving."""
+    """Return the addresses of a ZooKeeper server's clients: [] if it is not serving, or None if its list is missing or partial."""
     if host.zookeeper["serving"] is False:
         return []
     clients = host.zookeeper["clients"]
@@ -160,6 +172,10 @@ def _client_addresses(host: Host) -> list[str] | None:
 
 
 def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
+    """Build an agent's entry, recording whether any ZooKeeper server lists one of the host's addresses as a client.
+
+    If none does but the connection could have been missed, `is_client` is None and `reason` explains why.
+    """
     agent = host.agent
     entry = EnsembleClient(host=host.name, running=agent["running"], uptime_s=agent["uptime_s"], is_client=True)
     addresses = [assigned["address"] for assigned in host.addresses]
@@ -172,6 +188,7 @@ def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
 
 
 def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str | None:
+    """Explain why a host that is in no client list may still be connected to ZooKeeper, or return None if it cannot be."""
     if not host.lists_all("addresses"):
         return host.why("addresses")
     if connections.unresponsive_servers:
@@ -188,11 +205,11 @@ def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str 
 # --- the connection limit
 
 
-def _load(fleet: Fleet, host: Host) -> ZookeeperLoad:
-    """A server's busiest client, its per-address connection limit, and the clients it recently refused."""
+def _connection_load(fleet: Fleet, host: Host) -> ZookeeperLoad:
+    """Build a ZooKeeper server's entry: its busiest client, its per-address connection limit, and when it last enforced it."""
     zookeeper = host.zookeeper
     limit = zookeeper["limits"]["max_client_connections"] if zookeeper["limits"] else None
-    refusal = next(_logged(host, "zookeeper_too_many_connections"), None)
+    refusal = next(_log_messages(host, "zookeeper_too_many_connections"), None)
     load = ZookeeperLoad(
         host=host.name,
         peer="",
