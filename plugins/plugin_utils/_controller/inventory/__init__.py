@@ -1,10 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The hosts of a cloud, as its REST API tells them, for the inventory plugin.
+"""Queries from the controller to MidoNet's REST API and to OpenStack, for the inventory plugin and for looking up VMs.
 
-client     reads lists
-login      gets a token for it, and a connection to OpenStack
-hosts      sorts what they say into the five groups
-last_seen  keeps them for an outage
-nova       finds servers by name
+Start with `hosts`, which discovers the cloud's hosts and sorts them into the five groups; `host_cache` saves them for use in an outage.
+`client` is the REST client, and `login` gets its token and connects to OpenStack. `nova` looks up VMs and compute hosts, and returns the
+types in `nova_vms`.
 """

@@ -18,7 +18,8 @@ from msgspec import Struct
 
 from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 
-# Sends a request (method, URL, headers, body) and returns the answer. Raises HTTPError for an error status, and OSError without an answer.
+# Sends a request (method, URL, headers, body) and returns the response body.
+# Raises HTTPError for an error status, and OSError if there is no response.
 Send = Callable[[str, str, Mapping[str, str], bytes | None], bytes]
 
 _REFUSED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
@@ -30,7 +31,13 @@ _MAX_REFUSAL_LENGTH = 4096  # bytes
 
 
 class ApiError(Exception):
-    """One line that says what to check. It never contains the password, the token, or anything that the API said."""
+    """A failed request, with a one-line message that explains what to check.
+
+    The message never contains the password, the token or any of the response body.
+
+    Attributes:
+        status: The HTTP error status, if one was recorded.
+    """
 
     def __init__(self, message: str, status: int | None = None) -> None:
         super().__init__(message)
@@ -46,6 +53,8 @@ class ApiUnavailable(ApiError):
 
 
 class Credentials(Struct, frozen=True):
+    """The user, password and project name for MidoNet's own login."""
+
     username: str
     password: str
     project: str = ""
@@ -56,7 +65,12 @@ class Credentials(Struct, frozen=True):
 
 
 class Client:
-    """Raises ApiError."""
+    """A client for one MidoNet API server; every failure raises ApiError or a subclass.
+
+    Attributes:
+        url: The base URL, such as "http://controller:8181/midonet-api".
+        token: The token to send with each request, which the caller sets. Empty if there is none.
+    """
 
     def __init__(self, url: str, send: Send) -> None:
         if not re.fullmatch(r"https?://[^/@\s]+(/\S*)?", url):
@@ -67,15 +81,20 @@ class Client:
 
     @property
     def server(self) -> str:
-        """The name or address in the URL."""
+        """The host name or address of the API server."""
         return urlsplit(self.url).hostname or ""
 
     def log_in(self, credentials: Credentials) -> str:
-        """A token from MidoNet's own login."""
-        basic = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
-        headers = {"Authorization": f"Basic {basic}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
+        """Log in through MidoNet's own /login resource, and return the token without storing it.
+
+        Raises:
+            Refused: The credentials were rejected.
+            ApiError: The request failed for another reason, or the response has no token.
+        """
+        basic_auth = base64.b64encode(f"{credentials.username}:{credentials.password}".encode()).decode()
+        headers = {"Authorization": f"Basic {basic_auth}", "X-Auth-Project": credentials.project, "Accept": "*/*"}
         try:
-            response = self._decoded("/login", self._request("POST", "/login", headers, b""))
+            response = self._parse_json("/login", self._request("POST", "/login", headers, b""))
         except Refused:
             advice = "check password and project. It takes the project's name, not its ID, and only users of the API's own domain"
             raise Refused(f"{self.url} refused the login of {credentials.username}: {advice}") from None
@@ -85,38 +104,52 @@ class Client:
         return token
 
     def objects(self, path: str, *media_types: str) -> list[dict[str, Any]]:
-        """GET a list of objects. Media types are tried newest first and one at a time, because 5.x rejects a list of them."""
+        """Fetch a collection, such as "/hosts", and return its JSON objects.
+
+        Args:
+            *media_types: The versions to accept, newest first, such as "Host-v3". They are tried one at a time, because MidoNet 5.x rejects
+                a list of media types.
+
+        Raises:
+            ApiError: The request failed, or none of the media types produced a list of objects.
+        """
         for media_type in media_types:
             try:
-                listed = self._decoded(path, self.text(path, f"application/vnd.org.midonet.collection.{media_type}+json"))
+                response = self._parse_json(path, self.text(path, f"application/vnd.org.midonet.collection.{media_type}+json"))
             except ApiError as error:
                 if error.status == HTTPStatus.NOT_ACCEPTABLE:
                     continue
                 raise
-            if isinstance(listed, list) and all(isinstance(entry, dict) for entry in listed):
-                return listed
+            if isinstance(response, list) and all(isinstance(entry, dict) for entry in response):
+                return response
         raise ApiError(f"{self.url}{path} is not a list of a known MidoNet release")
 
     def text(self, path: str, accept: str) -> str:
-        """The body at a path."""
+        """Fetch a path with the given Accept header, and return the response body."""
         return self._request("GET", path, {"X-Auth-Token": self.token, "Accept": accept})
 
     def write(self, method: str, path: str, media_type: str, body: object) -> None:
-        """Change something. Only a repair does."""
+        """Send a request that changes the topology; only repairs do this.
+
+        Args:
+            media_type: The type and version of the body, such as "Port-v3".
+            body: The data to send as JSON, or None to send no body.
+        """
         headers = {"X-Auth-Token": self.token, "Accept": "*/*", "Content-Type": f"application/vnd.org.midonet.{media_type}+json"}
         self._request(method, path, headers, None if body is None else json.dumps(body).encode())
 
     def _request(self, method: str, path: str, headers: Mapping[str, str], body: bytes | None = None) -> str:
+        """Send a request and return the response body, converting HTTP and connection errors to ApiError."""
         try:
             return self._send(method, self.url + path, headers, body).decode(errors="replace")
         except HTTPError as error:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
-            raise ApiUnavailable(
-                f"MidoNet's API at {self.url} does not respond ({getattr(error, 'reason', type(error).__name__)})"
-            ) from None
+            reason = getattr(error, "reason", type(error).__name__)
+            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond ({reason})") from None
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
+        """Choose the exception for an HTTP error: ApiUnavailable for an outage, Refused for a rejected login, or else ApiError."""
         status = response.code
         message = f"{self.url}{path} returned {status}{_HINTS.get(status, '')}"
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
@@ -127,7 +160,8 @@ class Client:
             return ApiUnavailable(f"MidoNet's API at {self.url} cannot reach Keystone", status)
         return Refused(message, status)
 
-    def _decoded(self, path: str, body: str) -> Any:
+    def _parse_json(self, path: str, body: str) -> Any:
+        """Parse the response body that was fetched from `path`, raising ApiError if it is not JSON."""
         try:
             return json.loads(body)
         except (ValueError, RecursionError):
@@ -135,9 +169,12 @@ class Client:
 
 
 def _blames_keystone(refusal: HTTPError) -> bool:
-    """Whether the response body says that Keystone is unreachable. The status is 401, the same as for a wrong password."""
+    """Return whether the API refused a request because it cannot reach Keystone.
+
+    Only the response body shows this. The status is 401, the same as for a wrong password.
+    """
     try:
         body = refusal.read(_MAX_REFUSAL_LENGTH).decode(errors="replace")
     except (OSError, HTTPException):
         return False
-    return any(words in body for words in KEYSTONE_UNREACHABLE)
+    return any(phrase in body for phrase in KEYSTONE_UNREACHABLE)

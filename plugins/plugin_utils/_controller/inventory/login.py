@@ -23,7 +23,7 @@ T = TypeVar("T")
 # Older releases of openstacksdk raise the first, newer ones the second.
 _NOT_IN_CATALOG = ("EndpointNotFound", "ServiceDisabledException")
 _CLOUDS_FILES = ("clouds.yaml", "~/.config/openstack/clouds.yaml", "/etc/openstack/clouds.yaml")
-_WHAT_TO_SET = (
+_LOGIN_ADVICE = (
     "Source an administrator's openrc file (OS_*), or set OS_CLOUD to an entry of clouds.yaml, OS_TOKEN to a Keystone token, or "
     "MIDO_USER, MIDO_PASSWORD and MIDO_PROJECT_ID"
 )
@@ -31,7 +31,7 @@ _WHY_REFUSED = "its user needs the admin role in its project, or it has expired,
 
 
 class Settings(Struct, frozen=True):
-    """What the operator has given. Empty: not given."""
+    """The operator's login settings. An empty string means "not set", and `cloud` names an entry of clouds.yaml."""
 
     token: str
     credentials: Credentials
@@ -44,18 +44,27 @@ class Settings(Struct, frozen=True):
 
 
 class _KeystoneDown(ApiUnavailable):
-    """Keystone does not answer the controller, or returns a server error."""
+    """Keystone does not respond to the controller, or returns a server error."""
 
 
 class _Login(Struct, frozen=True):
-    name: str  # in a sentence
+    """One way of getting a token."""
+
+    name: str  # as used in error messages, such as "the token from Keystone"
     token: Callable[[], str]  # raises ApiError
 
 
 def read_as_administrator(client: Client, settings: Settings, read: Callable[[], T]) -> T:
-    """The result of `read` with the first login that the API accepts, or with none if it needs none.
+    """Call `read` with each configured login until the API accepts one, and return its result.
 
-    Raises ApiError. If all logins are refused, it says why for each, and what to set; but an Outage gives only its own reason.
+    The last attempt uses no token, because the API may not require one. The accepted token is left in `client.token`.
+
+    Args:
+        read: Makes requests through `client`, and raises Refused if the API rejects the token.
+
+    Raises:
+        ApiUnavailable: The API or Keystone is down. The message reports only the outage.
+        ApiError: A request failed, or every login was refused, in which case the message gives each reason and what to set.
     """
     refusals = []
     keystone_outage = None
@@ -76,45 +85,66 @@ def read_as_administrator(client: Client, settings: Settings, read: Callable[[],
     try:
         return read()
     except Refused:
-        raise keystone_outage or ApiError(". ".join([*(refusals or [f"{client.url} needs a login"]), _WHAT_TO_SET])) from None
+        if keystone_outage:
+            raise keystone_outage from None
+        reasons = refusals or [f"{client.url} needs a login"]
+        raise ApiError(". ".join([*reasons, _LOGIN_ADVICE])) from None
 
 
 def _logins(client: Client, settings: Settings) -> Iterator[_Login]:
+    """Yield the configured logins in the order in which to try them: an explicit token, MidoNet's own login, then Keystone."""
     if settings.token:
-        yield _Login("the token", lambda: _valid_header(settings.token))
+        yield _Login("the token", lambda: _validate_token(settings.token))
     if settings.credentials.username:
         yield _Login(f"the token of {settings.credentials.username}", lambda: client.log_in(settings.credentials))
     if has_openstack_settings(settings.cloud):
         yield _Login("the token from Keystone", lambda: _keystone_token(settings))
 
 
-def _valid_header(token: str) -> str:
-    # The HTTP library would quote it in its error.
+def _validate_token(token: str) -> str:
+    """Return the token unchanged, or raise Refused if it cannot be sent in an HTTP header.
+
+    The HTTP library's own error would reveal the token.
+    """
     if not (token.isascii() and token.isprintable()):
         raise Refused("the token has characters that no Keystone token has")
     return token
 
 
 def has_openstack_settings(cloud: str) -> bool:
-    """Whether there is anything to log in to Keystone with."""
+    """Return whether a Keystone login is configured, through a cloud name, OS_AUTH_URL or a clouds.yaml file."""
     files = (os.environ.get("OS_CLIENT_CONFIG_FILE", ""), *_CLOUDS_FILES)
     return bool(cloud) or "OS_AUTH_URL" in os.environ or any(Path(file).expanduser().is_file() for file in files)
 
 
 def _keystone_token(settings: Settings) -> str:
-    """A token directly from Keystone. This works for an administrator of any domain; MidoNet's own login knows only one."""
+    """Get a token directly from Keystone.
+
+    This works for an administrator in any domain, whereas MidoNet's own login only supports one domain.
+    """
     _region, token = log_in_to_keystone(settings.cloud, settings.timeout_s)
     return token
 
 
 def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
-    """openstacksdk's CloudRegion, and its token. cloud: an entry of clouds.yaml, or empty. Raises Refused or Outage."""
+    """Log in to Keystone with the operator's OpenStack settings.
+
+    Args:
+        cloud: An entry of clouds.yaml, or "" to use the OS_* variables or the file's only entry.
+
+    Returns:
+        The CloudRegion from openstacksdk, and its token.
+
+    Raises:
+        Refused: The settings are incomplete or were rejected.
+        ApiUnavailable: Keystone does not respond, or returns a server error.
+    """
     # Imported late, because that is slow and most runs never log in.
     from keystoneauth1.exceptions import ConnectionError as NoConnection  # noqa: PLC0415
     from keystoneauth1.exceptions import DiscoveryFailure, HttpError, MissingRequiredOptions, SSLError  # noqa: PLC0415
     from openstack.config import OpenStackConfig  # noqa: PLC0415
 
-    # Without a handler its warnings go to standard error, which Ansible reports as a bug of ours.
+    # Without a handler, keystoneauth's warnings go to standard error, which Ansible reports as a bug of ours.
     logging.getLogger("keystoneauth").addHandler(logging.NullHandler())
     try:
         config = OpenStackConfig()
@@ -128,26 +158,32 @@ def log_in_to_keystone(cloud: str, timeout_s: float) -> tuple[Any, str]:
     except SSLError:
         raise Refused("TLS with Keystone failed: check its certificate, and OS_CACERT") from None
     except (NoConnection, DiscoveryFailure):
-        raise _KeystoneDown(f"Keystone at {_address_of(region)} does not respond") from None
+        raise _KeystoneDown(f"Keystone at {_keystone_address(region)} does not respond") from None
     except HttpError as error:
         if error.http_status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            raise _KeystoneDown(f"Keystone at {_address_of(region)} returned {error.http_status}") from None
+            raise _KeystoneDown(f"Keystone at {_keystone_address(region)} returned {error.http_status}") from None
         raise Refused(f"Keystone returned {error.http_status}: check the user, password and project, and the domains of both") from None
     except Exception as error:  # the text of an error may quote a password, so only its type is shown
         raise Refused(f"the login at Keystone failed ({type(error).__name__}): check its URL, and that user and project are set") from None
 
 
-def query_openstack(cloud: str, deadline_s: float, doing: str, query: Callable[[Any], T]) -> T:
-    """Log in, and return what `ask` makes of openstacksdk's Connection. Raises ApiError, whose text has no secret.
+def query_openstack(cloud: str, deadline_s: float, activity: str, query: Callable[[Any], T]) -> T:
+    """Log in to OpenStack, call `query` with an openstacksdk Connection, and return its result.
 
-    cloud  an entry of clouds.yaml, or empty
-    doing  what `ask` does, as the subject of a sentence
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+        deadline_s: The seconds allowed for the login and the query together.
+        activity: What `query` does, for error messages, such as "querying the state of VMs".
+
+    Raises:
+        ApiError: The login or the query failed or timed out. The message contains no secrets.
     """
     outcomes: queue.SimpleQueue[T | ApiError] = queue.SimpleQueue()
 
     def log_in_and_query() -> None:
+        """Log in and run the query in the worker thread, and put the result or an ApiError on the queue."""
         try:
-            # A login takes two requests. If Keystone hangs, both must end in time for it to be named.
+            # A login takes two requests. If Keystone hangs, both must time out before the deadline, so that the error names Keystone.
             region, _token = log_in_to_keystone(cloud, deadline_s / 3)
             from openstack.connection import Connection  # noqa: PLC0415
 
@@ -156,37 +192,49 @@ def query_openstack(cloud: str, deadline_s: float, doing: str, query: Callable[[
         except ApiError as error:
             outcomes.put(error)
         except Exception as error:  # its text may quote a token
-            outcomes.put(_failure(doing, type(error).__name__))
+            outcomes.put(_query_error(activity, type(error).__name__))
 
-    # The library's timeout is for one read from a socket, and not for all requests together.
+    # A thread enforces the overall deadline, because the library's timeout only applies to each read from a socket.
     threading.Thread(target=log_in_and_query, daemon=True).start()
     try:
         outcome = outcomes.get(timeout=deadline_s)
     except queue.Empty:
-        raise ApiError(f"{doing} got no response within {deadline_s:g} s") from None
+        raise ApiError(f"{activity} got no response within {deadline_s:g} s") from None
     if isinstance(outcome, ApiError):
         raise outcome
     return outcome
 
 
-def _failure(doing: str, error_type: str) -> ApiError:
+def _query_error(activity: str, error_type: str) -> ApiError:
+    """Build the error for a failed OpenStack query from the class name of its exception.
+
+    `activity` begins the message, as in "querying the state of VMs".
+    """
     if error_type in _NOT_IN_CATALOG:
-        return ApiError(f"{doing} failed: Keystone's catalog has no endpoint for it; check OS_REGION_NAME and OS_INTERFACE")
-    return ApiError(f"{doing} failed with {error_type}")
+        return ApiError(f"{activity} failed: Keystone's catalog has no endpoint for it; check OS_REGION_NAME and OS_INTERFACE")
+    return ApiError(f"{activity} failed with {error_type}")
 
 
-def _address_of(region: Any) -> str:
-    """Keystone's host and port. Its URL may hold a password."""
+def _keystone_address(region: Any) -> str:
+    """Return Keystone's "host:port" from a CloudRegion, without any user or password that its URL contains."""
     return urlsplit(str(region.auth.get("auth_url"))).netloc.rpartition("@")[2]
 
 
-def _choose_cloud(wanted: str, known: list[str]) -> str:
-    """The cloud to log in to: `wanted`, else "envvars" (openstacksdk's name for OS_*), else the only entry of clouds.yaml."""
-    if wanted and wanted not in known:
-        raise Refused(f"clouds.yaml has no cloud {wanted}")
-    if wanted or "OS_AUTH_URL" in os.environ:
-        return wanted or "envvars"
-    in_file = [name for name in known if name != "envvars"]
+def _choose_cloud(requested: str, available: list[str]) -> str:
+    """Choose the cloud to log in to: the requested one, else the OS_* variables, else the only entry of clouds.yaml.
+
+    "envvars" is openstacksdk's name for the cloud that the OS_* variables define.
+
+    Raises:
+        Refused: The requested cloud does not exist, or none was requested and there are several.
+    """
+    if requested and requested not in available:
+        raise Refused(f"clouds.yaml has no cloud {requested}")
+    if requested:
+        return requested
+    if "OS_AUTH_URL" in os.environ:
+        return "envvars"
+    in_file = [name for name in available if name != "envvars"]
     if len(in_file) > 1:
         raise Refused(f"clouds.yaml has several clouds ({', '.join(sorted(in_file))}), and OS_CLOUD names none")
     return in_file[0]

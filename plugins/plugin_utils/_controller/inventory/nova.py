@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Nova for the names and states of servers and compute hosts, and Keystone for the names of their projects. It only reads."""
+"""Read-only queries to Nova for the names and states of VMs and compute hosts, and to Keystone for project names."""
 
 from __future__ import annotations
 
@@ -22,59 +22,81 @@ class ComputeHosts(Struct, frozen=True):
     """Compute hosts that are out of service, under the names that Nova uses."""
 
     disabled: list[str]  # by an operator
-    idle: list[str]  # none of their servers should run
+    idle: list[str]  # none of their VMs is meant to be running
 
 
 # How the reason begins when Nova's libvirt driver, its count of failed builds, or Masakari has disabled a service.
 _AUTOMATIC_REASONS = ("AUTO: ", "Auto-disabled", "Masakari")
-_AT_REST = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
+_STOPPED_STATUSES = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
 
 
 def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
-    """The disabled and the idle hosts. Raises ApiError, whose text has no secret.
+    """Fetch the compute hosts that an operator has disabled in Nova, and the out-of-service hosts whose VMs are all stopped.
 
-    is_declared  whether the user put a host in maintenance; only those and the disabled hosts are checked for being idle
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+        is_declared: Returns whether the user has declared a host to be in maintenance. Only such hosts and disabled hosts have their VMs
+            checked.
+
+    Raises:
+        ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
     """
 
     def query(connection: Any) -> ComputeHosts:
-        services = _get(connection, "/os-services", binary="nova-compute")["services"]
+        """List the nova-compute services, and check whether each disabled or in-maintenance host has only stopped VMs."""
+        services = _get_json(connection, "/os-services", binary="nova-compute")["services"]
         disabled = [str(service["host"]) for service in services if _was_disabled_by_operator(service)]
-        # Whatever their state: Nova has a host as up for service_down_time after it was switched off.
+        # Hosts that Nova shows as up are included, because a host stays up for service_down_time after it is switched off.
         hosts = [str(service["host"]) for service in services]
-        planned = [host for host in hosts if host in disabled or is_declared(host)]
-        return ComputeHosts(disabled, [host for host in planned if _is_idle(connection, host)])
+        out_of_service = [host for host in hosts if host in disabled or is_declared(host)]
+        return ComputeHosts(disabled, [host for host in out_of_service if _is_idle(connection, host)])
 
     return query_openstack(cloud, deadline_s, "listing Nova's compute services", query)
 
 
 def _was_disabled_by_operator(service: Mapping[str, Any]) -> bool:
+    """Return whether a nova-compute service was disabled by a person, rather than automatically after a failure."""
     return service["status"] == "disabled" and not (service["disabled_reason"] or "").startswith(_AUTOMATIC_REASONS)
 
 
 def _is_idle(connection: Any, host: str) -> bool:
-    """Whether all of the host's servers are stopped. An empty list gives False, because Nova omits the cells that it cannot reach."""
-    page = _get(connection, "/servers/detail", all_tenants="1", host=host)
-    is_whole = bool(page["servers"]) and not page.get("servers_links")
-    return is_whole and all(vm["status"] in _AT_REST for vm in page["servers"])
+    """Return whether Nova confirms that all VMs on a compute host are stopped.
+
+    An empty list is no proof, because Nova omits the cells that it cannot reach. Nor is a list with more than one page.
+    """
+    page = _get_json(connection, "/servers/detail", all_tenants="1", host=host)
+    is_complete = bool(page["servers"]) and not page.get("servers_links")  # the links lead to further pages
+    return is_complete and all(vm["status"] in _STOPPED_STATUSES for vm in page["servers"])
 
 
-def _get(connection: Any, path: str, **query: str) -> Any:
+def _get_json(connection: Any, path: str, **query: str) -> Any:
+    """Fetch a path from Nova's API and return the parsed JSON, raising an exception for an HTTP error."""
     response = connection.compute.get(path, params=query)
     response.raise_for_status()
     return response.json()
 
 
 def vm_states(cloud: str, uuids: Collection[str], deadline_s: float) -> dict[str, NovaState]:
-    """By UUID, the states of those of these servers that exist. Raises ApiError, whose text has no secret."""
+    """Fetch the states of VMs from Nova, keyed by UUID and leaving out VMs that do not exist.
+
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+
+    Raises:
+        ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
+    """
 
     def query(connection: Any) -> dict[str, NovaState]:
-        return {uuid: _state(vm, date) for uuid, vm, date in _details(connection, uuids)}
+        return {uuid: _parse_state(vm, date) for uuid, vm, date in _fetch_vm_details(connection, uuids)}
 
     return query_openstack(cloud, deadline_s, "querying the state of VMs", query)
 
 
-def _details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
-    """(UUID, server, Nova's time) for each that exists. Each takes a request, because the list can lack the fault (docs/behaviour.md)."""
+def _fetch_vm_details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Mapping[str, Any], str | None]]:
+    """Yield (UUID, Nova's server object, the response's Date header) for each of the VMs that exists.
+
+    Each VM takes its own request, because Nova's list of servers can omit the `fault` field (see docs/behaviour.md).
+    """
     for uuid in uuids:
         response = connection.compute.get(f"/servers/{quote(uuid, safe='')}")
         if response.status_code == HTTPStatus.NOT_FOUND:
@@ -83,7 +105,12 @@ def _details(connection: Any, uuids: Collection[str]) -> Iterator[tuple[str, Map
         yield uuid, response.json()["server"], response.headers.get("Date")
 
 
-def _state(vm: Mapping[str, Any], now: str | None) -> NovaState:
+def _parse_state(vm: Mapping[str, Any], now: str | None) -> NovaState:
+    """Convert Nova's server object into a NovaState.
+
+    Args:
+        now: The response's Date header, so that the time since the last update is measured on Nova's clock. None if it is missing.
+    """
     updated = datetime.strptime(vm["updated"], "%Y-%m-%dT%H:%M:%S%z")
     return NovaState(
         status=vm["status"],
@@ -95,11 +122,18 @@ def _state(vm: Mapping[str, Any], now: str | None) -> NovaState:
 
 
 def look_up_names(cloud: str, uuids: Collection[str], deadline_s: float) -> list[NovaVm]:
-    """The names of those of these servers that exist, and of their projects. Raises ApiError, whose text has no secret."""
+    """Fetch the names of VMs and of their projects, leaving out VMs that do not exist.
+
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+
+    Raises:
+        ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
+    """
 
     def query(connection: Any) -> Iterator[NovaVm]:
         projects = {project.id: project.name for project in connection.identity.projects()}
-        for uuid, vm, _date in _details(connection, uuids):
+        for uuid, vm, _date in _fetch_vm_details(connection, uuids):
             project = vm["tenant_id"]
             yield NovaVm(id=uuid, name=str(vm["name"]), project_id=project, project=projects.get(project), host=None)
 
@@ -107,34 +141,50 @@ def look_up_names(cloud: str, uuids: Collection[str], deadline_s: float) -> list
 
 
 def find_vms(cloud: str, names: Collection[str] | None, deadline_s: float) -> list[NovaVm]:
-    """The servers of all projects that these names may mean, and perhaps others. Raises ApiError, whose text has no secret.
+    """Search all projects for VMs with these names; the match is loose, so the result may include others.
 
-    cloud  an entry of clouds.yaml, or empty
-    names  each NAME or PROJECT/NAME, in lower case; None for all servers
+    Args:
+        cloud: An entry of clouds.yaml, or "" for the default.
+        names: NAME or PROJECT/NAME for each VM, in lower case, or None to list all VMs.
+
+    Raises:
+        ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
     """
     return query_openstack(cloud, deadline_s, "listing the VMs of all projects", lambda connection: list(_list_vms(connection, names)))
 
 
 def _list_vms(connection: Any, names: Collection[str] | None) -> Iterator[NovaVm]:
+    """Yield the VMs in any project that loosely match one of the names (NAME or PROJECT/NAME), or all VMs for None."""
     projects = {project.id: project.name for project in connection.identity.projects()}
-    queries = [{}] if names is None else [query for name in names for query in _queries(name, projects)]
+    queries: list[dict[str, str]] = [{}]  # no filter
+    if names is not None:
+        queries = [query for name in names for query in _name_filters(name, projects)]
     for query in queries:
         for vm in connection.compute.servers(all_projects=True, **query):
             project = projects.get(vm.project_id)
             yield NovaVm(id=vm.id, name=vm.name, project_id=vm.project_id, project=project, host=vm.compute_host)
 
 
-def _queries(name: str, projects: Mapping[str, str]) -> Iterator[dict[str, str]]:
-    """Nova's filters for a name. Projects in different domains can share a name."""
+def _name_filters(name: str, projects: Mapping[str, str]) -> Iterator[dict[str, str]]:
+    """Yield the Nova query parameters that search for a VM given as NAME or PROJECT/NAME, in lower case.
+
+    PROJECT is an ID or a name. It can match several projects, because projects in different domains can share a name.
+
+    Args:
+        projects: The project names by ID.
+    """
     if "/" not in name:
-        yield {"name": _pattern(name)}
+        yield {"name": _name_regex(name)}
     for project_id, project_name in projects.items():
         for prefix in (f"{project_id}/".lower(), f"{project_name}/".lower()):
             if name.startswith(prefix):
-                yield {"name": _pattern(name.removeprefix(prefix)), "project_id": project_id}
+                yield {"name": _name_regex(name.removeprefix(prefix)), "project_id": project_id}
 
 
-def _pattern(name: str) -> str:
-    """A regex for Nova's name filter, which its database evaluates. It matches either case, and uses wildcards to avoid escapes."""
-    loose = re.sub(r"[^a-z0-9_-]+", ".+", name)
-    return "^" + "".join(f"[{char}{char.upper()}]" if char.isalpha() else char for char in loose) + "$"
+def _name_regex(name: str) -> str:
+    """Build a case-insensitive regular expression for Nova's name filter: "db 1" becomes "^[dD][bB].+1$".
+
+    Nova's database evaluates the expression, so special characters are replaced by wildcards instead of being escaped.
+    """
+    with_wildcards = re.sub(r"[^a-z0-9_-]+", ".+", name)
+    return "^" + "".join(f"[{char}{char.upper()}]" if char.isalpha() else char for char in with_wildcards) + "$"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Nova's servers as a record keeps them."""
+"""The types in which a record stores Nova's information about VMs."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from msgspec import Struct
 
 
 class NovaVm(TypedDict):
-    """A server as a record keeps it. The anonymiser knows names by these keys."""
+    """A VM's identity, as stored in a record. The anonymiser relies on these keys to find the names."""
 
     id: str | None
     name: str | None
@@ -20,10 +20,10 @@ class NovaVm(TypedDict):
 
 
 class NovaState(Struct, frozen=True):
-    """What Nova is doing with a server. Texts are empty where Nova has none."""
+    """A VM's state in Nova. A string is empty if Nova has no value for it."""
 
     status: str = ""  # such as ACTIVE or SHELVED_OFFLOADED
     task: str = ""  # such as spawning or migrating
     fault: str = ""  # why it is in ERROR: free text
-    host: str = ""  # Nova's name for it; the old one until a migration ends
-    unchanged_s: int | None = None  # since Nova last updated it, by Nova's clock
+    host: str = ""  # Nova's name for the compute host; the source host until a migration ends
+    unchanged_s: int | None = None  # seconds since Nova last updated the VM, by Nova's clock
