@@ -12,28 +12,32 @@ from msgspec import Struct
 from .ip import is_address, is_ipv4_address
 from .packet import METADATA_ADDRESS
 
-# Stands for any address outside. It is reserved for documentation, so no cloud should have a route or rule for it.
+# Represents any external address. It is reserved for documentation, so no cloud should have a route or rule for it.
 _ANY_OUTSIDE = "192.0.2.200"
 
-# The places in ADDRESS@PLACE that are no VM: beyond the uplinks, and wherever the source's packets to that address go.
-EXTERNAL = "external"
-ANYWHERE = "any"
+# Keywords that can replace a VM as the PLACE in ADDRESS@PLACE.
+EXTERNAL = "external"  # beyond the uplinks
+ANYWHERE = "any"  # wherever the source's packets to that address go
 
 EndpointKind = Literal["vm", "outside", "address", "dhcp", "metadata"]
 KEYWORDS: dict[str, EndpointKind] = {EXTERNAL: "outside", "dhcp": "dhcp", "metadata": "metadata"}
 
 _UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _MAC = r"[0-9a-f]{2}(:[0-9a-f]{2}){5}"
-_NOVAS_TAP = r"tap[0-9a-f]{8}-[0-9a-f]{2}"
-_IDENTIFIER = re.compile(f"{_UUID}|{_MAC}|{_NOVAS_TAP}")
+_NOVA_TAP = r"tap[0-9a-f]{8}-[0-9a-f]{2}"
+_IDENTIFIER = re.compile(f"{_UUID}|{_MAC}|{_NOVA_TAP}")
 
 
 class Endpoint(Struct, frozen=True):
     """One end of a connection.
 
-    kind     vm; outside; address: whatever has it, such as a VIP or a router; dhcp; metadata
-    address  a VM's fixed address
-    dialled  the address by which the VM was named, which others then send to; None: the one that suits the sender
+    Attributes:
+        kind: The type of endpoint. "address" means whichever device has the address, such as a VIP or a router.
+        label: The name to show to the user.
+        address: The IP address; for a VM, its fixed address.
+        port: The ID of a VM's virtual port.
+        target_address: The address by which the user named the VM, and to which senders therefore send. If it is None, each sender uses the
+            address that suits it.
     """
 
     kind: EndpointKind
@@ -49,26 +53,35 @@ METADATA = Endpoint("metadata", "the metadata service", METADATA_ADDRESS)
 
 
 def outside(ip: str | None = None) -> Endpoint:
-    """A host beyond the uplinks."""
+    """Return the endpoint for a host beyond the uplinks, with a placeholder address if none is given."""
     return Endpoint("outside", ip or "the outside", ip or _ANY_OUTSIDE)
 
 
 def address(ip: str) -> Endpoint:
-    """A destination that is no VM and may be inside the cloud: a VIP, a router, an address behind an extra route."""
+    """Return the endpoint for an address that is not a VM's but may be inside the cloud.
+
+    Examples are a VIP, a router, and an address behind an extra route.
+    """
     return Endpoint("address", ip, ip)
 
 
 def split_place(name: str) -> tuple[str, str]:
-    """Split ADDRESS@PLACE into (address, place). Any other name gives ("", name)."""
+    """Split an endpoint such as "10.0.0.5@web1" into (IPv4 address, place), or return ("", name) for any other form.
+
+    The place specifies where the address is: at a VM, "external" or "any".
+    """
     ip, _at, place = name.partition("@")
     return (ip, place) if place and is_ipv4_address(ip) else ("", name)
 
 
-def free_name(asked: str) -> str:
-    """The name in what a user asked for, in lower case; empty for a keyword, an address, a UUID or a tap of Nova's.
+def free_name(user_input: str) -> str:
+    """Extract the VM name, in lower case, from an endpoint that the user gave as NAME or ADDRESS@NAME.
 
-    A tenant can call a server 8.8.8.8, so what looks like one of these is never taken for a name.
+    The result is "" for a keyword, an IP or MAC address, a UUID or a Nova tap name. A tenant can call a VM "8.8.8.8", so text in one of
+    these forms is never treated as a name.
     """
-    ip, place = split_place(asked.strip().lower())
+    ip, place = split_place(user_input.strip().lower())
     is_keyword = place in KEYWORDS or (bool(ip) and place == ANYWHERE)
-    return "" if is_keyword or is_address(place) or _IDENTIFIER.fullmatch(place) else place
+    if is_keyword or is_address(place) or _IDENTIFIER.fullmatch(place):
+        return ""
+    return place

@@ -1,11 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""IP addresses, networks and host names, from text. A cloud names each one dozens of times, so each is parsed once.
+"""Parse and compare IP addresses, networks and host names.
 
-Malformed text in the output of a host matches nothing. In the virtual topology nothing may be concluded from it, so the functions
-that are used there raise MalformedAddress.
+Malformed text in a host's output simply matches nothing. In the virtual topology no conclusion may be drawn from a malformed address, so
+the functions that are used there raise MalformedAddress.
 
-The parsed values are netaddr's. They are shared, so never modify one. The addresses 0.0.0.0 and :: are false: compare with None.
+Parsed values are netaddr objects. They are cached, because a cloud mentions each address dozens of times, so never modify one. The
+addresses 0.0.0.0 and :: are falsy, so compare results with None.
 """
 
 from __future__ import annotations
@@ -29,9 +30,9 @@ PRIVATE_NETWORKS = (
     "192.168.0.0/16",
     "224.0.0.0/3",
 )
-# Links that come with software and carry the same address on every host.
+# Name prefixes of interfaces that software creates with the same address on every host.
 LOCAL_LINKS = ("lo", "virbr", "docker", "lxcbr", "lxdbr", "br-int", "metadata", "veth", "cni", "flannel", "podman")
-# Every gateway's agent reaches the terminal of its Nth BGP daemon at 172.23.0.(2+4N), from 172.23.0.(1+4N): MidoNet's
+# Every gateway's agent reaches the vty (terminal) of its Nth BGP daemon at 172.23.0.(2+4N), from 172.23.0.(1+4N): MidoNet's
 # RoutingHandler, with links named mbgpN… up to 5.0 and bgp-XXXXXXX… from 5.2.
 TERMINAL_LINKS = ("mbgp", "bgp-")
 TERMINALS = IPNetwork("172.23.0.0/16")
@@ -42,7 +43,7 @@ _CACHE_SIZE = 65536
 
 
 class MalformedAddress(ValueError):
-    """A listing has something else where an address or network belongs."""
+    """Text that should be an address or a network is not valid as one."""
 
 
 # ---- addresses
@@ -50,7 +51,7 @@ class MalformedAddress(ValueError):
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def address_or_none(text: str | None) -> IPAddress | None:
-    """An address of either version; None for anything else, such as a name."""
+    """Parse an IPv4 or IPv6 address, returning None for anything else, such as a host name."""
     try:
         return IPAddress(_without_zone(str(text)))
     except (AddrFormatError, ValueError):
@@ -64,7 +65,7 @@ def _without_zone(text: str) -> str:
 
 
 def parse_address(text: str) -> IPAddress:
-    """An address of either version. Raises MalformedAddress."""
+    """Parse an IPv4 or IPv6 address, raising MalformedAddress for anything else."""
     address = address_or_none(text)
     if address is None:
         raise MalformedAddress(text)
@@ -73,7 +74,10 @@ def parse_address(text: str) -> IPAddress:
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def ipv4(text: str) -> int | None:
-    """An IPv4 address as a number; None for anything else. Inner loops use it, for which netaddr is too slow."""
+    """Convert an IPv4 address to an integer, returning None for anything else.
+
+    This is meant for inner loops, where netaddr is too slow.
+    """
     try:
         return int.from_bytes(socket.inet_pton(socket.AF_INET, text), "big")
     except (OSError, TypeError, ValueError):
@@ -81,12 +85,12 @@ def ipv4(text: str) -> int | None:
 
 
 def is_address(text: str) -> bool:
-    """Whether text is an IP address, and not a name."""
+    """Return whether the text is an IPv4 or IPv6 address rather than a name."""
     return address_or_none(text) is not None
 
 
 def is_ipv4_address(text: str) -> bool:
-    """Whether text is one IPv4 address, without a prefix length."""
+    """Return whether the text is a single IPv4 address, without a prefix length."""
     return ipv4(text) is not None
 
 
@@ -95,7 +99,7 @@ def is_ipv4_address(text: str) -> bool:
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def network_or_none(text: str | None) -> IPNetwork | None:
-    """The network of "address/length", without its host bits, or of a single address; None for anything else."""
+    """Parse "address/length" or a single address as a network, clearing the host bits; return None for anything else."""
     address, slash, length = str(text).partition("/")
     if slash and not _LENGTH_OR_MASK.fullmatch(length):
         return None
@@ -106,7 +110,7 @@ def network_or_none(text: str | None) -> IPNetwork | None:
 
 
 def parse_network(text: str) -> IPNetwork:
-    """Like network_or_none(), but raises MalformedAddress."""
+    """Parse "address/length" or a single address as a network, raising MalformedAddress for anything else."""
     network = network_or_none(text)
     if network is None:
         raise MalformedAddress(text)
@@ -114,45 +118,45 @@ def parse_network(text: str) -> IPNetwork:
 
 
 def route_network(destination: str) -> IPNetwork | None:
-    """The destination of a host's route, which may be "default"; None if it is malformed."""
+    """Parse the destination of a host's route, which may be "default", returning None if it is malformed."""
     return network_or_none("0.0.0.0/0" if destination == "default" else destination)
 
 
 def subnet(address: str, length: int | None) -> str:
-    """The network of an address as "address/length"; empty when the two make none."""
+    """Return the network of an address in CIDR notation, or "" if the address or the prefix length is invalid."""
     return str(network_or_none(f"{address}/{length}") or "")
 
 
 def prefix(number: int, length: int) -> int:
-    """The first `length` bits of an IPv4 address, which are equal for all addresses in one network."""
+    """Return the first `length` bits of an IPv4 address given as an integer; all addresses in a network share them."""
     return number >> (IPV4_BITS - length)
 
 
 def compact(network: IPNetwork) -> str:
-    """A network in CIDR notation, but a single address without its length."""
+    """Format a network in CIDR notation, leaving out the prefix length if it is a single address."""
     return str(network.ip if network.size == 1 else network)
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def networks_between(first: str, last: str) -> tuple[str, ...]:
-    """The fewest networks that make up a range of addresses, including both ends, as compact() writes them."""
+    """Return the fewest CIDR networks that exactly cover an inclusive address range; single addresses have no prefix length."""
     return (first,) if first == last else tuple(map(compact, iprange_to_cidrs(first, last)))
 
 
 @lru_cache(maxsize=16)
 def merged(addresses: tuple[str, ...]) -> tuple[str, ...]:
-    """Return the fewest networks that hold exactly these addresses, as compact() writes them."""
+    """Merge addresses into the fewest CIDR networks that exactly cover them; single addresses have no prefix length."""
     return tuple(map(compact, cidr_merge(addresses)))
 
 
 def is_ipv4(text: str | None) -> bool:
-    """Whether text is an IPv4 address or network."""
+    """Return whether the text is an IPv4 address or network."""
     network = network_or_none(text)
     return network is not None and network.version == 4
 
 
 def is_ipv6(text: str | None) -> bool:
-    """Whether text is an IPv6 address or network."""
+    """Return whether the text is an IPv6 address or network."""
     network = network_or_none(text)
     return network is not None and network.version == 6
 
@@ -161,36 +165,52 @@ def is_ipv6(text: str | None) -> bool:
 
 
 def is_in_network(cidr: str | None, text: str | None) -> bool:
-    """Whether a network contains an address. False if either is malformed."""
+    """Return whether the network `cidr` contains the address `text`; False if either is malformed."""
     network, address = network_or_none(cidr), address_or_none(text)
     return network is not None and address is not None and address in network
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def contains(cidr: str, address: str) -> bool:
-    """Whether a network contains an address, or the first address of another network. Raises MalformedAddress."""
+    """Return whether the network `cidr` contains an address, or the first address of another network.
+
+    Raises:
+        MalformedAddress: An argument cannot be parsed.
+    """
     inner, outer = parse_network(address), parse_network(cidr)
     return inner in outer or (outer in inner and inner.first == outer.first)
 
 
 def is_within(cidr: str, others: Iterable[str]) -> bool:
-    """Whether a network is one of the others, or a part of one. Raises MalformedAddress."""
+    """Return whether a network equals, or is a subnet of, any of the others.
+
+    Raises:
+        MalformedAddress: A network cannot be parsed.
+    """
     return any(parse_network(cidr) in parse_network(other) for other in others)
 
 
 def overlap(cidr: str, other: str) -> bool:
-    """Whether two networks share an address. Raises MalformedAddress."""
+    """Return whether two networks have any address in common.
+
+    Raises:
+        MalformedAddress: A network cannot be parsed.
+    """
     return contains(cidr, other) or contains(other, cidr)
 
 
 def is_private(address: str) -> bool:
-    """Whether an address is not routed on the internet. Raises MalformedAddress."""
+    """Return whether an address is in one of the IPv4 ranges that are not routed on the internet.
+
+    Raises:
+        MalformedAddress: The address cannot be parsed.
+    """
     return any(contains(cidr, address) for cidr in PRIVATE_NETWORKS)
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def ipv4_range(text: str) -> range | None:
-    """The IPv4 addresses of a network or of "first-last", as numbers. Empty for IPv6, and None if it is malformed."""
+    """Convert "10.0.0.0/24" or "10.0.0.1-10.0.0.9" to a range of integers; it is empty for IPv6, and None if malformed."""
     if ":" in text:
         return range(0)
     if network := network_or_none(text):
@@ -201,26 +221,30 @@ def ipv4_range(text: str) -> range | None:
 
 
 def is_in_range(address: str, network_or_range: str) -> bool | None:
-    """Whether an IPv4 address is in an ipv4_range(); None if either cannot be read."""
+    """Return whether an IPv4 address is in a network or a "first-last" range, or None if either is malformed."""
     number, numbers = ipv4(address), ipv4_range(network_or_range)
     return None if number is None or numbers is None else number in numbers
 
 
 class Networks:
-    """Longest prefix match, in a time that does not grow with the number of networks. netaddr's IPSet would merge them, and is slower."""
+    """A set of networks for longest prefix matching, in a time that does not grow with their number.
+
+    netaddr's IPSet would merge the networks, and is slower.
+    """
 
     def __init__(self, cidrs: Iterable[str | None]) -> None:
-        """Malformed networks are ignored."""
-        # By IP version and size, narrowest first, and then by first address.
+        """Index the networks by size and first address, ignoring malformed ones."""
+        # {(IP version, size): {first address: CIDR}}, with the longest prefixes first.
         self._by_size: dict[tuple[int, int], dict[int, str]] = {}
-        for network in sorted(filter(None, map(network_or_none, cidrs)), key=lambda network: -network.prefixlen):
+        networks = filter(None, map(network_or_none, cidrs))
+        for network in sorted(networks, key=lambda network: -network.prefixlen):
             self._by_size.setdefault((network.version, network.size), {})[network.first] = str(network)
 
     def __contains__(self, address: str) -> bool:
         return bool(self.of(address))
 
     def of(self, text: str) -> str:
-        """The narrowest of the networks that holds an address; empty when none does."""
+        """Return the most specific network that contains an address, in CIDR notation, or "" if there is none."""
         address = address_or_none(text)
         if address is None:
             return ""
@@ -236,20 +260,27 @@ class Networks:
 
 
 def is_loopback(text: str) -> bool:
-    """Whether an address or name, as configurations and Java write them, means the local host."""
+    """Return whether an address or name means loopback, in the spellings that configuration files and Java use."""
     return text.startswith("127.") or text in ("localhost", "::1", "0:0:0:0:0:0:0:1")
 
 
 @lru_cache(maxsize=256)
 def is_local(text: str) -> bool:
-    """Whether it is a loopback or wildcard address (0.0.0.0, ::), and so refers to the host that uses it."""
+    """Return whether the text is a loopback or wildcard address (0.0.0.0, ::), which refers to whichever host uses it."""
     address = address_or_none(text)
     return address is not None and (address.is_loopback() or int(address) == 0)
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
 def is_everywhere(text: str, link: str) -> bool:
-    """Whether any host may have this address: loopback, link-local, libvirt and container bridges, or MidoNet's BGP vty links."""
+    """Return whether any host may have this address, so that it does not identify a host.
+
+    This applies to loopback, wildcard, link-local and multicast addresses, to those of libvirt and container bridges and of MidoNet's BGP
+    vty links, and to malformed text.
+
+    Args:
+        link: The name of the interface with the address, or "" if it is unknown.
+    """
     address = address_or_none(text)
     if address is None or link.startswith(LOCAL_LINKS):
         return True
@@ -260,12 +291,12 @@ def is_everywhere(text: str, link: str) -> bool:
 
 @lru_cache(maxsize=256)
 def host_of(server: str) -> str:
-    """The host part of "10.0.0.1:2181", "zk1:2181" or "[fd00::1]:2181"."""
+    """Return the host part of "10.0.0.1:2181", "zk1:2181" or "[fd00::1]:2181"; the port is optional."""
     if server.startswith("["):
         return server[1:].split("]", 1)[0]
     return server.rsplit(":", 1)[0] if server.count(":") == 1 else server
 
 
 def short_name(name: str) -> str:
-    """A host name without its domain."""
+    """Strip the domain from a host name."""
     return name.split(".", 1)[0]

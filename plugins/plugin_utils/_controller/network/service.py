@@ -20,16 +20,19 @@ _ANSWERED_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
 _PING = (ECHO_REQUEST, 0)
 _BYTES = range(256)
 _PORTS = range(65536)
-_SPELLING = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
+_SERVICE_SYNTAX = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
 
 
 class Service(Struct, frozen=True):
-    """All traffic, or one protocol (its number), or one port of the receiver.
+    """A kind of traffic: all traffic, one IP protocol, or one destination port, optionally narrowed by other headers.
 
-    client_port  None: an ephemeral one, CLIENT_PORT
-    icmp         type and code; None: a ping
-    fragment     None: a whole packet. A later fragment has neither ports nor a type
-    snat_port    the source port that SNAT picks; None: any
+    Attributes:
+        protocol: The IP protocol number, or None for all traffic.
+        port: The destination port, if one is specified.
+        client_port: The source port, or None for an ephemeral one (CLIENT_PORT).
+        icmp: The ICMP (type, code), or None for a ping.
+        fragment: Which fragment, or None for a whole packet. A later fragment has neither ports nor an ICMP type.
+        snat_port: The source port that SNAT picks, or None for any.
     """
 
     protocol: int | None = None
@@ -40,7 +43,7 @@ class Service(Struct, frozen=True):
     snat_port: int | None = None
 
     def __str__(self) -> str:
-        """As parse_service() reads it, without what is the default."""
+        """Format the service in the syntax of parse_service(), such as "tcp/22,sport=5", leaving out default values."""
         text = PROTOCOL_NAMES.get(self.protocol, str(self.protocol))
         if self.has_ports and self.port is not None:
             text += f"/{self.port}"
@@ -54,11 +57,12 @@ class Service(Struct, frozen=True):
 
     @property
     def has_ports(self) -> bool:
+        """Whether the packets have a TCP, UDP or SCTP header, which fragments after the first lack."""
         return self.protocol in PROTOCOLS_WITH_PORTS and self.fragment != "later"
 
     @property
     def is_narrower_than_port(self) -> bool:
-        """Whether it names more than a protocol and the receiver's port."""
+        """Whether the service specifies more than a protocol and destination port: a fragment, ICMP type or source port."""
         return self.is_one_way or self.client_port is not None or self.snat_port is not None
 
     @property
@@ -68,8 +72,9 @@ class Service(Struct, frozen=True):
 
     @property
     def may_be_one_way(self) -> bool:
-        """Whether it is normal for the receiver to send nothing back."""
-        return self.is_one_way or (self.protocol not in (None, ICMP, TCP) and self.port not in _ANSWERED_PORTS)
+        """Whether it is normal for the receiver to send nothing back, as with UDP other than DNS, NTP and SNMP."""
+        expects_reply = self.protocol in (None, ICMP, TCP) or self.port in _ANSWERED_PORTS
+        return self.is_one_way or not expects_reply
 
 
 ANY = Service()
@@ -77,28 +82,37 @@ PING = Service(ICMP)
 
 
 def parse_service(text: str) -> Service:
-    """Read icmp, icmp/3/4 (type and code), udp, tcp/22, 47, tcp/22,sport=5,snat=1024 or udp,fragment=later. Raises ValueError."""
-    match = _SPELLING.fullmatch(text)
+    """Parse a service such as "tcp/22".
+
+    Other forms are "udp", "47" (a protocol number), "icmp", "icmp/3/4" (type and code), "tcp/22,sport=5,snat=1024" and
+    "udp,fragment=later".
+
+    Raises:
+        ValueError: The text is malformed, a number is out of range, or an option does not apply to the protocol.
+    """
+    match = _SERVICE_SYNTAX.fullmatch(text)
     if match is None:
         raise ValueError(text)
     name, port_or_type, code, client_port, snat_port, fragment = match.groups()
-    service = Service(_PROTOCOL_NUMBERS.get(name) or _number(name, _BYTES), fragment=cast("Fragment | None", fragment))
-    names_source_port = bool(client_port or snat_port)
-    if not port_or_type and not names_source_port:
+    protocol = _PROTOCOL_NUMBERS.get(name) or _parse_number(name, _BYTES)
+    service = Service(protocol, fragment=cast("Fragment | None", fragment))
+    has_source_port = bool(client_port or snat_port)
+    if not port_or_type and not has_source_port:
         return service
     if service.has_ports and not code:
-        return replace(service, port=_port(port_or_type), client_port=_port(client_port), snat_port=_port(snat_port))
-    has_type = service.protocol == ICMP and fragment != "later"
-    if has_type and not names_source_port:
-        return replace(service, icmp=(_number(port_or_type, _BYTES), _number(code or "0", _BYTES)))
+        return replace(service, port=_parse_optional_port(port_or_type), client_port=_parse_optional_port(client_port), snat_port=_parse_optional_port(snat_port))
+    has_icmp_type = service.protocol == ICMP and fragment != "later"
+    if has_icmp_type and not has_source_port:
+        return replace(service, icmp=(_parse_number(port_or_type, _BYTES), _parse_number(code or "0", _BYTES)))
     raise ValueError(text)
 
 
-def _port(text: str | None) -> int | None:
-    return _number(text, _PORTS) if text else None
+def _parse_optional_port(text: str | None) -> int | None:
+    return _parse_number(text, _PORTS) if text else None
 
 
-def _number(text: str, allowed: range) -> int:
+def _parse_number(text: str, allowed: range) -> int:
+    """Parse an integer, raising ValueError if it is malformed or outside the allowed range."""
     if int(text) not in allowed:
         raise ValueError(text)
     return int(text)
