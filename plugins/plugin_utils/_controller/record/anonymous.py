@@ -2,10 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Replace identifying values in a record with consistent aliases, without changing its diagnosis.
 
-    names        of hosts, VMs, tenants, users, domains: host07, name12. A word that our parsers know is no name.
-    IPv4         two addresses share as many leading bits as before; the last number stays, and so do networks and the class.
-                 No alias begins like an address of the record.
-    IPv6, UUID, MAC   the same by hexadecimal digits; of a MAC the vendor stays, of an IPv6 address the first group.
+Names of hosts, VMs, tenants, users and domains become "host07" or "name12". Words that the parsers depend on are never replaced.
+
+Two IPv4 aliases share as many leading bits as the original addresses. The last octet, the class and network boundaries are preserved, and
+no alias begins like an address in the record.
+
+IPv6 addresses, UUIDs and MAC addresses keep common prefixes in the same way, by hexadecimal digit. A MAC address keeps its vendor, and an
+IPv6 address its first group.
 
 Special addresses (loopback, link-local, multicast, netmasks) are kept.
 """
@@ -40,10 +43,10 @@ _KINDS = ("ipv4", "mac", "uuid", "port", "router", "ipv6", "name")  # the groups
 _ANY_ADDRESS = re.compile(_ADDRESS)
 _NETWORK = re.compile(rf"{_IPV4}(?:[/_](?P<length>[0-9]{{1,2}}){_END})?")
 # chrony prints its source's address in hexadecimal too.
-_IN_HEX = re.compile(rf"(?<=^Reference ID    : ){_HEX}{{8}}(?= \(((?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}})\))", re.MULTILINE)
+_CHRONY_REFERENCE_ID = re.compile(rf"(?<=^Reference ID    : ){_HEX}{{8}}(?= \(((?:[0-9]{{1,3}}\.){{3}}[0-9]{{1,3}})\))", re.MULTILINE)
 
-# Contexts in which names appear.
-_NAMED = re.compile(
+# Contexts in which names appear. Each alternative captures the name in its only group.
+_NAME_IN_CONTEXT = re.compile(
     r'"(?:[Nn]ame|[Hh]ost|host[Nn]ame|user(?:[Nn]ame)?|login|[Dd]escription|(?:tenant|project)_?[Ii]d|[Pp]roject|lastShutdownDescription'
     r'|fault)" *: *"((?:[^"\\]|\\.)*)"'
     r"|^(?:midonet> )?[a-z-]+ \S+ name (.+?)(?: (?:state|alive|type|addresses|infilter|outfilter) .*)?$"
@@ -59,25 +62,34 @@ _NAMED = re.compile(
     re.MULTILINE,
 )
 _LINK = re.compile(r'^[0-9]+: ([^\s:@]+)|"interfaceName" *: *"([^"]*)"|\b(mbgp\w+)', re.MULTILINE)
-_UNIT = re.compile(r"[^\W_][\w-]*")
-_LAST_OF_DOMAIN = re.compile(r"(?<=\w)\.[a-zA-Z]{2,}(?=$|[\s,;:/])")
-_PIECE = re.compile(r"[^\W_]+")
+_WORD = re.compile(r"[^\W_][\w-]*")
+_TOP_LEVEL_DOMAIN = re.compile(r"(?<=\w)\.[a-zA-Z]{2,}(?=$|[\s,;:/])")
+_ALPHANUMERIC_RUN = re.compile(r"[^\W_]+")
 _ESCAPED = re.compile(r"\\u(00[a-f][0-9a-f]|0[1-9a-f][0-9a-f]{2}|[1-9a-c][0-9a-f]{3})", re.IGNORECASE)
 
 # Not replaced: "this network", loopback, link-local, multicast and netmasks; and where the agent reaches its BGP daemons.
 _SPECIAL_NETWORKS = list(map(ipaddress.ip_network, ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.23.0.0/16", "224.0.0.0/3")))
-# First octets by address class. Old routing daemons omit classful prefix lengths.
+# First octets by address class. An alias keeps its class, because old routing daemons omit classful prefix lengths.
 _CLASSES = (range(1, 127), range(128, 192), range(192, 224))
-_WELL_KNOWN = {10, 169, 172, 192}
+_WELL_KNOWN_OCTETS = {10, 169, 172, 192}
 _HEX_DIGITS = "0123456789abcdef"
 _FLIPPED = {"0": "1", "1": "0"}
 
 
 class Aliases:
-    """First scan() at every text, then rewrite() each. `given` has what was replaced so far, by its alias."""
+    """The anonymiser for one record. Call scan() on every text first, and then rewrite() on each.
+
+    Attributes:
+        given: The original value of each alias that has been used so far.
+    """
 
     def __init__(self, hosts: Iterable[str], places: Iterable[str] = ()) -> None:
-        """hosts: the inventory names; places: what the inventory calls racks and the like."""
+        """Register the names that the inventory provides.
+
+        Args:
+            hosts: The inventory host names. The first label of each gets a "host" alias, and its domain gets "name" aliases.
+            places: The inventory's names for racks and similar locations.
+        """
         self.given: dict[str, str] = {}
         self._addresses = _AddressAliases()
         self._hosts: set[str] = set()
@@ -86,33 +98,40 @@ class Aliases:
         self._aliases: dict[str, str] = {}
         self._names_by_first_piece: dict[str, list[str]] = {}
         for host in hosts:
-            units = list(_units(host))
-            self._hosts.update(units[:1])
-            self._names.update(units[1:])
+            words = list(_identifying_words(host))
+            self._hosts.update(words[:1])
+            self._names.update(words[1:])
         for place in places:
-            self._names.update(_units(place))
+            self._names.update(_identifying_words(place))
 
     def scan(self, text: str) -> None:
-        """Collect the names and networks in a text."""
+        """Collect the names and IPv4 networks to replace in a text, and the interface names, which must be kept."""
         text = _unescaped(text)
         for alternatives in _LINK.findall(text):
             self._links.update(filter(None, alternatives))
-        for match in _NAMED.finditer(text):
-            self._names.update(_units(match[match.lastindex or 0]))
+        for match in _NAME_IN_CONTEXT.finditer(text):
+            self._names.update(_identifying_words(match[match.lastindex or 0]))
         for address, length in set(_NETWORK.findall(text)):
             self._addresses.note_network(address, length)
 
     def rewrite(self, text: str) -> str:
-        """Apply the aliases, keeping columns aligned."""
+        """Return the text with names, addresses and IDs replaced by their aliases, keeping columns aligned.
+
+        The first call assigns the aliases, so all texts must have been scanned by then.
+        """
         if not self._aliases:
             self._assign_names()
             self._addresses.assign_first_octets()
         text = _unescaped(text)
         text = re.sub(self._pattern_for(text), self._replace, text)
-        return _IN_HEX.sub(_address_in_hex, text)
+        return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
 
     def _assign_names(self) -> None:
-        """Number hosts in name order, so that ties are still broken the same way."""
+        """Assign an alias such as "host07" or "name12" to each scanned name, except interface names and words that parsers need.
+
+        Names are numbered in sorted order, so that the diagnosis still breaks ties the same way. An alias that equals a real name is
+        skipped.
+        """
         taken = set(map(_casefold, self._hosts | self._names))
         ordinary = _ordinary_words().union(map(_casefold, self._links))
         for prefix, names in (("host", self._hosts), ("name", self._names - self._hosts)):
@@ -123,15 +142,19 @@ class Aliases:
             self._aliases.update(zip(to_replace, free, strict=False))
         self._aliases.setdefault("", "")  # marks the names as assigned, even if there are none
 
+        # Index the names by their first alphanumeric run ("web" for "web-01"), to find quickly which ones a text may contain.
         for name in self._aliases:
-            first_piece = _PIECE.search(name)
+            first_piece = _ALPHANUMERIC_RUN.search(name)
             if first_piece:
                 self._names_by_first_piece.setdefault(first_piece[0], []).append(name)
 
     def _pattern_for(self, text: str) -> str:
-        """Matches addresses, and the names that may occur in this text, with the prefix length and the padding that follow them."""
+        """Build a regular expression that matches any address, and the known names that may occur in this text.
+
+        It also captures a following prefix length and padding, so that columns can be realigned.
+        """
         names: set[str] = set()
-        for piece in set(_PIECE.findall(_casefold(text))):
+        for piece in set(_ALPHANUMERIC_RUN.findall(_casefold(text))):
             names.update(self._names_by_first_piece.get(piece, ()))
         value = _ADDRESS
         if names:
@@ -141,6 +164,7 @@ class Aliases:
         return rf"(?:{value})(?P<length>/[0-9]+)?(?P<blanks>  +)?"
 
     def _replace(self, match: re.Match[str]) -> str:
+        """Return the alias for a matched name or address, adjusting any padding after it so that the next column stays aligned."""
         groups = match.groupdict()
         kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
         original = match[kind]
@@ -161,11 +185,18 @@ class _AddressAliases:
     def __init__(self) -> None:
         self._key = secrets.token_bytes(16)
         self._first_octets: dict[int, int] = {}
-        # (first octet, leading bits of the next two) whose next bit stays, so that network and broadcast addresses remain such.
+        # Prefixes, as (first octet, following bits), whose next bit must not flip. This preserves network and broadcast addresses.
         self._fixed_after: set[tuple[int, str]] = set()
 
     def note_network(self, address: str, length: str) -> None:
-        """Register an address's first octet and, for a /8 to /23, the bits that its network and broadcast addresses must keep."""
+        """Register an IPv4 address from the record, so that the aliases preserve the boundaries of its network.
+
+        For a /8 to /23, the host bits of the network and broadcast addresses are marked as fixed. Longer prefixes need no such care,
+        because the last octet never changes.
+
+        Args:
+            length: The prefix length that followed the address, or "" to guess it.
+        """
         first, second, third, last = map(int, address.split("."))
         self._first_octets[first] = first
         prefix_length = int(length) if length else _implied_prefix_length(second, third, last)
@@ -177,23 +208,29 @@ class _AddressAliases:
             self._fixed_after.update((first, bits[:depth]) for depth in range(len(network_bits), 16))
 
     def assign_first_octets(self) -> None:
-        """Give each first octet that was seen an unused one of the same class."""
+        """Map each first octet in the record to a random unused one in the same address class."""
         for octets in _CLASSES:
             used = [octet for octet in octets if octet in self._first_octets]
-            unused = sorted(set(octets).difference(used, _WELL_KNOWN))
+            unused = sorted(set(octets).difference(used, _WELL_KNOWN_OCTETS))
             random.SystemRandom().shuffle(unused)
             self._first_octets.update(zip(used, unused, strict=False))
 
     def alias_of(self, kind: str, original: str) -> str:
+        """Return the alias of an "ipv4", "ipv6" or "mac" address; any other kind is a UUID or the start of one."""
         if kind == "ipv4":
-            return self._ipv4(original)
+            return self._ipv4_alias(original)
         if kind == "ipv6":
-            return self._ipv6(original)
+            return self._ipv6_alias(original)
         if kind == "mac":
-            return self._mac(original)
-        return self._uuid(original)
+            return self._mac_alias(original)
+        return self._uuid_alias(original)
 
-    def _ipv4(self, original: str) -> str:
+    def _ipv4_alias(self, original: str) -> str:
+        """Return the alias of an IPv4 address, leaving special and invalid addresses unchanged.
+
+        The first octet is substituted and the last is kept. Each bit in between is flipped or not according to a keyed hash of the bits
+        before it, so that addresses in one subnet stay in one subnet. The host bits of network and broadcast addresses never flip.
+        """
         octets = [int(octet) for octet in original.split(".")]
         if max(octets) > 255:
             return original
@@ -205,15 +242,16 @@ class _AddressAliases:
         bits = _middle_bits(second, third)
         new_bits = ""
         for depth, bit in enumerate(bits):
-            before = bits[:depth]
-            flips = (first, before) not in self._fixed_after and self._keyed_byte(f"{first} {before}") % 2 == 1
+            leading_bits = bits[:depth]
+            flips = (first, leading_bits) not in self._fixed_after and self._keyed_byte(f"{first} {leading_bits}") % 2 == 1
             new_bits += _FLIPPED[bit] if flips else bit
         return f"{self._first_octets.get(first, first)}.{int(new_bits[:8], 2)}.{int(new_bits[8:], 2)}.{last}"
 
-    def _ipv6(self, original: str) -> str:
+    def _ipv6_alias(self, original: str) -> str:
+        """Return the alias of an IPv6 address, which keeps its first group and its zeros; special addresses are unchanged."""
         try:
             address = ipaddress.IPv6Address(original)
-        except ValueError:  # a time
+        except ValueError:  # such as a time of day, which also has colons
             return original
         if address.is_loopback or address.is_multicast or address.is_unspecified:
             return original
@@ -221,7 +259,8 @@ class _AddressAliases:
         new_digits = digits[:4] + self._shift_digits(digits[4:], keep_zeros=True)
         return str(ipaddress.IPv6Address(bytes.fromhex(new_digits)))
 
-    def _mac(self, original: str) -> str:
+    def _mac_alias(self, original: str) -> str:
+        """Return a MAC address with its last three bytes scrambled, unless it is multicast or all zeros."""
         digits = original.replace(":", "").lower()
         is_multicast = int(digits[1], 16) % 2 == 1
         is_unset = not digits.strip("0")
@@ -230,13 +269,16 @@ class _AddressAliases:
         new_digits = digits[:-6] + self._shift_digits(digits[-6:])
         return bytes.fromhex(new_digits).hex(":")
 
-    def _uuid(self, original: str) -> str:
-        """A UUID or its beginning, with its dashes where they were."""
+    def _uuid_alias(self, original: str) -> str:
+        """Return the alias of a UUID, or of the start of one as in a tap name, keeping its dashes and zeros in place."""
         new_digits = iter(self._shift_digits(original.replace("-", "").lower(), keep_zeros=True))
         return "".join("-" if character == "-" else next(new_digits) for character in original)
 
     def _shift_digits(self, digits: str, keep_zeros: bool = False) -> str:
-        """Shift each hex digit by an amount derived from the preceding ones. With `keep_zeros`, only zero maps to zero."""
+        """Scramble hexadecimal digits so that inputs with a common prefix still have a common prefix.
+
+        Each digit is rotated by a keyed hash of the digits before it. With `keep_zeros`, zeros stay, and no other digit becomes zero.
+        """
         alphabet = _HEX_DIGITS[1:] if keep_zeros else _HEX_DIGITS
         shifted = ""
         for position, digit in enumerate(digits):
@@ -248,11 +290,12 @@ class _AddressAliases:
         return shifted
 
     def _keyed_byte(self, text: str) -> int:
-        """A number that is the same for the same text, and cannot be guessed."""
+        """Hash the text to a number from 0 to 255 that cannot be predicted without this instance's secret key."""
         return hashlib.blake2b(text.encode(), key=self._key, digest_size=1).digest()[0]
 
 
 def _middle_bits(second_octet: int, third_octet: int) -> str:
+    """Format the two middle octets of an IPv4 address as a string of 16 bits."""
     return f"{second_octet:08b}{third_octet:08b}"
 
 
@@ -264,24 +307,29 @@ def _implied_prefix_length(second: int, third: int, last: int) -> int:
 
 
 def _address_in_hex(match: re.Match[str]) -> str:
+    """Format the IPv4 address in the match's first group as eight hexadecimal digits, like chrony's reference ID."""
     return "".join(f"{int(octet):02X}" for octet in match[1].split("."))
 
 
-def _units(text: str) -> Iterator[str]:
-    """The identifying words in a name, excluding addresses, numbers and domain suffixes."""
-    for unit in _UNIT.findall(_LAST_OF_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
-        if not unit.isdigit():
-            yield unit.rstrip("-_")
+def _identifying_words(text: str) -> Iterator[str]:
+    """Yield the words in a name that need an alias, skipping addresses, numbers and top-level domains.
+
+    For example, "web-01.acme.com" yields "web-01" and "acme".
+    """
+    for word in _WORD.findall(_TOP_LEVEL_DOMAIN.sub(" ", _ANY_ADDRESS.sub(" ", text))):
+        if not word.isdigit():
+            yield word.rstrip("-_")
 
 
 def _casefold(text: str) -> str:
-    """Fold case as regular expressions do. lower() is not enough for Turkish and Greek."""
+    """Fold case as case-insensitive regular expressions do; lower() differs from them for Turkish and Greek."""
     if text.isascii():
         return text.lower()
     return "".join(map(_casefold_character, text))
 
 
 def _casefold_character(character: str) -> str:
+    """Fold one character to exactly one lower-case character, by way of upper case so that variants such as final sigma agree."""
     upper = character.upper()
     single = upper if len(upper) == 1 else character
     return single.lower()[0]
@@ -294,7 +342,7 @@ def _unescaped(text: str) -> str:
 
 @lru_cache(maxsize=1)
 def _ordinary_words() -> frozenset[str]:
-    """Words that the parsers depend on, which must not be replaced."""
+    """Return the words in the collection's host code and roles, which must not be replaced because parsers may depend on them."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
     files += (COLLECTION / "roles").glob("*/files/*.*")
     words: set[str] = set()

@@ -2,8 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Pack a record as a tar archive, and extract it.
 
-Archives are untrusted: only a record's own files are extracted, only into the target directory, and only up to a size limit. PRIVATE to
-the collection: may change without notice.
+Archives are untrusted: only a record's own files are extracted, only into the target directory, and only up to a size limit.
 """
 
 from __future__ import annotations
@@ -26,28 +25,34 @@ _COST_PER_HEADER = 4096
 
 
 class _Location(Struct, frozen=True):
-    """Where a file lies. record: the record's directory in the archive; path: the file's path in the record."""
+    """An archive member's path, split into the record's directory (`record`) and the file's path within the record (`path`)."""
 
     record: tuple[str, ...]
     path: tuple[str, ...]
 
 
 class _Budget:
-    """The bytes that may still be extracted."""
+    """The number of bytes that may still be extracted, as protection against decompression bombs."""
 
     def __init__(self, archive: Path, directory: Path) -> None:
+        """Derive the limit from the archive's size, allowing at most half of the free space in the target directory."""
         limit = max(_ALWAYS_ALLOWED, _MAX_RATIO * archive.stat().st_size)
-        self._left = min(limit, shutil.disk_usage(directory).free // 2)
-        self._refusal = f"{archive} unpacks to more than {limit} bytes, or more than half of the free space in {directory.parent}"
+        self._bytes_left = min(limit, shutil.disk_usage(directory).free // 2)
+        self._error_message = f"{archive} unpacks to more than {limit} bytes, or more than half of the free space in {directory.parent}"
 
     def charge(self, size: int) -> None:
-        self._left -= abs(size)
-        if self._left < 0:
-            raise RecordError(self._refusal)
+        """Deduct `size` bytes, even if a forged header makes it negative, and raise RecordError once the budget is exceeded."""
+        self._bytes_left -= abs(size)
+        if self._bytes_left < 0:
+            raise RecordError(self._error_message)
 
 
 def pack(record: Path, archive: Path) -> None:
-    """Write a record's directory as a compressed archive. Raises RecordError."""
+    """Write a record's directory to a gzipped tar archive.
+
+    Raises:
+        RecordError: The archive cannot be written.
+    """
     try:
         with tarfile.open(archive, "w:gz", compresslevel=3) as stream:
             stream.add(record, arcname=record.name)
@@ -56,11 +61,18 @@ def pack(record: Path, archive: Path) -> None:
 
 
 def unpack(archive: Path, directory: Path) -> None:
-    """Extract the single record in an archive, which may be in a subdirectory. Raises RecordError."""
+    """Extract the record in a tar archive into a directory; within the archive, the record may be in a subdirectory.
+
+    Raises:
+        RecordError: The archive is unreadable, unpacks to too many bytes, or does not contain exactly one record.
+    """
     budget = _Budget(archive, directory)
 
     class ChargedInfo(tarfile.TarInfo):
-        """Each header is charged before its data is read: skipped files, empty ones and extended headers cost time and memory, too."""
+        """A tar header that is charged to the size budget before its data is read.
+
+        Skipped files, empty files and extended headers also cost time and memory.
+        """
 
         def _proc_member(self, tarfile: Any) -> Any:  # the hook that tarfile offers subclasses
             budget.charge(self.size + _COST_PER_HEADER)
@@ -76,9 +88,14 @@ def unpack(archive: Path, directory: Path) -> None:
 
 
 def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, budget: _Budget) -> None:
+    """Copy a record's regular files from the tar stream to the target, truncating each at its size limit and skipping all else.
+
+    Raises:
+        RecordError: The archive exceeds the size budget, or does not contain exactly one record.
+    """
     records: set[tuple[str, ...]] = set()
     for member in stream:
-        if member.issparse() or "size" in member.pax_headers:  # larger than its header said
+        if member.issparse() or "size" in member.pax_headers:  # it may be larger than the size charged for its header
             budget.charge(member.size)
         location = _locate(member.name)
         if location is None or not member.isreg():
@@ -95,26 +112,36 @@ def _extract_record(archive: Path, stream: tarfile.TarFile, target: Directory, b
 
 
 def _locate(name: str) -> _Location | None:
-    """Split the path of an archive member into its record and its file; None if it is not a file to extract."""
+    """Split an archive member's path into the record's directory and the file's path, or return None to skip the member.
+
+    Only the manifest, the error log and the hosts' output are extracted, and only if their paths are safe.
+    """
     parts = tuple(part for part in PurePosixPath(name).parts if part not in ("/", "."))
     if ".." in parts:
         return None
     match parts:
         case [*_, file] if file in ("manifest.json", ERROR_LOG):
-            return _split(parts, depth=1)
+            return _split_path(parts, depth=1)
         case [*_, "hosts", host, file] if is_safe(host) and _is_safe_output_file(file):
-            return _split(parts, depth=3)
+            return _split_path(parts, depth=3)
     return None
 
 
-def _split(parts: tuple[str, ...], depth: int) -> _Location:
-    """Take the last `depth` parts as the file's path. looks/<number>/ before them is included, as it belongs to the outer record."""
-    if parts[:-depth][-2:] in [(CONFIRMATION_DIR, number) for number in CONFIRMATION_ROUNDS]:
+def _split_path(parts: tuple[str, ...], depth: int) -> _Location:
+    """Split path components into the record's directory and the file's path, which is the last `depth` components.
+
+    A confirmation round is stored like a nested record in looks/<number>/. It belongs to the outer record, so these two components become
+    part of the file's path.
+    """
+    directory = parts[:-depth]
+    round_directories = [(CONFIRMATION_DIR, number) for number in CONFIRMATION_ROUNDS]
+    if directory[-2:] in round_directories:
         depth += 2
     return _Location(parts[:-depth], parts[-depth:])
 
 
 def _is_safe_output_file(file: str) -> bool:
+    """Return whether a file in a host's directory is host.json or an evidence file with a safe name."""
     if file.endswith(EVIDENCE_SUFFIX):
         return is_safe(file.removesuffix(EVIDENCE_SUFFIX))
     return file == "host.json"

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Results that one stage hands to the next, or to a later run on the same record: findings/<name>.json.
+"""Cache results in a record's findings/<name>.json, for the next stage or for a later run on the same record.
 
-Each is valid only with the stamp of its inputs (run/cache_keys.py), which differs for a copied or foreign record.
+A result is only valid with the cache key of its inputs (run/cache_keys.py), which differs for a copied or foreign record.
 """
 
 from __future__ import annotations
@@ -22,43 +22,44 @@ T = TypeVar("T")
 
 
 class Cache(Generic[T]):
-    """One result of a record. No method raises for a missing, damaged or unwritable file."""
+    """One cached result in a record. A missing, damaged or unwritable file never raises an exception."""
 
     def __init__(self, record: Record, name: str, value_type: type[T], key: str) -> None:
+        """Refer to findings/<name>.json, which holds a `value_type` computed from the inputs that `key` identifies."""
         self._record = record
         self._file = f"{safe_name(name)}.json"
         self._type = value_type
         self._key = key
 
     def read(self) -> T | None:
-        """What write() kept with this stamp; None if there is nothing, or if the file was changed."""
+        """Return the cached value, or None if the file is missing, was modified, or was written with another cache key."""
         try:
             data, _truncated = self._record.files.read("findings", self._file, cap=JSON_CAP)
-            head, _newline, body = data.decode().partition("\n")
-            if head != self._head(body):
+            first_line, _newline, body = data.decode().partition("\n")
+            if first_line != self._checksum_line(body):
                 return None
             return msgspec.convert(json.loads(data).get("results"), self._type)
         except (OSError, ValueError, msgspec.ValidationError):
             return None
 
     def write(self, value: T) -> bool:
-        """Returns whether it was kept."""
-        # msgspec's own JSON refuses the surrogates that stand for bytes of evidence which are not UTF-8.
+        """Store the value as JSON, with a checksum in the first line, and return whether the file could be written."""
+        # msgspec's JSON encoder rejects the surrogates that represent non-UTF-8 bytes in evidence.
         body = f'"results": {json.dumps(msgspec.to_builtins(value), separators=(",", ":"))}}}\n'
         with contextlib.suppress(RecordError):  # a read-only record can still be analysed
-            self._record.write_text(f"findings/{self._file}", f"{self._head(body)}\n{body}")
+            self._record.write_text(f"findings/{self._file}", f"{self._checksum_line(body)}\n{body}")
             return True
         return False
 
     def or_else(self, compute: Callable[[], T]) -> T:
-        """The kept result, or else a new one, which is then kept."""
+        """Return the cached value, computing and storing it first if there is none."""
         value = self.read()
         if value is None:
             value = compute()
             self.write(value)
         return value
 
-    def _head(self, body: str) -> str:
-        """The first line of a file: a hash of the stamp, of the file's name and of the rest."""
+    def _checksum_line(self, body: str) -> str:
+        """Return the file's first line, which opens the JSON object with a hash of the cache key, the file name and the body."""
         digest = hashlib.sha256(f"{self._key}{self._file}{body}".encode()).hexdigest()
         return f'{{"stamp": "{digest}",'

@@ -19,16 +19,16 @@ from .. import COLLECTION
 from ..check_files import read_yaml
 from ..schema import NOT_EMPTY, FileError, Strict, Text, convert, name_of_entry
 
-_Words = Annotated[str, Meta(pattern=r"\S", description="a text")]
+_NonBlankText = Annotated[str, Meta(pattern=r"\S", description="a text")]
 _CommandId = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_]*\.[a-z][a-z0-9_]*$", max_length=80, description="role.name")]
 _ScriptName = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_]*\.sh$", description="the name of a shell file in roles/<role>/files")]
 _Variable = Annotated[str, Meta(pattern="^[a-z][a-z0-9_]*$", description="the name of a shell variable")]
 _Seconds = Annotated[int, Meta(ge=1, le=600)] | Annotated[float, Meta(ge=1, le=600)]
 _ScrubRule = Literal["quagga_secrets", "ini_secrets", "config_secrets", "xml_secrets", "process_arguments"]
 
-# The field that holds the allowlist of a kind of redaction.
+# The kinds of redaction that need an allowlist, and the field that holds it.
 _ALLOWLISTS = {"config": "settings", "processes": "arguments"}
-# A reason starts with the ID of its command. Lists of either are joined by punctuation.
+# A command ID at the start of a reason for missing data, or after the punctuation that joins several IDs or reasons.
 _LEADING_ID = re.compile(r"(?:^|(?<=[:;,] ))[a-z]+\.[a-z_]+(?![\w.])")
 
 
@@ -37,37 +37,40 @@ class CommandError(FileError):
 
 
 class _ByGeneration(Strict, frozen=True):
-    legacy: _Words  # up to 2015.06
-    v5: _Words
+    """A command's shell text for each generation of MidoNet."""
+
+    legacy: _NonBlankText  # up to 2015.06
+    v5: _NonBlankText
 
 
 class _Entry(Strict, frozen=True):
-    """One command in commands.yml. Fields that Command has too are passed on by name."""
+    """One command in commands.yml. Fields that also exist in Command are copied to it by name."""
 
     id: _CommandId  # unique over all roles
-    describes: _Words  # one sentence for people: what its output shows
+    describes: _NonBlankText  # one sentence for people: what its output shows
     redact: Redaction  # the kind of output, which decides how it is redacted (docs/internals/redaction.md)
-    label: _Words = ""  # its name in a sentence, in the singular: "the kernel log"
+    label: _NonBlankText = ""  # its name in a sentence, in the singular: "the kernel log"
     example: str = ""  # output of a healthy host, for simulated fleets and the parser tests
-    command: _Words | _ByGeneration = ""  # run by /bin/sh with standard input from /dev/null, as the user that the task became
+    command: _NonBlankText | _ByGeneration = ""  # run by /bin/sh with standard input from /dev/null, as the user that the task became
     script: _ScriptName = ""
-    groups: Annotated[tuple[Group, ...], NOT_EMPTY] = GROUPS  # of the hosts that run it
+    groups: Annotated[tuple[Group, ...], NOT_EMPTY] = GROUPS  # the inventory groups whose hosts run it
     rounds: Annotated[tuple[Literal[1, 2, 3], ...], NOT_EMPTY] = (1,)
     timeout_s: _Seconds = field(default=Command.timeout_s, name="timeout")
     cap_bytes: Annotated[int, Meta(ge=1, le=64 * 1024 * 1024)] = field(default=Command.cap_bytes, name="cap")  # of standard output
-    lane: Literal["serial", "slow"] = "serial"  # slow: in the background, beside the others
+    lane: Literal["serial", "slow"] = "serial"  # slow: runs in the background, in parallel with the others
     needs: tuple[_Variable, ...] = ()  # parameters that the controller supplies; without one of them the command is left out
     only_for: tuple[Text, ...] = ()  # the layers that need it; empty for all
     scrub: tuple[_ScrubRule, ...] = ()  # rules that take secrets out before the output leaves the host
     settings: tuple[Text, ...] | None = None  # patterns of the only settings whose values are kept, because facts read them
     arguments: tuple[Text, ...] | None = None  # the Java properties that are kept, besides the class and the heap
-    after: str = ""  # an earlier command of the same lane, which must have ended with 0
+    after: str = ""  # an earlier command of the same lane, which must have exited with 0
     java: bool = False  # it starts a Java program, so it is not run on a host that is short of memory
     priority: Literal["low", "normal"] = "low"  # normal: it measures times, so it does not give way to other programs
-    cost: Literal["light", "heavy"] = "light"  # heavy: only run by a module that asks one host for just this
-    effect: Literal["reads", "changes"] = "reads"  # changes: only run by playbooks that ask for it
+    cost: Literal["light", "heavy"] = "light"  # heavy: only run by a module that collects just this from one host
+    effect: Literal["reads", "changes"] = "reads"  # changes: only run by playbooks that request it
 
     def __post_init__(self) -> None:
+        """Require exactly one of `command` and `script`, and an allowlist exactly when the kind of redaction uses one."""
         if bool(self.command) == bool(self.script):
             raise ValueError('needs either "command" or "script"')
         for kind, allowlist in _ALLOWLISTS.items():
@@ -80,42 +83,47 @@ class _CommandFile(Strict, frozen=True):
 
 
 def load_commands(paths: Iterable[Path | str]) -> list[Command]:
-    """Load command files in order. Raises CommandError at the first problem, including a duplicate ID.
+    """Load the commands from commands.yml files, in order.
 
     A command's role is the name of its file's directory.
+
+    Raises:
+        CommandError: A file or a command is invalid, or an ID is declared twice.
     """
     commands = []
-    origin: dict[str, Path] = {}
+    file_by_id: dict[str, Path] = {}
     for path in map(Path, paths):
         for entry in _read_entries(path):
-            if entry.id in origin:
-                raise CommandError(f"{path}: {entry.id}: declared twice, first in {origin[entry.id]}")
-            commands.append(_command(entry, path))
-            origin[entry.id] = path
+            if entry.id in file_by_id:
+                raise CommandError(f"{path}: {entry.id}: declared twice, first in {file_by_id[entry.id]}")
+            commands.append(_build_command(entry, path))
+            file_by_id[entry.id] = path
     return commands
 
 
 def with_labels(reason: str) -> str:
-    """A reason for missing data, with each command's label in place of its ID."""
-    return _LEADING_ID.sub(lambda match: _labels().get(match[0], match[0]), reason)
+    """Replace the command IDs in a reason for missing data with readable labels, such as "the kernel log"."""
+    return _LEADING_ID.sub(lambda match: _labels_by_id().get(match[0], match[0]), reason)
 
 
 @lru_cache(maxsize=1)
-def _labels() -> dict[str, str]:
-    return {entry.id: entry.label for entry in _own_entries() if entry.label}
+def _labels_by_id() -> dict[str, str]:
+    return {entry.id: entry.label for entry in _builtin_entries() if entry.label}
 
 
 def only_for_other_layers(layers: Collection[str]) -> set[str]:
-    """Return the IDs of the commands whose `only_for` names none of these layers."""
-    return {entry.id for entry in _own_entries() if entry.only_for and set(entry.only_for).isdisjoint(layers)}
+    """Return the IDs of the commands that a run on these layers can skip, because their `only_for` lists only other layers."""
+    return {entry.id for entry in _builtin_entries() if entry.only_for and set(entry.only_for).isdisjoint(layers)}
 
 
 @lru_cache(maxsize=1)
-def _own_entries() -> list[_Entry]:
+def _builtin_entries() -> list[_Entry]:
+    """Return the entries in the commands.yml files of all the collection's roles."""
     return [entry for path in COLLECTION.glob("roles/*/commands.yml") for entry in _read_entries(path)]
 
 
 def _read_entries(path: Path) -> Iterator[_Entry]:
+    """Yield the validated entries of a commands.yml file, raising CommandError at the first problem."""
     document = read_yaml(path, CommandError)
     if document is None:
         raise CommandError(f"{path}: is empty; a role without commands needs 'commands: []'")
@@ -124,7 +132,8 @@ def _read_entries(path: Path) -> Iterator[_Entry]:
         yield convert(entry, _Entry, f"{path}: {name}", CommandError)
 
 
-def _command(entry: _Entry, path: Path) -> Command:
+def _build_command(entry: _Entry, path: Path) -> Command:
+    """Build a Command from an entry in the commands.yml at `path`, raising CommandError if a script cannot be read."""
     role = path.resolve().parent
     try:
         texts = _shell_texts(entry, role / "files")
@@ -136,7 +145,10 @@ def _command(entry: _Entry, path: Path) -> Command:
 
 
 def _shell_texts(entry: _Entry, files: Path) -> dict[str, str]:
-    """An entry's shell text by generation. Scripts and included programs are read from the role's files."""
+    """Return an entry's shell text by MidoNet generation: under "any", or under "legacy" and "v5".
+
+    Scripts and included programs are read from `files`, the role's files directory.
+    """
     if entry.script:
         return {"any": read_program(files / entry.script)}
     texts = {"any": entry.command} if isinstance(entry.command, str) else asdict(entry.command)
@@ -144,11 +156,20 @@ def _shell_texts(entry: _Entry, files: Path) -> dict[str, str]:
 
 
 def select(commands: Iterable[Command], groups: Iterable[str], round: int = 1, params: Params | None = None) -> list[Command]:
-    """The commands that a host in these groups runs in one round of a fleet run: none that is heavy or changes the host.
+    """Select the commands that a host in these inventory groups runs in one collection round.
 
-    params  what the controller can supply; a command that needs something empty or absent is left out
+    Heavy commands and commands that change the host are never selected.
+
+    Args:
+        params: The parameters that the controller can supply. A command that needs a missing or empty one is left out.
     """
     host_groups = set(groups)
     supplied = {name for name, value in (params or {}).items() if value not in ("", [], (), None)}
-    of_round = [command for command in commands if round in command.rounds and not host_groups.isdisjoint(command.groups)]
-    return [command for command in of_round if command.effect == "reads" and command.cost == "light" and supplied.issuperset(command.needs)]
+    selected = []
+    for command in commands:
+        if round not in command.rounds or host_groups.isdisjoint(command.groups):
+            continue
+        is_harmless = command.effect == "reads" and command.cost == "light"
+        if is_harmless and supplied.issuperset(command.needs):
+            selected.append(command)
+    return selected

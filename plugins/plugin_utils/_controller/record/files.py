@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
+_DIRECTORY_FLAGS = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC
 
 
 class Directory:
@@ -23,49 +23,50 @@ class Directory:
 
     def __init__(self, root: Path) -> None:
         self.root = root
-        self._held: dict[tuple[str, ...], int] = {}
+        self._open_directories: dict[tuple[str, ...], int] = {}
 
     def names(self, *directory: str) -> list[str]:
-        """The names in a directory, sorted; [] when there is no such directory."""
+        """Return the sorted names in a subdirectory, except hidden ones, or an empty list if it cannot be read."""
         try:
-            with self._opened(directory) as handle:
-                return _names(handle)
+            with self._descriptor(directory) as handle:
+                return _visible_names(handle)
         except OSError:
             return []
 
     def read(self, *path: str, cap: int) -> tuple[bytes, bool]:
-        """At most `cap` bytes from the start of a regular file, and whether there are more."""
-        with self._opened(path[:-1]) as handle:
+        """Read up to `cap` bytes of a regular file, and return (data, whether it was truncated)."""
+        with self._descriptor(path[:-1]) as handle:
             return _read(handle, path[-1], cap)
 
     @contextmanager
     def holding(self, *directory: str) -> Iterator[None]:
         """Keep a directory open while several files below it are read, which saves most of the system calls."""
         handle = None
-        if directory not in self._held:
+        if directory not in self._open_directories:
             with suppress(OSError):  # each read will report it
                 handle = self._open(directory)
-                self._held[directory] = handle
+                self._open_directories[directory] = handle
         try:
             yield
         finally:
             if handle is not None:
-                os.close(self._held.pop(directory))
+                os.close(self._open_directories.pop(directory))
 
     def cache_keys(self, *directory: str) -> dict[str, str]:
-        """The size and time of each file in a directory, for detecting changes without reading them.
+        """Return "size-ctime" by name for the files in a subdirectory, so that changes can be detected without reading them.
 
-        This uses ctime, which archives and copies cannot set, so findings shipped with a record are never trusted.
+        Archives and copies cannot set ctime, so findings that were shipped with a record are never trusted. The result is empty if the
+        directory cannot be read.
         """
         try:
-            with self._opened(directory) as handle:
-                return {name: _cache_key(handle, name) for name in _names(handle)}
+            with self._descriptor(directory) as handle:
+                return {name: _cache_key(handle, name) for name in _visible_names(handle)}
         except OSError:
             return {}
 
     def write(self, *path: str, data: bytes) -> None:
-        """Atomically write a file with mode 0600."""
-        with self._opened(path[:-1], create=True) as handle:
+        """Write a file atomically with mode 0600, creating any missing subdirectories."""
+        with self._descriptor(path[:-1], create=True) as handle:
             name = _checked_name(path[-1])
             temporary = f".{name[:100]}.{secrets.token_hex(6)}"
             file = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600, dir_fd=handle)
@@ -78,10 +79,10 @@ class Directory:
                 raise
 
     @contextmanager
-    def _opened(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
-        """A descriptor of a directory: the one that is held, or a new one."""
-        if directory in self._held:
-            yield self._held[directory]
+    def _descriptor(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
+        """Provide a subdirectory's file descriptor for a `with` block, reusing the one that holding() keeps open, if any."""
+        if directory in self._open_directories:
+            yield self._open_directories[directory]
             return
         handle = self._open(directory, create)
         try:
@@ -90,29 +91,38 @@ class Directory:
             os.close(handle)
 
     def _open(self, directory: tuple[str, ...], create: bool = False) -> int:
-        """A new descriptor of a directory; with `create`, the missing steps are made with mode 0700."""
+        """Open a subdirectory one component at a time, without following symlinks, and return a descriptor for the caller to close.
+
+        With `create`, missing directories are created with mode 0700.
+        """
         if not directory:
-            return os.open(self.root, _DIRECTORY)  # the record itself may be reached by a link: the user gave its path
-        with self._opened(directory[:-1], create) as parent:
+            return os.open(self.root, _DIRECTORY_FLAGS)  # the record itself may be reached by a link: the user gave its path
+        with self._descriptor(directory[:-1], create) as parent:
             name = _checked_name(directory[-1])
             if create:
                 with suppress(FileExistsError):
                     os.mkdir(name, 0o700, dir_fd=parent)
-            return os.open(name, _DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+            return os.open(name, _DIRECTORY_FLAGS | os.O_NOFOLLOW, dir_fd=parent)
 
 
-def _names(directory: int) -> list[str]:
-    return sorted([name for name in os.listdir(directory) if not name.startswith(".")])
+def _visible_names(directory_fd: int) -> list[str]:
+    return sorted([name for name in os.listdir(directory_fd) if not name.startswith(".")])
 
 
-def _cache_key(directory: int, name: str) -> str:
-    status = os.lstat(name, dir_fd=directory)
+def _cache_key(directory_fd: int, name: str) -> str:
+    """Return "size-ctime" for a file, which changes whenever the file is modified or copied."""
+    status = os.lstat(name, dir_fd=directory_fd)
     return f"{status.st_size}-{status.st_ctime_ns}"
 
 
-def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
+def _read(directory_fd: int, name: str, cap: int) -> tuple[bytes, bool]:
+    """Read up to `cap` bytes of a file, and return (data, whether it was truncated).
+
+    Raises:
+        OSError: The file cannot be read, or is a symlink or other special file.
+    """
     # O_NONBLOCK: opening a named pipe must not wait for a writer.
-    file = os.open(_checked_name(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory)
+    file = os.open(_checked_name(name), os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC, dir_fd=directory_fd)
     try:
         status = os.fstat(file)
         if not stat.S_ISREG(status.st_mode):
@@ -120,16 +130,17 @@ def _read(directory: int, name: str, cap: int) -> tuple[bytes, bool]:
         size = min(status.st_size, cap)
         data = b""
         while len(data) < size:
-            more = os.read(file, size - len(data))
-            if not more:
+            chunk = os.read(file, size - len(data))
+            if not chunk:
                 break
-            data += more
+            data += chunk
         return data, status.st_size > cap
     finally:
         os.close(file)
 
 
 def _checked_name(name: str) -> str:
+    """Return the name unchanged, or raise OSError unless it is a single path component that stays inside its directory."""
     if name in ("", ".", "..") or "/" in name or "\0" in name:
         raise OSError(f"{name!r} is not a file name")
     return name

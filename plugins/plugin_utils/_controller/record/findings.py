@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of one role's checks, which cache.py keeps in the record."""
+"""The results of one role's checks, in the form in which they are cached in the record."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ..model import Finding, RedundancyGroup, Status, Subject, UnreportedCount, 
 
 
 class UnreportedSubject(Struct, array_like=True):
-    """A subject that passed or was skipped. values: those that causes and pictures need."""
+    """A subject that passed a check or was skipped, with the `values` that root cause analysis and diagrams need."""
 
     subject: Subject
     status: Status
@@ -23,24 +23,32 @@ class UnreportedSubject(Struct, array_like=True):
 
 
 class LatestState(Struct):
-    """Newer states than those of the first collection. vms: by port, None for one that is gone. groups: empty if they are unchanged."""
+    """Changes to the cloud that confirmation found after the first collection.
+
+    Attributes:
+        vms: The newer state of VMs by port ID, with None for a VM that no longer exists.
+        groups: The newer redundancy groups, or an empty list if they are unchanged.
+    """
 
     vms: dict[str, Vm | None] = field(default_factory=dict)
     groups: list[RedundancyGroup] = field(default_factory=list)
 
 
 class CheckResults(Struct):
-    """The results of one role's checks. The mappings are by check ID.
+    """The results of one role's checks.
 
-    asserts         the sentence that is true when a check passes, for all checks that were evaluated
-    every           all quiet subjects are kept, with all their values
-    tool_errors     what failed in this program, one line each
-    hosts           how many hosts the checks were about
-    findings        of the subjects that did not pass, and that the check did not skip
-    quiet_counts    how many others there are
-    quiet_subjects  those others, where causes or pictures need them
-    followed_up     those others, without values, for the checks that found the causes of the run before
-    latest          what the confirmation has shown of the cloud; the same for all roles
+    All mappings are keyed by check ID. Subjects that passed or were skipped are called unreported, and most of them are only counted.
+
+    Attributes:
+        asserts: For each evaluated check, the sentence that is true when it passes.
+        every: Whether all unreported subjects are kept, with all their values.
+        tool_errors: Failures in this collection's own code, one line each.
+        hosts: The number of hosts that the checks covered.
+        findings: The findings for subjects that neither passed nor were skipped.
+        quiet_counts: The numbers of unreported subjects.
+        quiet_subjects: The unreported subjects that root cause analysis or diagrams need.
+        followed_up: The unreported subjects, without values, of the checks that found the previous run's causes.
+        latest: The changes to the cloud that confirmation found. They are the same for all roles.
     """
 
     role: str
@@ -56,31 +64,31 @@ class CheckResults(Struct):
 
     @property
     def counts(self) -> dict[str, Counter[str]]:
-        """By check, how many subjects have each status."""
+        """The number of subjects with each status, including those that passed or were skipped, by check ID."""
         counts: dict[str, Counter[str]] = {check: Counter() for check in (*self.asserts, *self.findings)}
         for finding in self.reported():
             counts[finding.check][finding.status] += 1
-        for counted in self.quiet_counts:
-            counts[counted.check][counted.status] += counted.number
+        for count in self.quiet_counts:
+            counts[count.check][count.status] += count.number
         return counts
 
     def reported(self, *checks: str) -> Iterator[Finding]:
-        """The findings that neither passed nor were skipped: of these checks, or of all."""
+        """Yield the findings that neither passed nor were skipped, for the given check IDs or else for all checks."""
         for check in checks or self.findings:
             yield from self.findings.get(check, ())
 
     def unreported_of(self, check: str) -> Iterator[Finding]:
-        """The quiet findings of a check, if they were kept."""
+        """Yield a finding for each subject that passed a check or was skipped, if these subjects were kept and not just counted."""
         if not self.quiet_subjects.get(check):
             return
-        [layer] = {counted.layer for counted in self.quiet_counts if counted.check == check}
+        [layer] = {count.layer for count in self.quiet_counts if count.check == check}
         for unreported in self.quiet_subjects[check]:
             yield Finding(
                 check, unreported.subject, unreported.status, layer, self.asserts[check], reason=unreported.reason, values=unreported.values
             )
 
     def passed_pairs(self, check: str) -> list[tuple[str, str]]:
-        """The host and the peer of each subject that passed."""
+        """Return (host, peer) for each subject that passed a check, if these subjects were kept and not just counted."""
         return [
             (unreported.subject.host, unreported.subject.peer)
             for unreported in self.quiet_subjects.get(check, ())
@@ -88,6 +96,7 @@ class CheckResults(Struct):
         ]
 
     def __iter__(self) -> Iterator[Finding]:
+        """Yield the reported findings, followed by those for the passed and skipped subjects that were kept."""
         yield from self.reported()
         for check in self.quiet_subjects:
             yield from self.unreported_of(check)

@@ -24,30 +24,35 @@ class Tool(Struct, frozen=True):
 
 
 class PlannedHost(Struct):
-    """What the inventory says about a host."""
+    """A host as the inventory describes it."""
 
-    groups: list[str] = []  # of compute, gateway, zookeeper, cassandra and api
+    groups: list[str] = []  # any of compute, gateway, zookeeper, cassandra and api
     address: str | None = None
-    labels: dict[str, Annotated[str, COERCED]] = {}  # its place: rack, role, …
-    directory: str = ""  # below hosts/
+    labels: dict[str, Annotated[str, COERCED]] = {}  # the host's location and similar: rack, role, …
+    directory: str = ""  # the host's directory below hosts/
 
 
 class NovaHosts(Struct, frozen=True):
-    """The compute hosts that an operator has disabled in Nova, and those in maintenance whose servers are all stopped."""
+    """The compute hosts that an operator has disabled in Nova, and those in maintenance whose VMs are all stopped."""
 
     disabled: list[str] = []
     idle: list[str] = []
 
 
 class SlicePlan(Struct):
-    """id: shared by split and its slices. hosts: those that split leaves to the slices; None in a slice."""
+    """The plan of a run that is split into slices, each of which collects from part of the fleet.
+
+    Attributes:
+        id: An identifier that the `split` run and all its slices share.
+        hosts: The hosts that `split` leaves for the slices to collect from. None in a slice's own record.
+    """
 
     id: str | None = None
     hosts: list[Annotated[str, COERCED]] | None = None
 
 
 class MergedSlices(Struct):
-    """The hosts of the plan that are in no slice, and the times of split and merge."""
+    """The outcome of merging slices: the planned hosts that no slice covered, and the times of the split and the merge."""
 
     missing: list[Annotated[str, COERCED]] = []
     started: str | None = None
@@ -55,27 +60,28 @@ class MergedSlices(Struct):
 
 
 class QueriedName(Struct):
-    """A name or UUID in lower case, and its servers. A server that several hosts have is listed once for each."""
+    """A queried name or UUID, in lower case, and the VMs that match it. A VM found on several hosts is listed once for each."""
 
     name: str = ""
     servers: list[NovaVm] = field(default_factory=list)
 
 
 class Lookup(Struct):
-    """What a run has found out about the servers in its question."""
+    """The results of looking up the VMs that the user named."""
 
     names: list[QueriedName] = []
-    gaps: list[str] = []  # why a server may have been missed, as phrases without names
-    absent: dict[str, list[str]] = {}  # by server, the IDs of the hosts that do not have it
-    states: dict[str, NovaState] = {}  # by server
+    gaps: list[str] = []  # why a VM may have been missed, as phrases that contain no names
+    absent: dict[str, list[str]] = {}  # by VM, the IDs of the hosts on which it was not found
+    states: dict[str, NovaState] = {}  # by VM
 
     @property
     def unknown(self) -> list[str]:
-        """The names that no server is known to have."""
+        """The queried names that match no known VM."""
         return [queried.name for queried in self.names if not queried.servers]
 
     @property
     def vms(self) -> list[NovaVm]:
+        """The VMs that match any of the queried names."""
         return [vm for queried in self.names for vm in queried.servers]
 
 
@@ -86,13 +92,13 @@ class RecordedOptions(Struct, frozen=True):
 
 
 class Criteria(Struct):
-    """The operator's choices that decide a verdict. A later analysis may bring its own."""
+    """The operator's settings that determine the verdict. A later analysis of the record can override them."""
 
     limits: dict[str, Any] = {}  # thresholds, by name
-    waivers: list[Any] = []  # as written
-    checks: list[dict[str, Any]] = []  # the operator's files as written, each with its name under "file"
+    waivers: list[Any] = []  # as the operator wrote them
+    checks: list[dict[str, Any]] = []  # the operator's own check files as written, each with its name under "file"
     maintenance: list[str] = []  # names and patterns of hosts
-    roles: list[str] = []  # whose checks are evaluated, in this order; empty for all
+    roles: list[str] = []  # the roles whose checks are evaluated, in this order; empty for all
     options: RecordedOptions = RecordedOptions()
     threshold: Threshold = "fail"
     accept_incomplete: bool = False
@@ -100,50 +106,53 @@ class Criteria(Struct):
 
 
 class Run(Criteria):
-    """The run that a record is of."""
+    """The description of the run that produced a record."""
 
     format: int = FORMAT
     tool: Tool = Tool()
-    kind: str = ""
-    started: str | None = None  # its date decides which waivers still hold
-    finished: str | None = ""  # None until the run ends; empty if the manifest does not say
-    given: dict[str, Any] = {}  # for commands to paste: Ansible's connection options, and ours that were given with -e
+    kind: str = ""  # the name of the playbook
+    started: str | None = None  # its date decides which waivers have expired
+    finished: str | None = ""  # None until the run ends; empty if the manifest lacks the key
+    given: dict[str, Any] = {}  # Ansible's connection options and our -e options, to be repeated in suggested commands
     judged_by: dict[str, Any] = {}  # the Criteria of the last analysis, and the "record_dir" in which it found the record
-    last_healthy: str = ""  # the path of that record
-    secrets: str | None = None  # "numbered" once numbers have replaced their keyed hashes
+    last_healthy: str = ""  # the path of the last healthy run's record
+    secrets: str | None = None  # "numbered" once numbers have replaced the keyed hashes of secrets
 
-    hosts: dict[str, PlannedHost] = {}  # all that it was to ask, by inventory name
-    left_out: int = 0  # how many hosts of the fleet it was not to ask
+    hosts: dict[str, PlannedHost] = {}  # all hosts that the run planned to collect from, by inventory name
+    left_out: int = 0  # the number of the fleet's hosts that the run excluded
     nova: NovaHosts = NovaHosts()
-    connectivity: Annotated[bool, COERCED] = False  # it has a connectivity test
-    turns: int = 1  # in which Ansible's forks get to all hosts
-    watch_s: int = 0  # for each host
+    connectivity: Annotated[bool, COERCED] = False  # the run includes a connectivity test
+    turns: int = 1  # the number of fork batches that Ansible needs to cover all hosts
+    watch_s: int = 0  # how long each host is watched, in seconds
 
     plan: SlicePlan | None = None
     slices: MergedSlices | None = None
     fleet_probes: bool = False  # its hosts sent their share of the whole fleet's pings, as slices must
 
     lookup: Lookup = field(default_factory=Lookup)
-    probe: Annotated[bool, COERCED] = False  # of locate and trace: hosts may send packets
+    probe: Annotated[bool, COERCED] = False  # for locate and trace: hosts may send probe packets
 
     @property
     def playbook(self) -> Playbook:
+        """The properties of the playbook that produced the record."""
         return playbook_named(self.kind)
 
     @property
     def is_interrupted(self) -> bool:
+        """Whether this is a run that collects from hosts and has not recorded its end."""
         return self.playbook.collects and self.finished is None
 
     @property
     def is_limited(self) -> bool:
-        """Whether the operator chose a part of the inventory."""
+        """Whether the run may cover only part of the fleet, because hosts were excluded or a role was run on its own."""
         return bool(self.left_out) or self.playbook.is_role
 
     @property
     def is_slice(self) -> bool:
+        """Whether this is one slice of a split run. A slice has the plan's ID, but not its list of hosts."""
         return self.plan is not None and self.plan.hosts is None
 
     @property
     def not_handed_over(self) -> list[str]:
-        """The hosts of missing slices."""
+        """The hosts that a merged run lacks because no slice's record covered them."""
         return self.slices.missing if self.slices else []
