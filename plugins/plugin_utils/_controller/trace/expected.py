@@ -18,7 +18,7 @@ from ..topology.explain.drops import DropExplanation
 from ..topology.model import Topology
 from ..topology.traceroute import Answer, DropExplainer, Narration, Question, Reachability
 from .endpoints.pairs import routers_of
-from .endpoints.resolve import ResolvedEndpoint, has_further_address
+from .endpoints.resolve import ResolvedEndpoint, has_secondary_address
 
 # The ports that are simulated if only the protocol is known.
 _USUAL_PORTS: dict[int | None, int] = {TCP: 80, UDP: 53}
@@ -124,7 +124,7 @@ def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm
     A source on the same network or router uses the private address, and any other prefers the public one. For an ordinary VM, return None,
     which lets the simulation choose.
     """
-    if not has_further_address(topology, vm):
+    if not has_secondary_address(topology, vm):
         return None
     is_near = source["network"] == vm["network"] or bool(routers_of(topology, source) & routers_of(topology, vm))
     candidates = vm["addresses"] if is_near else vm["floating"] + vm["addresses"]

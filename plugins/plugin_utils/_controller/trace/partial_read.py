@@ -16,7 +16,7 @@ from ..topology import audit, intent
 from ..topology.model import NameDirectory, Topology
 from ..topology.traceroute import Answer, DropExplainer, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
-from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_further_address, may_lie_beyond, resolve_vm
+from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_secondary_address, may_lie_beyond, resolve_vm
 from .expected import Traffic, build_question
 from .vm_prerequisites import simulate_prerequisites
 
@@ -91,7 +91,7 @@ def _may_be_secondary_address(part: Topology, name: str) -> bool:
     except EndpointNotFound:
         return is_ipv4_address(name.strip())
     may_be_elastic = endpoints[0]["outside"] and is_ipv4_address(name.strip()) and not part.neutron.ports
-    return may_be_elastic or any(has_further_address(part, endpoint) for endpoint in endpoints)
+    return may_be_elastic or any(has_secondary_address(part, endpoint) for endpoint in endpoints)
 
 
 def _is_conclusive(round_trip: RoundTrip) -> bool:

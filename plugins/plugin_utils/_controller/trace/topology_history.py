@@ -19,7 +19,7 @@ from .expected import Traffic, build_question
 from .vm_prerequisites import simulate_prerequisites
 
 
-def of_trace(window: HistoryWindow, endpoints: Sequence[ResolvedEndpoint], traffic: Traffic) -> list[str]:
+def describe_connection_history(window: HistoryWindow, endpoints: Sequence[ResolvedEndpoint], traffic: Traffic) -> list[str]:
     """Describe whether a connection worked in the topology at midonet_since, and which change has broken it since.
 
     Args:
@@ -38,7 +38,7 @@ def of_trace(window: HistoryWindow, endpoints: Sequence[ResolvedEndpoint], traff
     return _describe_lost_traffic(window, [earlier]) or [t("past.still", traffic=_describe_connection(earlier))]
 
 
-def of_vm(window: HistoryWindow, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
+def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint], service: Service) -> list[str]:
     """Describe whether a VM's DHCP, metadata, egress and ingress worked at midonet_since, and which changes have broken them.
 
     Args:

@@ -113,12 +113,12 @@ def test_a_damaged_history_is_never_no_change(pattern, replacement):
 )
 def test_a_trace_tells_whether_it_passed_then(window, service, words):
     ends = [resolve_endpoint(window.now, name) for name in ("external", "web1")]
-    (clause,) = topology_history.of_trace(window, ends, Traffic(options.service(service)))
+    (clause,) = topology_history.describe_connection_history(window, ends, Traffic(options.service(service)))
     assert words in clause
 
 
 def test_a_vm_tells_of_the_floating_ip_that_it_had(window):
-    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.of_vm(window, [resolve_endpoint(window.now, "web2")], ANY))
+    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.describe_vm_history(window, [resolve_endpoint(window.now, "web2")], ANY))
 
 
 def test_sessions_that_expired_together_are_one_event():

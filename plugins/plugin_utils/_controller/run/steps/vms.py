@@ -33,7 +33,7 @@ from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology
 from ...trace import diagnose, topology_history
-from ...trace.conclude.causes import match_causes, unless_provisional
+from ...trace.conclude.causes import match_causes, add_provisional_caveat
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
 from ...trace.conclude.result import render_result
@@ -187,7 +187,7 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    of_past = _dated(window, topology_history.of_vm(window, [port.vm for port in evidence], options.service)) if window else []
+    of_past = _dated(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service)) if window else []
     notes = _notes(tool_results, diagnosis) + of_past
     run.say("\n" + vm_screen(_page(run.invocation), ports, verdict, notes))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), of_past))
@@ -212,7 +212,7 @@ def show_trace(run: RunState) -> None:
     if record.run.probe and not can_probe(source, destination, service):
         verdict = downgrade_silence_without_probes(verdict)
     diagnosis, underlay = pipeline.diagnose_for_trace(record)
-    verdict = unless_provisional(verdict, endpoints, diagnosis["in_flux"])
+    verdict = add_provisional_caveat(verdict, endpoints, diagnosis["in_flux"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
@@ -223,7 +223,7 @@ def show_trace(run: RunState) -> None:
     if path["fix"] and len(path["hosts"]) == 1:
         path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    of_past = _dated(window, topology_history.of_trace(window, endpoints, traffic)) if window else []
+    of_past = _dated(window, topology_history.describe_connection_history(window, endpoints, traffic)) if window else []
     notes = _notes(tool_results, diagnosis) + of_past
 
     run.say("\n" + path_screen(_page(run.invocation), endpoints, path, causes, notes))
@@ -358,7 +358,7 @@ def _of_former_ends(window: HistoryWindow, names: Sequence[str], service: Servic
     except UserError:
         return []
     clauses = (
-        topology_history.of_trace(window, ends, Traffic(service)) if len(names) == 2 else topology_history.of_vm(window, ends, service)
+        topology_history.describe_connection_history(window, ends, Traffic(service)) if len(names) == 2 else topology_history.describe_vm_history(window, ends, service)
     )
     return [plain(f"{label}: {text}") for label, text in _dated(window, clauses)]
 

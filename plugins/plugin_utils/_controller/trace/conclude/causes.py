@@ -63,7 +63,7 @@ def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint
     return all(endpoint["outside"] or addresses & {*endpoint["addresses"], *endpoint["floating"]} for endpoint in endpoints)
 
 
-def unless_provisional(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], provisional: Iterable[FindingEntry]) -> TraceResult:
+def add_provisional_caveat(result: TraceResult, endpoints: Iterable[ResolvedEndpoint], provisional: Iterable[FindingEntry]) -> TraceResult:
     """Add a caveat to a result other than "works" if an endpoint's VM is in a transitional state or changed during the run.
 
     The provisional finding about the VM's port then supplies the note and the fix, and the result's list of checks is cleared.

@@ -230,7 +230,7 @@ def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     return list(map(vms.describe, vms.ports))
 
 
-def has_further_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
+def has_secondary_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
     """Return whether an endpoint is a VM at a shared address (as with VRRP) or with an elastic address.
 
     An elastic address is the equivalent of a floating IP in a cloud without Neutron.
