@@ -1,7 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide what a run's findings mean: who is affected, what may be suppressed, and the verdict. Private to the collection.
+"""Decide what a run's findings mean: which VMs are affected, which findings are suppressed, and the verdict.
 
-Start with build.py, which turns a DiagnosisInput (inputs.py) into a Diagnosis (types.py). The package `report` only renders that.
-docs/internals/impact.md explains the rules in impact.py and suppression.py.
+Start with build.py, which turns a DiagnosisInput (inputs.py) into a Diagnosis (types.py). The package `report` only renders the result.
+docs/internals/impact.md explains the rules in impact.py and suppression.py. cloud_functions.py decides which cloud functions
+(tunnels, DHCP, metadata and so on) work, verdict.py decides the overall result, and comparison.py compares two runs.
 """

@@ -54,21 +54,26 @@ from .types import (
 FORMAT = 2
 Dating = Callable[[NumberedCause], NumberedCause]
 
-_LESSER: tuple[Status, ...] = ("warn", "unknown", "info")
+_STATUSES_BELOW_FAIL: tuple[Status, ...] = ("warn", "unknown", "info")
 
-_MAX_EVIDENCE = 20  # places named per finding
-_WITH_EVIDENCE = 300  # symptoms per check. When a fault affects the whole fleet, evidence would be half of the diagnosis.
+_MAX_EVIDENCE = 20  # evidence references per finding
+# Per check. Without a limit, evidence would make up half of the diagnosis when a fault affects the whole fleet.
+_MAX_SYMPTOMS_WITH_EVIDENCE = 300
 _NOTES_PER_CHECK = 3
-_QUOTED_START = 80  # characters; findings shorten the messages that they quote
+_QUOTED_PREFIX_LENGTH = 80  # characters; findings shorten the messages that they quote
 
 
 def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) -> Diagnosis:
-    """Build the diagnosis, with the most important results first. with_age: sets a cause's `is_new` and `since`."""
+    """Build the content of diagnosis.json, with the most important results first.
+
+    Args:
+        with_age: Returns a cause with `is_new` and `since` filled in from earlier runs. The default leaves it unchanged.
+    """
     index = _index_findings(inputs.findings, inputs.counts, inputs.details.having("probes_peer"))
-    _adopt_warnings(inputs.causes, index)
-    _drop_messages(inputs, index)
-    failed_causes = _numbered(_causes(inputs, index), inputs, with_age)
-    crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.of("error")]
+    _add_promoted_warnings(inputs.causes, index)
+    _drop_shown_log_messages(inputs, index)
+    failed_causes = _numbered_causes(_failed_causes(inputs, index), inputs, with_age)
+    crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.with_status("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
     unresponsive = inputs.unresponsive - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
@@ -87,25 +92,25 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
             "unread": list(inputs.unread),
         },
         "counts": {
-            "by_layer": {layer: _counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
-            "by_check": {check: _counts(by_status) for check, by_status in sorted(index.by_check.items())},
+            "by_layer": {layer: _status_counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
+            "by_check": {check: _status_counts(by_status) for check, by_status in sorted(index.by_check.items())},
         },
         "asserts": dict(sorted(inputs.asserts.items())),
         "causes": failed_causes,
-        "unconfirmed": list(map(finding_dict, _in_order(inputs.unconfirmed))),
-        "warnings": _warnings(index, inputs),
-        "unexplained": [{**_message(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained],
+        "unconfirmed": list(map(finding_dict, _sorted_findings(inputs.unconfirmed))),
+        "warnings": _warning_groups(index, inputs),
+        "unexplained": [{**_message_entry(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained],
         "waived": list(map(finding_dict, index.waived)),
-        "waived_causes": [_cause(cause, inputs) for cause in inputs.waived],
-        "unknown": _unknown(index.of("unknown"), unresponsive),
-        "notes": [*_note_on_last_known(inputs), *_notes(index.of("info"), inputs.details)],
+        "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived],
+        "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
+        "notes": [*_note_on_last_known(inputs), *_notes(index.with_status("info"), inputs.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(inputs.out_of_service),
-        "ignored_waivers": [_note(info) for info in index.of("info") if info.subject.kind == "waiver"],
+        "ignored_waivers": [_note(info) for info in index.with_status("info") if info.subject.kind == "waiver"],
         "history": [],
         "zones": list(inputs.zones),
-        "in_flux": _provisional(index),
-        "broken": list(map(finding_dict, index.of("error"))),
+        "in_flux": _provisional_entries(index),
+        "broken": list(map(finding_dict, index.with_status("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
         "verdict": _verdict(index, inputs, functions, unresponsive, bool(tool_errors)),
@@ -135,7 +140,11 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
 
 
 def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
-    """Notes on what changed, on hosts without an agent, on the whole fleet, and the first few of the checks that ask for one."""
+    """Select the info findings to show as notes.
+
+    The notes cover changes during the run, hosts without an agent, fleet-wide findings, and the first few findings of each check that sets
+    `note`.
+    """
     notes = _provisional_notes(infos)
     infos = [info for info in infos if not info.is_provisional]
     without_agent = {info.subject.host for info in infos if info.check == "meta.inventory.agent"}
@@ -144,25 +153,31 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
     fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
     notes += map(_note, fleet_wide)
     for check in details.having("note"):
-        on_hosts = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
-        notes += map(_note, on_hosts[:_NOTES_PER_CHECK])
+        host_infos = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
+        notes += map(_note, host_infos[:_NOTES_PER_CHECK])
     return notes
 
 
 def _note_on_last_known(inputs: DiagnosisInput) -> list[Note]:
+    """Return a note if the VMs and changes come from a topology snapshot taken without a ZooKeeper quorum."""
     return [{"check": "", "message": inputs.last_known, "remedy": ""}] if inputs.last_known else []
 
 
-def _provisional(index: _FindingIndex) -> list[FindingEntry]:
-    return [finding_dict(finding) for status in STATUSES for finding in index.of(status) if finding.is_provisional]
+def _provisional_entries(index: _FindingIndex) -> list[FindingEntry]:
+    """List the findings that are about VMs in a transitional state, or that a confirmation round did not confirm."""
+    return [finding_dict(finding) for status in STATUSES for finding in index.with_status(status) if finding.is_provisional]
 
 
 def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
-    """Return at most one note: on the VMs in transition (migrating ones first), or else on the findings that did not last."""
-    transitional = sorted(
-        (info for info in infos if TRANSITIONAL_STATE in info.values), key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating"
-    )
-    vms = list({info.values.get("server_id") or info.subject.key: info.message for info in transitional}.values())
+    """Return at most one note about changes in the cloud during the run.
+
+    The note names the VMs in a transitional state, migrating VMs first. If there are none, it counts the findings that did not persist in a
+    confirmation round.
+    """
+    transitional = [info for info in infos if TRANSITIONAL_STATE in info.values]
+    transitional.sort(key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
+    message_by_vm = {info.values.get("server_id") or info.subject.key: info.message for info in transitional}
+    vms = list(message_by_vm.values())
     if vms:
         message = t("confirmation.transitional", vms="; ".join(vms[:_NOTES_PER_CHECK]), more=len(vms[_NOTES_PER_CHECK:]))
         return [{"check": transitional[0].check, "message": message, "remedy": ""}]
@@ -174,11 +189,20 @@ def _note(finding: Finding) -> Note:
     return {"check": finding.check, "message": finding.message, "remedy": finding.remedy}
 
 
-# ---- the findings, looked at once
+# ---- the index of findings
 
 
 class _FindingIndex(Struct):
-    """Counts of all findings, and the findings that did not pass."""
+    """The findings of a run, counted and grouped in a single pass.
+
+    Attributes:
+        by_layer: The number of findings with each status, by layer.
+        by_check: The same counts by check ID.
+        kept: The findings that are not passed, skipped or waived, by status.
+        waived: The findings that a waiver covers.
+        reached_by: For each probed host, the hosts that reached it.
+        missed_by: For each probed host, the hosts that failed to reach it.
+    """
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
     by_check: dict[str, Counter[str]] = field(default_factory=dict)
@@ -187,11 +211,11 @@ class _FindingIndex(Struct):
     reached_by: dict[str, set[str]] = field(default_factory=dict)
     missed_by: dict[str, set[str]] = field(default_factory=dict)
 
-    def of(self, status: str) -> list[Finding]:
+    def with_status(self, status: str) -> list[Finding]:
         return self.kept.get(status, [])
 
     def add_probe(self, probe: Finding) -> None:
-        """Note whether the probe's host reached its peer."""
+        """Record whether the host of a probe's finding reached its peer."""
         subject = probe.subject
         if probe.status in ("pass", "info", "warn"):
             self.reached_by.setdefault(subject.peer, set()).add(subject.host)
@@ -202,6 +226,12 @@ class _FindingIndex(Struct):
 def _index_findings(
     findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]], probing_checks: Collection[str]
 ) -> _FindingIndex:
+    """Count and group the findings of a run.
+
+    Args:
+        counts: Precomputed status counts by (layer, check ID). If empty, `findings` are counted instead.
+        probing_checks: The IDs of the checks that show whether a peer host is reachable.
+    """
     index = _FindingIndex()
     for (layer, check), by_status in counts.items():
         index.by_layer.setdefault(layer, Counter()).update(by_status)
@@ -217,25 +247,26 @@ def _index_findings(
             index.waived.append(finding)
         elif status not in ("pass", "skipped"):
             index.kept.setdefault(status, []).append(finding)
-    index.waived = _in_order(index.waived)
-    index.kept = {status: _in_order(kept) for status, kept in index.kept.items()}
+    index.waived = _sorted_findings(index.waived)
+    index.kept = {status: _sorted_findings(kept) for status, kept in index.kept.items()}
     return index
 
 
-def _adopt_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
-    """Add to the index's warnings the info findings (clues) that the analysis raised to warnings because they explain something."""
-    clues = set(map(finding_key, index.of("info")))
+def _add_promoted_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
+    """Add to the index the info findings that root cause analysis promoted to warnings because they explain other findings."""
+    clues = set(map(finding_key, index.with_status("info")))
     warnings = index.kept.setdefault("warn", [])
     warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
 
 
-def _drop_messages(inputs: DiagnosisInput, index: _FindingIndex) -> None:
+def _drop_shown_log_messages(inputs: DiagnosisInput, index: _FindingIndex) -> None:
     """Remove from the index's warnings the log messages that are already shown under a cause or as unexplained."""
     messages = chain(inputs.unexplained, *(cause.quotes for cause in inputs.causes))
-    index.kept["warn"] = _without(index.of("warn"), chain.from_iterable(messages))
+    index.kept["warn"] = _without(index.with_status("warn"), chain.from_iterable(messages))
 
 
 def _roots_of(causes: Iterable[Cause]) -> Iterator[Finding]:
+    """Yield the findings that make up the causes, without their symptoms."""
     for cause in causes:
         yield from cause.findings
 
@@ -250,8 +281,9 @@ def _host_names(findings: Iterable[Finding]) -> list[str]:
     return natural_order({finding.subject.host for finding in findings} - {""})
 
 
-def _in_order(findings: Iterable[Finding]) -> list[Finding]:
-    # Sorted check by check, because the keys of all would take more memory than the findings.
+def _sorted_findings(findings: Iterable[Finding]) -> list[Finding]:
+    """Sort findings by layer (lowest first), check ID and subject."""
+    # Sort one check at a time: the sort keys of all findings would take more memory than the findings themselves.
     by_check = group_by(findings, lambda finding: (LAYERS.index(finding.layer), finding.check))
     return [finding for check in sorted(by_check) for finding in sorted(by_check[check], key=_subject_order)]
 
@@ -261,7 +293,7 @@ def _subject_order(finding: Finding) -> tuple[str, ...]:
     return natural(subject.host), natural(subject.name), natural(subject.peer), subject.key, subject.kind
 
 
-def _counts(counter: Counter[str]) -> dict[str, int]:
+def _status_counts(counter: Counter[str]) -> dict[str, int]:
     return {status: counter.get(status, 0) for status in STATUSES}
 
 
@@ -269,6 +301,7 @@ def _counts(counter: Counter[str]) -> dict[str, int]:
 
 
 def _host_coverage(hosts: Sequence[HostSummary], index: _FindingIndex) -> HostCoverage:
+    """Count the hosts by collection status, and list those whose output is incomplete."""
     states = Counter(host.state for host in hosts)
     incomplete = [host for host in hosts if host.state != "complete"]
     incomplete.sort(key=lambda host: natural(host.name))
@@ -283,6 +316,7 @@ def _host_coverage(hosts: Sequence[HostSummary], index: _FindingIndex) -> HostCo
 
 
 def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
+    """Describe a host with incomplete output, including which peers can reach it if it did not respond to us."""
     return {
         "host": host.name,
         "groups": sorted(host.groups),
@@ -295,6 +329,11 @@ def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
 
 
 def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
+    """Count the checks that were evaluated, partly evaluated, not evaluated and not applicable.
+
+    Args:
+        asserts: The assertion of each check in the run, by check ID. It includes checks that produced no finding.
+    """
     checks = {*asserts, *index.by_check}
     evaluated = _checks_with(EVALUATED, index)
     unknown = _checks_with(["unknown"], index)
@@ -309,7 +348,7 @@ def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCo
 
 
 def _checks_with(statuses: Sequence[str], index: _FindingIndex) -> set[str]:
-    """The checks that have a finding with one of these statuses."""
+    """Return the IDs of the checks that have a finding with one of these statuses."""
     return {check for check, counts in index.by_check.items() if any(counts[status] for status in statuses)}
 
 
@@ -317,52 +356,64 @@ def _checks_with(statuses: Sequence[str], index: _FindingIndex) -> set[str]:
 
 
 def _without(findings: Sequence[Finding], others: Iterable[Finding]) -> list[Finding]:
+    """Return the findings whose check and subject do not occur in `others`, in their original order."""
     remaining = set(map(finding_key, findings))
     remaining.difference_update(map(finding_key, others))
     return [finding for finding in findings if finding_key(finding) in remaining]
 
 
-def _causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[Cause]:
-    """The causes that failed. A failure that no cause covers becomes a cause of its own."""
-    shown = inputs.causes
-    failed = [cause for cause in shown if cause.fails]
-    covered = chain(inputs.unconfirmed, _symptoms_of(shown), _roots_of(shown))
-    uncovered = _without(index.of("fail"), covered)
+def _failed_causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[Cause]:
+    """Return the causes that involve a failure, as opposed to only warnings.
+
+    A failure that belongs to no cause and is not listed as unconfirmed becomes a cause of its own, so that it is still reported.
+    """
+    all_causes = inputs.causes
+    failed = [cause for cause in all_causes if cause.fails]
+    covered = chain(inputs.unconfirmed, _symptoms_of(all_causes), _roots_of(all_causes))
+    uncovered = _without(index.with_status("fail"), covered)
     failed += [Cause(f"{finding.subject}: {finding.message}", (finding,), remedy=finding.remedy) for finding in uncovered]
     return failed
 
 
-def _numbered(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating) -> list[NumberedCause]:
-    """Add each cause's impact, age and commands, and number them by impact. Age only breaks a tie."""
-    members = _first_host_by_group(inputs.hosts)
+def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating) -> list[NumberedCause]:
+    """Build each cause's entry with its impact, age and commands, and number the entries from 1, most urgent first.
+
+    `with_age` fills in the age from earlier runs. Age only breaks ties between causes of equal impact.
+    """
+    host_by_group = _first_host_by_group(inputs.hosts)
     summaries = {host.name: host for host in inputs.hosts}
 
-    def described(cause: Cause) -> NumberedCause:
-        entry = _cause(cause, inputs)
+    def unnumbered_entry(cause: Cause) -> NumberedCause:
+        entry = _cause_entry(cause, inputs)
         return {
             "number": 0,
             "is_new": False,
             "since": None,
             "impact": inputs.impact.entry(cause),
-            "prove": prove(entry, inputs.login, members, summaries, inputs.details),
+            "prove": prove(entry, inputs.login, host_by_group, summaries, inputs.details),
             "look_for": look_for(entry, inputs.details),
             "confirm": [_command_after_fix([entry], inputs)],
             **entry,
             "remedy": fix_with_former_value(entry, inputs.changes),
         }
 
-    ranked = sorted(((cause, with_age(described(cause))) for cause in causes), key=lambda pair: _urgency(*pair), reverse=True)
+    causes_with_entries = [(cause, with_age(unnumbered_entry(cause))) for cause in causes]
+    ranked = sorted(causes_with_entries, key=lambda pair: _urgency(*pair), reverse=True)
     return [{**entry, "number": number} for number, (_original, entry) in enumerate(ranked, start=1)]
 
 
 def _command_after_fix(causes: Iterable[CauseEntry], inputs: DiagnosisInput) -> str:
-    """Return the command that can show that all of these causes are gone."""
+    """Return the playbook command that verifies a fix, watching long enough for any intermittent cause to recur."""
     seconds = max(seconds_to_watch(cause, inputs.timeline, inputs.details) for cause in causes)
     return rerun(inputs.login, inputs.options, minutes_to_watch(seconds, inputs.run.turns))
 
 
 def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
-    """Return a key that is highest for the cause to show first."""
+    """Return a sort key that is highest for the cause to show first.
+
+    Causes that break a cloud function rank highest. Ties go to the more credible cause, then to the one that affects more VMs, then to the
+    newer one. `since` is None if no earlier run saw the cause.
+    """
     impact = entry["impact"]
     is_outage = bool(impact["functions"])
     credibility = not cause.unproven, not impact["only_capacity"], cause.certainty != "possible"
@@ -371,12 +422,16 @@ def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
 
 
 def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
-    """Group the VMs by their VmState. A limited run leaves out those on other hosts, unless they are affected."""
+    """Group the VMs by their VmState, in which "hurt" means affected and "on_its_way" means in a transitional state.
+
+    A run that is limited to some hosts omits the VMs on other hosts, unless a cause affects them.
+    """
     affected = {port for cause in causes for port in affected_ports(cause)}
+    # A finding is "overtaken" if the cloud changed before the finding could be confirmed.
     in_transition = {
-        info.subject.key for info in index.of("info") if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
+        info.subject.key for info in index.with_status("info") if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
     }
-    unchecked = _unchecked_ports(inputs, index.of("unknown"))
+    unchecked = _unchecked_ports(inputs, index.with_status("unknown"))
 
     def state(vm: Vm) -> VmState:
         if vm.port in affected:
@@ -389,19 +444,25 @@ def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence
             return "waived"
         return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
 
-    is_whole = not inputs.impact.is_limited
-    return group_by((vm for vm in inputs.impact.vms if is_whole or vm.attachment != "left_out" or vm.port in affected), state)
+    vms = inputs.impact.vms
+    if inputs.impact.is_limited:
+        vms = [vm for vm in vms if vm.attachment != "left_out" or vm.port in affected]
+    return group_by(vms, state)
 
 
 def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[str]:
-    """Return the ports that would be affected if the undecided checks that they depend on had failed."""
+    """Return the UUIDs of the VM ports that cannot be called healthy because a check's result is unknown.
+
+    These are the ports that would be affected if the unknown findings were failures. A finding counts only if it is a suspected fault
+    (unsettled), or if new connections depend on its check.
+    """
     needed = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
     losses = inputs.impact.losses(replace(finding, status="fail") for finding in needed)
     return {vm.port for loss in losses for vm in loss.vms}
 
 
 def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
-    """For each inventory group, the first host that answered."""
+    """Map each inventory group to its first host that responded."""
     first: dict[str, str] = {}
     for host in hosts:
         if host.responded:
@@ -410,29 +471,31 @@ def _first_host_by_group(hosts: Iterable[HostSummary]) -> dict[str, str]:
     return first
 
 
-def _cause(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
+def _cause_entry(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
+    """Convert a root cause and its symptoms to their entry in diagnosis.json."""
     title, *details = title_and_details(cause, inputs.impact.by_port)
-    symptoms = _symptoms(cause.symptoms)
+    symptoms = _symptom_groups(cause.symptoms)
     hosts = _host_names(_symptoms_of([cause]))
     return {
         "title": title,
         "details": details,
         "description": cause.description,
         "certainty": cause.certainty,
-        "may_follow_from": _suspects(cause),
+        "may_follow_from": _possible_causes(cause),
         "layer": min((root.layer for root in cause.findings), key=LAYERS.index),
         "findings": [finding_dict(root) for root in cause.findings],
         "explains": {"findings": sum(group["count"] for group in symptoms), "hosts": hosts},
         "symptoms": symptoms,
         "remedy": cause.remedy,
-        "quotes": [_message(message) for message in cause.quotes if not _is_in_findings(message, cause)],
+        "quotes": [_message_entry(message) for message in cause.quotes if not _is_already_quoted(message, cause)],
         "differences": [{"host": difference.host, "text": difference.text, "weight": "remark"} for difference in cause.differences],
         "folded": cause.folded,
         "group": cause.group,
     }
 
 
-def _message(message: Message) -> MessageEntry:
+def _message_entry(message: Message) -> MessageEntry:
+    """Convert a log message, given as one finding for each host that logs it, to its entry in diagnosis.json."""
     first = message[0]
     hosts = _host_names(message)
     return {
@@ -444,14 +507,14 @@ def _message(message: Message) -> MessageEntry:
     }
 
 
-def _is_in_findings(message: Message, cause: Cause) -> bool:
-    """Whether a root already has the message's text, as the last error of a failed service."""
+def _is_already_quoted(message: Message, cause: Cause) -> bool:
+    """Return whether one of the cause's own findings already quotes the log message, as the last error of a failed service."""
     text = message[0].values.get("message") or message[0].message
-    return any(text[:_QUOTED_START] in root.message for root in cause.findings)
+    return any(text[:_QUOTED_PREFIX_LENGTH] in root.message for root in cause.findings)
 
 
-def _suspects(cause: Cause) -> list[PossibleCause]:
-    """Unchecked findings that could explain the cause, grouped by check and reason."""
+def _possible_causes(cause: Cause) -> list[PossibleCause]:
+    """List the inconclusive findings that could explain this cause, grouped by check and reason."""
     grouped: dict[tuple[str, str, str, bool], list[Finding]] = defaultdict(list)
     for suspect in cause.suspects:
         finding = suspect.finding
@@ -463,17 +526,19 @@ def _suspects(cause: Cause) -> list[PossibleCause]:
     ]
 
 
-def _symptoms(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
+def _symptom_groups(symptoms: Sequence[Symptom]) -> list[SymptomGroup]:
+    """Group a cause's symptoms by check, largest group first."""
     by_check = group_by(symptoms, lambda symptom: symptom.finding.check)
-    groups = [_symptom_group(check, of_check) for check, of_check in by_check.items()]
+    groups = [_symptom_group(check, check_symptoms) for check, check_symptoms in by_check.items()]
     return sorted(groups, key=lambda group: (-group["count"], group["check"]))
 
 
 def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
+    """Build the entry for a cause's symptoms from one check, counting each subject once."""
     by_subject: dict[Subject, Finding] = {}
     for symptom in symptoms:
         by_subject.setdefault(symptom.finding.subject, symptom.finding)
-    findings = _in_order(by_subject.values())
+    findings = _sorted_findings(by_subject.values())
     return {
         "check": check,
         "layer": symptoms[0].finding.layer,
@@ -481,28 +546,34 @@ def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
         "hosts": _host_names(findings),
         "explained_by": sorted({symptom.explained_by for symptom in symptoms}),
         "because": sorted({symptom.because for symptom in symptoms}),
-        "findings": [finding_dict(finding, number < _WITH_EVIDENCE) for number, finding in enumerate(findings)],
+        "findings": [finding_dict(finding, number < _MAX_SYMPTOMS_WITH_EVIDENCE) for number, finding in enumerate(findings)],
     }
 
 
-# ---- warnings, what is not known, the verdict
+# ---- warnings, unknown findings and the verdict
 
 
-def _warnings(index: _FindingIndex, inputs: DiagnosisInput) -> list[WarningGroup]:
-    """One entry per check that warned, without the warnings that a cause explains."""
-    shown = inputs.causes
-    explained = chain(_symptoms_of(shown), _roots_of(cause for cause in shown if cause.fails))
-    warned = group_by((cause for cause in shown if not cause.fails), lambda cause: cause.findings[0].check)
-    by_check = group_by(_without(index.of("warn"), explained), lambda warning: warning.check)
-    groups = (_warning_group(warnings, warned.get(check, ()), inputs) for check, warnings in by_check.items())
+def _warning_groups(index: _FindingIndex, inputs: DiagnosisInput) -> list[WarningGroup]:
+    """Group the warnings by check, omitting those already shown as a symptom or as part of a failed cause."""
+    all_causes = inputs.causes
+    explained = chain(_symptoms_of(all_causes), _roots_of(cause for cause in all_causes if cause.fails))
+    causes_by_check = group_by((cause for cause in all_causes if not cause.fails), lambda cause: cause.findings[0].check)
+    by_check = group_by(_without(index.with_status("warn"), explained), lambda warning: warning.check)
+    groups = (_warning_group(warnings, causes_by_check.get(check, ()), inputs) for check, warnings in by_check.items())
     return sorted(groups, key=_warning_rank)
 
 
 def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], inputs: DiagnosisInput) -> WarningGroup:
-    """warnings: of one check. causes: those that the analysis made of them."""
+    """Build the entry for the warnings of one check.
+
+    Args:
+        causes: The causes that root cause analysis built from these warnings; may be empty. If a cause lists firewall differences between a
+            host and its peers, its remedy replaces the check's general one.
+    """
     first = warnings[0]
     summary = Cause(_warning_summary(warnings, causes), causes[0].findings if causes else (first,))
     title, *details = title_and_details(summary, inputs.impact.by_port)
+    specific_remedies = [cause.remedy for cause in causes if cause.differences]
     return {
         "check": first.check,
         "layer": first.layer,
@@ -510,19 +581,26 @@ def _warning_group(warnings: Sequence[Finding], causes: Sequence[Cause], inputs:
         "details": details,
         "count": len(warnings),
         "hosts": _host_names(warnings),
-        "remedy": next((cause.remedy for cause in reversed(causes) if cause.differences), first.remedy),
+        "remedy": specific_remedies[-1] if specific_remedies else first.remedy,
         "findings": list(map(finding_dict, warnings)),
     }
 
 
 def _warning_rank(group: WarningGroup) -> tuple[bool, int, str]:
-    """The screen has room for few warnings. Those about the virtual topology come first: they say why VMs have no network."""
+    """Return a sort key that puts warnings about virtual ports and objects first, and the rest by layer.
+
+    The screen shows only a few warnings, and those about the virtual topology explain why VMs have no network.
+    """
     is_about_virtual_port = group["findings"][0]["subject"]["kind"] in ("port", "object") and group["layer"] == "topology"
     return not is_about_virtual_port, LAYERS.index(group["layer"]), group["check"]
 
 
 def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> str:
-    """Summarise a check's warnings: their shared message, or a count and an example."""
+    """Summarise one check's warnings in a line.
+
+    If they form a single cause, use its description. Otherwise use their common message with the hosts' names, or a count and an example if
+    the messages differ.
+    """
     if len(causes) == 1:
         return causes[0].description
     message = warnings[0].message
@@ -534,8 +612,8 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
     return f"{host_list(hosts)}: {message}"
 
 
-def _unknown(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
-    """Unknown findings, grouped by reason and hosts."""
+def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
+    """Group unknown findings, merging the hosts on which the same checks could not be evaluated for the same reason."""
     by_reason: dict[tuple[str, str], list[str]] = defaultdict(list)
     for finding in findings:
         by_reason[finding.reason, finding.subject.host].append(finding.check)
@@ -552,13 +630,18 @@ def _unknown(findings: Sequence[Finding], unresponsive: set[str]) -> list[Unknow
         }
         for (reason, checks), hosts in groups.items()
     ]
-    # The screen has room for few. What is unknown of the whole cloud, such as whether Neutron agrees, comes first.
+    # The screen shows only a few groups, so cloud-wide ones (such as the comparison with Neutron) come first.
     return sorted(entries, key=lambda entry: (entry["no_answer"], bool(entry["hosts"]), -entry["count"], entry["reason"], entry["checks"]))
 
 
 def _verdict(
     index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str], tool_failed: bool
 ) -> Verdict:
+    """Decide the overall result of the run, and whether it ends with exit code 2.
+
+    Accepting incomplete runs does not cover a cloud function that midonet_require names and that was not seen working. Unexplained log
+    messages count as a warning.
+    """
     worst = _worst_status(index, inputs.unconfirmed)
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, inputs, functions, unresponsive) + unmet
@@ -579,14 +662,22 @@ def _verdict(
 
 
 def _worst_status(index: _FindingIndex, unconfirmed: Iterable[Finding]) -> Status:
-    if _without(index.of("fail"), unconfirmed):
+    """Return the most severe status among the findings, ignoring crashed checks and waived or unconfirmed failures."""
+    if _without(index.with_status("fail"), unconfirmed):
         return "fail"
-    return next(filter(index.of, _LESSER), "pass")
+    for status in _STATUSES_BELOW_FAIL:
+        if index.with_status(status):
+            return status
+    return "pass"
 
 
 def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[FunctionStatus], unresponsive: set[str]) -> list[NotChecked]:
-    """The reasons why the run is incomplete."""
-    gaps = verdict.gaps(index.of("unknown"), inputs.needed, unresponsive, inputs.hosts)
+    """List the reasons why the run is incomplete, starting with problems of the run as a whole.
+
+    At most one unconfirmed failure is listed, and none that involves an unresponsive host, because that host is listed already. Cloud
+    functions in an unknown state are listed only if there is no other reason.
+    """
+    gaps = verdict.gaps(index.with_status("unknown"), inputs.needed, unresponsive, inputs.hosts)
     if inputs.lacks_layers:
         gaps.insert(0, verdict.gap("other_layers", inputs.lacks_layers))
     if inputs.run.not_handed_over:
@@ -594,11 +685,12 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     if inputs.run.is_interrupted:
         interruption = verdict.gap("interrupted")
         for gap in gaps:
-            if gap["hosts"] and inputs.cut_off.issuperset(gap["hosts"]):
+            if gap["hosts"] and inputs.cut_off.issuperset(gap["hosts"]):  # the run did not wait for these hosts
                 gap["fix"] = interruption["fix"]
         gaps.insert(0, interruption)
-    for finding in _in_order(inputs.unconfirmed):
-        if finding.status == "fail" and not finding.waiver and unresponsive.isdisjoint((finding.subject.host, finding.subject.peer)):
+    for finding in _sorted_findings(inputs.unconfirmed):
+        involves_unresponsive_host = finding.subject.host in unresponsive or finding.subject.peer in unresponsive
+        if finding.status == "fail" and not finding.waiver and not involves_unresponsive_host:
             gaps.append(verdict.unconfirmed(finding))
             break
     gaps = gaps or verdict.unknown_functions(functions)
@@ -610,7 +702,11 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
 def _next_steps(
     tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], unresponsive: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
-    """Suggested next steps, most useful first."""
+    """Suggest the operator's next steps, most useful first.
+
+    They are: report an internal error, rerun after a fix, and debug the connection to one unresponsive host. If no cause was found, they
+    include testing tunnels that showed no traffic, and tracing a connection.
+    """
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})

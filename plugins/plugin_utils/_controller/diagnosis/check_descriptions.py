@@ -12,37 +12,52 @@ from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
 from .types import PossibleCause
 
-_PLAIN_NAMES = ("Cassandra", "Neutron", "Nova")  # the names whose only capital is the first letter
+_PROPER_NOUNS = ("Cassandra", "Neutron", "Nova")  # names such as ZooKeeper are recognised by their inner capitals
 
 
 def label(check: str, details: CheckDetails) -> str:
-    """A short name for the failures of `check`."""
+    """Return a short, printable name for a check's failures, such as "full disks"."""
     return plain(details.label(check))
 
 
 def why(reason: str) -> str:
-    """The reason for missing data, as a person reads it."""
+    """Format the reason for missing data for display, replacing command IDs with their labels."""
     return plain(with_labels(reason))
 
 
 def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
-    """A sentence about checks that could not run. One is named by what it asserts, because its label would read as an alarm."""
+    """Return a sentence that reports checks that could not be evaluated.
+
+    Several checks are only counted. A single check is named by its assertion, because its label ("full disks") would read as an alarm.
+
+    Args:
+        checks: At least one check ID.
+        host_names: The hosts, already formatted as text.
+    """
     if len(checks) > 1:
         return t("gap.not_checked", what=count(len(checks), "check"), hosts=host_names, reason=why(reason))
-    return t("gap.one_not_checked", what=_question(*checks), hosts=host_names, reason=why(reason))
+    return t("gap.one_not_checked", what=_whether_clause(*checks), hosts=host_names, reason=why(reason))
 
 
-def _question(check: str) -> str:
-    """ "whether the datapath exists", or the ID of an operator's own check."""
+def _whether_clause(check: str) -> str:
+    """Turn a check's assertion into a clause such as "whether the datapath exists".
+
+    For an operator's custom check, whose assertion is not available here, return the check ID.
+    """
     first_word, space, rest = assertion_of(check).rstrip(".").partition(" ")
     if not first_word:
         return plain(check)
-    is_name = first_word.startswith(_PLAIN_NAMES) or first_word[1:] != first_word[1:].lower()
-    return t("gap.whether", assertion=f"{first_word if is_name else first_word.lower()}{space}{rest}")
+    is_proper_noun = first_word.startswith(_PROPER_NOUNS) or first_word[1:] != first_word[1:].lower()
+    return t("gap.whether", assertion=f"{first_word if is_proper_noun else first_word.lower()}{space}{rest}")
 
 
 def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
-    """A sentence about a check that may explain a possible cause (one entry of may_follow_from)."""
+    """Return a sentence about a check that might explain a cause.
+
+    Args:
+        suspect: An entry of the cause's `may_follow_from`. Its check either could not be evaluated, or ("judged") failed but could not be
+            linked to the cause.
+    """
     if not suspect["judged"]:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
     return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))

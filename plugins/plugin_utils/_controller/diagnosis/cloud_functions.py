@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of each function of the cloud, from the impact and the checks that declare needed_for or shows (docs/start/result.md)."""
+"""Assess each cloud function: tunnels, new connections, external connectivity, DHCP, metadata and making changes.
+
+The state follows from the causes' impact and from the checks that declare `needed_for` or `shows` (docs/start/result.md).
+"""
 
 from __future__ import annotations
 
@@ -17,9 +20,9 @@ from .impact import affected_ports, count_vms
 from .inputs import DiagnosisInput
 from .types import FunctionState, FunctionStatus, NotChecked, NumberedCause
 
-# The groups that a function needs besides its own hosts.
+# The inventory groups that a function needs in addition to the hosts that provide it.
 _SERVER_GROUPS: Mapping[Function, Sequence[str]] = {"changes": ("api", "zookeeper")}
-# The connectivity test only adds evidence, so a run without its role leaves nothing out.
+# The connectivity test only adds evidence, so a run without this role still counts as complete.
 _OPTIONAL_ROLE = "connectivity"
 _MAX_CAUSES = 4
 
@@ -35,10 +38,11 @@ class _Assessment(Struct, frozen=True):
 
 
 class Functions:
-    """Assesses the functions of one run.
+    """The assessment of the cloud functions (tunnels, DHCP and so on) in one run.
 
-    findings     by status, those that did not pass and are not waived
-    unknown_vms  those that are shown neither to work nor to be affected
+    Args:
+        findings: The findings that are not passed, skipped or waived, by status.
+        unknown_vms: The VMs that are not known to work and not known to be affected.
     """
 
     def __init__(
@@ -50,143 +54,186 @@ class Functions:
         self._causes = causes
         self._unknown_vms = unknown_vms
         self._impact = inputs.impact
-        self._waived = Counter(function for finding in inputs.findings if finding.waiver for function in self._impact.functions_of(finding))
-        roots = (root["subject"] for cause in causes for root in cause["findings"])
-        self._lost_spares = set(filter(self._impact.is_spare, inputs.unresponsive.intersection(subject["host"] for subject in roots)))
-        self._hosts = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
+        waived = (finding for finding in inputs.findings if finding.waiver)
+        self._waived_counts = Counter(function for finding in waived for function in self._impact.functions_of(finding))
+        cause_hosts = {root["subject"]["host"] for cause in causes for root in cause["findings"]}
+        # Unresponsive hosts that a cause already reports and that nothing depends on. Their missing data does not matter.
+        self._lost_spares = set(filter(self._impact.is_spare, inputs.unresponsive & cause_hosts))
+        self._providers = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
-        return [self._status(function) for function in FUNCTIONS if function in self._hosts]
+        """Return the status of each cloud function that the run has an entry for, in display order."""
+        return [self._status(function) for function in FUNCTIONS if function in self._providers]
 
     def _status(self, function: Function) -> FunctionStatus:
-        bad_news = self._broken(function) or self._unconfirmed(function) or self._unknown(function)
-        assessment = bad_news or self._seen_working(function) or self._absent(function) or self._configured(function)
-        idle = set() if bad_news else self._impact.failing_hosts[function]
-        detail = t("function_detail.except_idle", hosts=hosts(idle, 2), detail=assessment.detail)
+        """Build a cloud function's status from the first assessment that applies, trying the worst first.
+
+        A working function may still fail on hosts where no VM depends on it. The detail text names those hosts and counts waived failures.
+        """
+        problem = self._assess_broken(function) or self._assess_unconfirmed(function) or self._assess_unknown(function)
+        assessment = problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
+        idle_failing_hosts = set() if problem else self._impact.failing_hosts[function]
+        detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
         return FunctionStatus(
             name=function,
             state=assessment.state,
-            detail=t("function_detail.waived", detail=detail, n=self._waived[function]),
+            detail=t("function_detail.waived", detail=detail, n=self._waived_counts[function]),
             fix=assessment.fix,
             hosts=natural_order(assessment.hosts),
-            host_count=len(self._hosts[function]),
+            host_count=len(self._providers[function]),
             causes=list(assessment.causes),
             required=function in self._inputs.run.require,
         )
 
     # Broken
 
-    def _broken(self, function: Function) -> _Assessment | None:
+    def _assess_broken(self, function: Function) -> _Assessment | None:
+        """Return "broken" with the causes that break the cloud function, or None if no cause does.
+
+        The detail text counts the affected VMs, or the failing hosts if no VM is known to be affected.
+        """
         causes = [cause for cause in self._causes if function in cause["impact"]["functions"]]
         if not causes:
             return None
         numbers = [cause["number"] for cause in causes]
-        named = t("title.more", title=listed(list(map(str, numbers[:_MAX_CAUSES]))), n=len(numbers[_MAX_CAUSES:]))
+        numbers_text = t("title.more", title=listed(list(map(str, numbers[:_MAX_CAUSES]))), n=len(numbers[_MAX_CAUSES:]))
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
-        where = t("function_detail.vms", n=count_vms(vms)) or self._share(function, failing & self._hosts[function])
-        detail = t("function_detail.causes" if numbers[1:] else "function_detail.cause", where=where, numbers=named)
+        where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._providers[function])
+        detail = t("function_detail.causes" if len(numbers) > 1 else "function_detail.cause", where=where, numbers=numbers_text)
         return _Assessment("broken", detail, failing, causes=numbers)
 
     # Unknown
 
-    def _unconfirmed(self, function: Function) -> _Assessment | None:
+    def _assess_unconfirmed(self, function: Function) -> _Assessment | None:
+        """Return "unknown" if an unconfirmed failure would break the cloud function, otherwise None."""
         for failure in self._inputs.unconfirmed:
             if any(loss.function == function for loss in self._impact.losses([failure])):
                 return _unknown_from(verdict.unconfirmed(failure))
         return None
 
     def _concerns(self, function: Function, finding: Finding) -> bool:
-        """Whether a finding bears on the function. One whose impact is limited to its host does only if that host provides it."""
-        host = finding.subject.host
-        return not host or host in self._hosts[function] or self._details[finding.check].impact not in ("host", "sender")
+        """Return whether a finding's location is relevant to the cloud function.
 
-    def _unknown(self, function: Function) -> _Assessment | None:
+        A finding that affects only its own host is relevant only if that host provides the function.
+        """
+        host = finding.subject.host
+        return not host or host in self._providers[function] or self._details[finding.check].impact not in ("host", "sender")
+
+    def _assess_unknown(self, function: Function) -> _Assessment | None:
+        """Return "unknown" with the main reason if evidence about the cloud function is missing, otherwise None."""
         inputs = self._inputs
-        needed = self._needed(function)
-        unchecked = self._unchecked(function)
+        needed = self._needed_checks(function)
+        unchecked = self._undecided_findings(function)
         if unchecked:
             unresponsive = inputs.unresponsive & {finding.subject.host for finding in unchecked}
             return _unknown_from(verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0])
-        if inputs.impact.providers[function] is None:
+        if inputs.impact.providers[function] is None:  # the cloud does not offer it
             return None
-        if inputs.run.not_handed_over:
+        if inputs.run.not_handed_over:  # the fleet was collected in slices (batches), and some hosts are in none
             return _unknown_from(verdict.gap("no_slice", inputs.run.not_handed_over))
         if inputs.run.is_interrupted:
             return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
-        return self._unproven_vms() if function == "connections" else None
+        return self._assess_unproven_vms() if function == "connections" else None
 
-    def _unchecked(self, function: Function) -> list[Finding]:
+    def _undecided_findings(self, function: Function) -> list[Finding]:
+        """Return the unknown and crashed findings that leave the cloud function's state in doubt.
+
+        Findings are ignored if they involve an unresponsive host that a cause already reports and that nothing depends on.
+        """
         undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
-        relevant = (finding for finding in undecided if self._leaves_open(function, finding) and self._concerns(function, finding))
+        relevant = (finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._concerns(function, finding))
         return [finding for finding in relevant if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
 
-    def _unproven_vms(self) -> _Assessment | None:
-        """The state "unknown" if a VM may be running and no check shows that it is plugged in or broken; otherwise None."""
+    def _assess_unproven_vms(self) -> _Assessment | None:
+        """Return "unknown" for new connections if a VM may be running but is not shown to be plugged in or broken.
+
+        Return None if there is no such VM, or if the run does not cover new connections.
+        """
         vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged" and (vm.interface or vm.host)]
-        if not vms or self._absent("connections"):
+        if not vms or self._assess_not_covered("connections"):
             return None
         detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_vms(vms) - 1)
         return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, t("gap.unaccounted_fix", port=vms[0].port))
 
-    def _leaves_open(self, function: Function, undecided: Finding) -> bool:
+    def _leaves_in_doubt(self, function: Function, undecided: Finding) -> bool:
+        """Return whether an unknown or crashed finding leaves the cloud function's state in doubt.
+
+        It does if it is a suspected fault that would break the function, or if its check lists the function in `needed_for`.
+        """
         may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
         return may_break or (undecided.check in self._inputs.needed and function in self._details[undecided.check].needed_for)
 
-    def _needed(self, function: Function) -> dict[str, str]:
-        """The role of each check that the function needs."""
+    def _needed_checks(self, function: Function) -> dict[str, str]:
+        """Map the ID of each check that the cloud function needs to the Ansible role that defines the check."""
         return {check: role for check, role in self._inputs.needed.items() if function in self._details[check].needed_for}
 
-    # Seen working, configured, or neither offered nor asked for
+    # Seen working, configured, not offered, or left out
 
-    def _seen_working(self, function: Function) -> _Assessment | None:
-        shown_by = {check: means for check, means in self._witnesses(function).items() if self._inputs.passed_on.get(check)}
-        seen_on = self._hosts[function].intersection(host for check in shown_by for host in self._seen_by(check))
+    def _assess_seen_working(self, function: Function) -> _Assessment | None:
+        """Return "seen_working" if a check observed the cloud function working with real traffic, otherwise None.
+
+        One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway.
+        """
+        shown_by = {check: means for check, means in self._witness_checks(function).items() if self._inputs.passed_on.get(check)}
+        seen_on = self._providers[function].intersection(host for check in shown_by for host in self._hosts_passing(check))
         seen_on -= self._impact.failing_hosts[function]
         is_seen = self._shows_every_gateway(shown_by) if function == "outside" else bool(seen_on)
         if not is_seen:
             return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
-        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._share(function, seen_on), pairs=pairs)
+        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._format_host_share(function, seen_on), pairs=pairs)
         return _Assessment("seen_working", detail, seen_on)
 
     def _shows_every_gateway(self, checks: Collection[str]) -> bool:
-        """Tell whether the checks saw each gateway work. Any gateway that attracts traffic may lose it, whatever the others do."""
+        """Return whether these passed checks show that every serving gateway forwards traffic.
+
+        Any gateway that attracts traffic may drop it, even if the others work. An end-to-end check does not show which gateway carried the
+        traffic, so it is enough only if at most one gateway is serving.
+        """
         gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
         end_to_end = [check for check in checks if self._details[check].impact == "outside"]
         if end_to_end and len(gateways) <= 1:
             return True
-        seen_on = {host for check in checks if check not in end_to_end for host in self._seen_by(check)}
+        seen_on = {host for check in checks if check not in end_to_end for host in self._hosts_passing(check)}
         seen_on -= self._impact.failing_hosts["outside"]
         return bool(seen_on) and seen_on >= gateways
 
-    def _seen_by(self, check: str) -> set[str]:
-        """Return the hosts on which a check has passed, and has left no uplink or tunnel undecided."""
-        subjects = (
-            finding.subject
-            for findings in self._findings.values()
-            for finding in findings
-            if finding.check == check and finding.status not in UNREPORTED
-        )
-        return set(self._inputs.passed_on[check]).difference(*((subject.host, subject.peer) for subject in subjects))
+    def _hosts_passing(self, check: str) -> set[str]:
+        """Return the hosts on which a check passed, except those involved in another of its findings that did not pass.
 
-    def _witnesses(self, function: Function) -> dict[str, str]:
-        """The checks whose pass shows that the function works, each with its kind of evidence in words."""
+        A host can have several uplinks or tunnels, and counts only if none of them is in doubt.
+        """
+        passed = set(self._inputs.passed_on[check])
+        for findings in self._findings.values():
+            for finding in findings:
+                if finding.check == check and finding.status not in UNREPORTED:
+                    passed -= {finding.subject.host, finding.subject.peer}
+        return passed
+
+    def _witness_checks(self, function: Function) -> dict[str, str]:
+        """Map the ID of each check that can show the cloud function working to its evidence, such as "test packets"."""
         return {check: shows[function] for check, shows in self._details.having("shows").items() if function in shows}
 
-    def _absent(self, function: Function) -> _Assessment | None:
-        """The assessment if the cloud does not offer the function, or the run lacks the layers or hosts to check it; otherwise None."""
+    def _assess_not_covered(self, function: Function) -> _Assessment | None:
+        """Assess a function that the cloud does not offer, or that the run lacks the layers or hosts to check.
+
+        A missing server group makes the function "left_out" in a run limited to some hosts, and "unknown" in a full run.
+
+        Returns:
+            None if the function is offered and the run covers it.
+        """
         inputs = self._inputs
         if inputs.impact.providers[function] is None:
             return _Assessment("not_offered", t(f"function_absent.{function}"))
-        layers = {role for check, role in self._needed(function).items() if check not in inputs.asserts} - {_OPTIONAL_ROLE}
+        layers = {role for check, role in self._needed_checks(function).items() if check not in inputs.asserts} - {_OPTIONAL_ROLE}
         if layers:
             return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(layers))))
-        if not self._hosts[function]:
+        if not self._providers[function]:
             return _Assessment("left_out", t("function_detail.no_hosts"))
-        if function == "tunnels" and len(self._hosts[function]) == 1:
+        if function == "tunnels" and len(self._providers[function]) == 1:
             return _Assessment("left_out", t("function_detail.one_host"))
         missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in inputs.groups]
         if not missing:
@@ -194,16 +241,22 @@ class Functions:
         state: FunctionState = "left_out" if inputs.run.is_limited else "unknown"
         return _Assessment(state, t("function_detail.no_servers", group=missing[0]), fix=t("function_fix.no_servers", group=missing[0]))
 
-    def _configured(self, function: Function) -> _Assessment:
-        witnesses = self._witnesses(function)
-        figures = next((note.message for note in self._findings.get("info", ()) if note.check in witnesses), "")
-        return _Assessment("configured", figures or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
+    def _assess_configured(self, function: Function) -> _Assessment:
+        """Return "configured": the cloud function's prerequisites were checked, but no traffic showed it working.
 
-    def _share(self, function: Function, names: Iterable[str]) -> str:
-        """Such as "on 2 of 40 hosts"; empty without any."""
+        If a check that looks for such traffic left an info finding, its message becomes the detail text.
+        """
+        witnesses = self._witness_checks(function)
+        messages = (note.message for note in self._findings.get("info", ()) if note.check in witnesses)
+        measurement = next(messages, "")
+        return _Assessment("configured", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
+
+    def _format_host_share(self, function: Function, names: Iterable[str]) -> str:
+        """Format these hosts as a share of the function's providers, such as "on 2 of 40 hosts"; "" for no hosts."""
         number = len(set(names))
-        return t("function_detail.share", n=number, total=len(self._hosts[function])) if number else ""
+        return t("function_detail.share", n=number, total=len(self._providers[function])) if number else ""
 
 
 def _unknown_from(gap: NotChecked) -> _Assessment:
+    """Convert a gap in the run's coverage to an "unknown" assessment."""
     return _Assessment("unknown", gap["text"], gap["hosts"], gap["fix"] or t("function_fix.unknown"))

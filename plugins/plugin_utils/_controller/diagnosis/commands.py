@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines to paste: to prove a cause, confirm its fix, or waive a message."""
+"""Build the lines that an operator can paste to prove a cause, verify a fix, or waive a log message.
+
+Throughout, `login` is a shell-quoted string of Ansible's connection options, such as "-i prod --become".
+"""
 
 from __future__ import annotations
 
@@ -27,15 +30,15 @@ from .types import CauseEntry, FindingEntry
 
 _MAX_COMMANDS = 3  # commands per cause, and hosts per command
 # These values come from hosts and will be pasted into a shell.
-_WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
+_SHELL_SAFE_WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
 _TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
 _PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace|connectivity))(?: -i INVENTORY)?(?= -e |`)")
-_HOST = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
+_SAFE_HOST_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
 _WAIVER_TERM = datetime.timedelta(days=90)
-# The name comes from a host. What YAML, a pattern, a template or a terminal would interpret becomes the wildcard for one character.
+# Subject names come from hosts. Characters special to YAML, globs, Jinja or a terminal are replaced with the wildcard "?".
 _UNSAFE_IN_WAIVER = re.compile(r"[^A-Za-z0-9 #_.,:;=()+-]")
 
 # Ansible's connection options, by their internal names.
@@ -51,26 +54,36 @@ ANSIBLE_OPTIONS = {
 }
 
 
-def as_given(given: Mapping[str, Any], thresholds: Collection[str] = ()) -> tuple[str, str]:
-    """The run's command line, shell-quoted: (connection options, playbook options).
+def as_given(command_line: Mapping[str, Any], thresholds: Collection[str] = ()) -> tuple[str, str]:
+    """Rebuild the shell-quoted options with which a run was started.
 
-    Records are untrusted, so only known options and these thresholds are used, and values that contain templates are dropped.
+    Records are untrusted, so only known options are used, and values that contain Jinja templates are dropped.
+
+    Args:
+        command_line: The recorded options by Ansible's internal names ("subset" is --limit), and the extra variables.
+        thresholds: The names of check thresholds to keep in addition to the midonet_* variables.
+
+    Returns:
+        (connection options, playbook options), such as ("-i prod --become", "--limit gw1 -e midonet_minutes=5").
     """
-    safe = {name: value for name, value in given.items() if not _TEMPLATE.search(str(value))}
+    safe = {name: value for name, value in command_line.items() if not _TEMPLATE.search(str(value))}
     login: list[str] = []
     for name, option in ANSIBLE_OPTIONS.items():
         if name != "subset":
-            login += _option_words(option, safe.get(name))
-    options = _option_words(ANSIBLE_OPTIONS["subset"], safe.get("subset"))
+            login += _option_arguments(option, safe.get(name))
+    options = _option_arguments(ANSIBLE_OPTIONS["subset"], safe.get("subset"))
     for name, value in safe.items():
         if re.fullmatch(r"midonet_\w+", name) or name in thresholds:
             options += ["-e", _extra_variable(name, value)]
     return shlex.join(login) or "-i INVENTORY", shlex.join(options)
 
 
-def _option_words(option: str, given: object) -> list[str]:
-    """A flag for True, and the option with each other value that is set."""
-    values = given if isinstance(given, list) else [given]
+def _option_arguments(option: str, setting: object) -> list[str]:
+    """Return the command-line arguments for one option.
+
+    True gives a bare flag, a list repeats the option for each element, and an unset value gives nothing.
+    """
+    values = setting if isinstance(setting, list) else [setting]
     words = []
     for value in filter(None, values):
         words.append(option)
@@ -80,7 +93,10 @@ def _option_words(option: str, given: object) -> list[str]:
 
 
 def _extra_variable(name: str, value: object) -> str:
-    """NAME=VALUE where Ansible reads that back unchanged, else YAML if that needs no quotes, else JSON."""
+    """Format a variable as the argument of Ansible's -e, in the most readable form that preserves its value.
+
+    That is NAME=VALUE for a simple value, otherwise YAML if it needs no single quotes, otherwise JSON.
+    """
     is_scalar = isinstance(value, str | int) and not isinstance(value, bool)
     if is_scalar and _PLAIN_VALUE.fullmatch(str(value)):
         return f"{name}={value}"
@@ -90,115 +106,155 @@ def _extra_variable(name: str, value: object) -> str:
 
 
 def rerun(login: str, options: str, minutes: int) -> str:
-    """Return the command to run after a fix. minutes: how long it must watch; 0 if it need not."""
+    """Return the troubleshoot command to run after a fix.
+
+    Args:
+        login: Ansible's connection options, shell-quoted.
+        options: The original run's playbook options, shell-quoted.
+        minutes: How long to watch for an intermittent fault; 0 for no watch.
+    """
     watch = f"-e midonet_minutes={minutes}" if minutes else ""
     return " ".join(filter(None, ["ansible-playbook midonet.diagnostics.troubleshoot", login, options, watch]))
 
 
-def with_login(text: str, given: Mapping[str, Any]) -> str:
-    """`text` with the options that the run needed to reach its hosts in each playbook that it names. A backtick would end the command."""
+def with_login(text: str, command_line: Mapping[str, Any]) -> str:
+    """Insert the options needed to reach the hosts into each repair, trace or connectivity command in `text`.
+
+    They are the connection options and the group and deadline variables of the recorded `command_line`. Values that contain a backtick are
+    dropped, because backticks delimit the commands in the text.
+    """
     if _PLAYBOOK.search(text) is None:
         return text
-    usable = {name: value for name, value in given.items() if "`" not in str(value)}
+    usable = {name: value for name, value in command_line.items() if "`" not in str(value)}
     login, _all_options = as_given(usable)
     _no_login, options = as_given({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
     return _PLAYBOOK.sub(lambda playbook: f"{playbook[1]} {login} {options}".rstrip(), text)
 
 
 def with_record(command: str, record: Path) -> str:
-    """A trace that reads a record instead of the hosts; empty if `command` is."""
+    """Extend a trace command so that it reads a record directory instead of the hosts; an empty command stays empty."""
     path = record.relative_to(Path.cwd()) if record.is_relative_to(Path.cwd()) else record
-    return command and f"{command} -e {shlex.quote(_extra_variable('midonet_record', str(path)))}"
+    if not command:
+        return ""
+    return f"{command} -e {shlex.quote(_extra_variable('midonet_record', str(path)))}"
 
 
-def trace_options(given: Mapping[str, Any]) -> str:
-    """The options with which a trace reads what a module has read: the same record, or the same hosts."""
-    login, options = as_given({**given, "subset": None})
-    return options if given.get("midonet_record") else f"{login} {options}".rstrip()
+def trace_options(command_line: Mapping[str, Any]) -> str:
+    """Return the options that make a trace read the same record or inventory as this recorded command line.
+
+    Any --limit is dropped. Reading a record needs no connection options.
+    """
+    login, options = as_given({**command_line, "subset": None})
+    return options if command_line.get("midonet_record") else f"{login} {options}".rstrip()
 
 
 def trace(login: str) -> str:
-    """The command that follows the traffic between two virtual machines."""
+    """Return an example command that traces traffic between two VMs, using the connection options in `login`."""
     return f"ansible-playbook midonet.diagnostics.trace {login} -e midonet_from=ADDRESS -e midonet_to=ADDRESS"
 
 
 def on_hosts(command: str, hosts: Sequence[str], login: str) -> str:
-    """An ad-hoc shell command; empty if a host's name is unsafe in a shell or a host pattern."""
+    """Return an Ansible ad hoc command that runs a shell command on the hosts, using the connection options in `login`.
+
+    The result is empty if a host's name is unsafe in a shell or a host pattern.
+    """
     return _ad_hoc(f"raw -a {shlex.quote(command)}", hosts, login)
 
 
 def _ad_hoc(module: str, hosts: Sequence[str], login: str) -> str:
-    return f"ansible {','.join(hosts)} {login} -m {module}" if all(map(_HOST.fullmatch, hosts)) else ""
+    """Return an Ansible ad hoc command for a module and its arguments, or "" if a host's name is unsafe to paste."""
+    return f"ansible {','.join(hosts)} {login} -m {module}" if all(map(_SAFE_HOST_NAME.fullmatch, hosts)) else ""
 
 
 def prove(
-    cause: CauseEntry, login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary], details: CheckDetails
+    cause: CauseEntry, login: str, host_by_group: Mapping[str, str], summaries: Mapping[str, HostSummary], details: CheckDetails
 ) -> list[str]:
-    """Read-only commands that show the fault, one for each of its first checks.
+    """Return up to three distinct read-only commands that demonstrate a cause, at most one for each of its checks.
 
-    members    one host of each group that answered
-    summaries  of all hosts, by name
+    Args:
+        login: Ansible's connection options, shell-quoted.
+        host_by_group: One responsive host of each inventory group, for findings that have no host.
+        summaries: All hosts, by inventory name.
     """
     by_check = group_by(cause["findings"], lambda finding: finding["check"])
-    commands = dict.fromkeys(_proof(details[check].proof, findings, login, members, summaries) for check, findings in by_check.items())
+    commands = dict.fromkeys(_proof_command(details[check].proof, findings, login, host_by_group, summaries) for check, findings in by_check.items())
     return list(filter(None, commands))[:_MAX_COMMANDS]
 
 
-def _proof(
-    proof: Proof, findings: Sequence[FindingEntry], login: str, members: Mapping[str, str], summaries: Mapping[str, HostSummary]
+def _proof_command(
+    proof: Proof, findings: Sequence[FindingEntry], login: str, host_by_group: Mapping[str, str], summaries: Mapping[str, HostSummary]
 ) -> str:
-    """The ad-hoc command that shows the first finding: the check's shell command if it can be filled in, else a call of its module."""
+    """Return the Ansible ad hoc command that demonstrates the first of one check's findings.
+
+    Use the shell command in the check's `proof` if its placeholders can be filled in, adapting it to hosts whose services run in
+    containers. Otherwise call the module that the proof names, without arguments if those cannot be filled in either. The result is empty
+    if the hosts' names are unsafe to paste.
+    """
     first = findings[0]
-    hosts = _target_hosts(proof, findings, members)
+    hosts = _target_hosts(proof, findings, host_by_group)
     targets = [summaries.get(name) or HostSummary(name) for name in hosts]
-    command = _filled_in(_for_generation(proof, targets[0].labels.get("generation")), first)
+    command = _fill_placeholders(_command_for_generation(proof, targets[0].labels.get("generation")), first)
     if command:
         by_command = group_by(targets, lambda host: command_for(host, command))
-        calls = [on_hosts(adapted, [host.name for host in alike], login) for adapted, alike in by_command.items()]
+        calls = [on_hosts(adapted, [host.name for host in same_command_hosts], login) for adapted, same_command_hosts in by_command.items()]
         return "; ".join(filter(None, calls))
-    module = _filled_in(proof.module, first) or proof.module.split()[0]
-    verbose = "" if " -a " in module or module == "tunnel_zone_info" else " -v"  # the other modules' tables only sum up the data
+    module = _fill_placeholders(proof.module, first) or proof.module.split()[0]
+    verbose = "" if " -a " in module or module == "tunnel_zone_info" else " -v"  # without -v, the other modules print only a summary
     return _ad_hoc(f"midonet.diagnostics.{shlex.join(module.split(maxsplit=2))}{verbose}", hosts, login)
 
 
-def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], members: Mapping[str, str]) -> list[str]:
-    """The first finding's host, and others that the same command applies to: a duplicate only shows on both of its hosts."""
+def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group: Mapping[str, str]) -> list[str]:
+    """Choose the hosts on which to run a check's proof command.
+
+    API proofs and findings without a host use one host of the proof's inventory group. Otherwise use the first finding's host, plus either
+    its peer or the next findings' hosts if they need the same command: a duplicate is only visible on both of its hosts.
+    """
     subject = findings[0]["subject"]
     if proof.group == "api" or not subject["host"]:
-        return [members.get(proof.group, "")]
+        return [host_by_group.get(proof.group, "")]
     if proof.both_ends:
         return list(filter(None, (subject["host"], subject["peer"])))
-    command = _filled_in(proof.run, findings[0])
-    alike = [finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _filled_in(proof.run, finding) == command]
-    return list(dict.fromkeys(filter(_HOST.fullmatch, alike))) or [subject["host"]]
+    command = _fill_placeholders(proof.run, findings[0])
+    same_command_hosts = [finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _fill_placeholders(proof.run, finding) == command]
+    return list(dict.fromkeys(filter(_SAFE_HOST_NAME.fullmatch, same_command_hosts))) or [subject["host"]]
 
 
-def _for_generation(proof: Proof, generation: str | None) -> str:
+def _command_for_generation(proof: Proof, generation: str | None) -> str:
+    """Return the proof command for MidoNet "v5" or "legacy", or a command that tries both if the generation is unknown."""
     if not proof.run_legacy or generation == "v5":
         return proof.run
     if generation == "legacy":
         return proof.run_legacy
-    hides_its_failure = " | " in proof.run
-    return f"{proof.run}{';' if hides_its_failure else ' ||'} {proof.run_legacy}"
+    if " | " in proof.run:  # a pipeline hides the first command's exit code, so || would not fall back
+        return f"{proof.run}; {proof.run_legacy}"
+    return f"{proof.run} || {proof.run_legacy}"
 
 
 def look_for(cause: CauseEntry, details: CheckDetails) -> str:
-    """What the first proof shows while the fault lasts; may be empty."""
+    """Describe what the cause's first proof command prints while the fault lasts, or return "" if there is no such hint."""
     finding = cause["findings"][0]
-    return _filled_in(details[finding["check"]].proof.look_for, finding)
+    return _fill_placeholders(details[finding["check"]].proof.look_for, finding)
 
 
-def _filled_in(command: str, finding: FindingEntry) -> str:
-    """Fill in the {fields} from the finding. Empty if a value is missing, or is not a shell-safe word."""
+def _fill_placeholders(command: str, finding: FindingEntry) -> str:
+    """Replace the {placeholders} in a command with the finding's values.
+
+    {payload} is the ping payload of a full-size packet. The result is empty if any value is missing or is not a shell-safe word.
+    """
     values = proof_values(finding)
     if isinstance(values.get("full_size_bytes"), int):
         values["payload"] = values["full_size_bytes"] - PING_HEADERS
     needed = {name: str(values.get(name) or "") for name in PLACEHOLDER.findall(command)}
-    return PLACEHOLDER.sub(lambda field: needed[field[1]], command) if all(map(_WORD.fullmatch, needed.values())) else ""
+    if not all(map(_SHELL_SAFE_WORD.fullmatch, needed.values())):
+        return ""
+    return PLACEHOLDER.sub(lambda field: needed[field[1]], command)
 
 
 def waiver_for(finding: Finding, today: datetime.date) -> str:
-    """One line of a file of waivers, which covers this message on all hosts for 90 days, unless it becomes a fault."""
+    """Return a line for the waiver file that accepts a log message on all hosts for 90 days.
+
+    The waiver covers only warnings, so it stops applying if the message becomes a failure.
+    """
     subject = _UNSAFE_IN_WAIVER.sub("?", finding.subject.name)
-    until = min(today, datetime.date.max - _WAIVER_TERM) + _WAIVER_TERM
+    until = min(today, datetime.date.max - _WAIVER_TERM) + _WAIVER_TERM  # min() prevents an overflow
     return f'- {{check: {finding.check}, subject: "{subject}", status: warn, reason: {t("message.reason")}, until: {until}}}'

@@ -26,21 +26,21 @@ from .verdict import unmet_requirements
 
 FORMAT = 2
 
-# The statuses that count as a problem at each threshold. With "never", they are still reported.
-_COUNTING: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
+# The statuses of new problems that fail the comparison, by threshold. With "never", problems are still reported.
+_FAILING_STATUSES: dict[str, tuple[str, ...]] = {"fail": ("fail",), "warn": ("fail", "warn"), "never": ()}
 _PROBLEMS = ("fail", "warn")
-_MAX_HOSTS = 20  # named for a value that changed
+_MAX_HOSTS = 20  # hosts listed for each changed value
 _SECRET = re.compile(r"\*\*\*REDACTED[^*]*\*\*\*")
 
 
 class Side(Struct, frozen=True):
-    """One of the two records.
+    """One of the two records being compared.
 
-    path       as the user named it
-    diagnosis  its diagnosis
-    findings   streams all findings on each call, to save memory
-    hosts      the names of all hosts
-    limits     its thresholds
+    Attributes:
+        path: The record's path, as the user gave it.
+        findings: Streams all findings afresh on each call, to save memory.
+        hosts: The inventory names of all hosts.
+        thresholds: The check thresholds of the run, by name.
     """
 
     path: str
@@ -51,13 +51,14 @@ class Side(Struct, frozen=True):
 
     @classmethod
     def without_hosts(cls, path: str, time: datetime, version: str) -> Side:
-        """A moment of which only the topology is known."""
-        nothing = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
-        return cls(path, cast("Diagnosis", {**nothing, "times": {"started": time.isoformat()}, "tool": {"version": version}}), tuple, ())
+        """Create a side with no hosts or findings, for a point in time of which only the virtual topology is known."""
+        empty = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
+        diagnosis = cast("Diagnosis", {**empty, "times": {"started": time.isoformat()}, "tool": {"version": version}})
+        return cls(path, diagnosis, findings=tuple, hosts=())
 
 
-class _Pair(Struct, frozen=True):
-    """A finding before and after; None if absent. `latest` is the latest one that exists."""
+class _FindingPair(Struct, frozen=True):
+    """The same finding in both records, with None where it is absent. `latest` is `after` if that exists, otherwise `before`."""
 
     before: Finding | None
     after: Finding | None
@@ -67,22 +68,32 @@ class _Pair(Struct, frozen=True):
 def comparison(
     before: Side, after: Side, threshold: Threshold = "fail", connections: ConnectionChanges | None = None, accept_incomplete: bool = False
 ) -> dict[str, Any]:
-    """The changes from `before` to `after`. New problems, lost or opened connections, and what was not compared decide the verdict."""
+    """Compare two records and return the content of comparison.json.
+
+    The comparison fails (verdict.exceeded) on new or worse problems, on lost or newly opened connections, and if it is incomplete.
+
+    Args:
+        threshold: The lowest status of a new problem that fails the comparison. With "never", nothing fails it.
+        connections: The changes in simulated connectivity; None if there is no topology to compare.
+        accept_incomplete: Tolerate gaps, except for a cloud function that midonet_require names.
+    """
     connections = connections or without_topology(has_earlier=False, has_later=False, is_expected=False)
     details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
-    pairs = _pairs(before, after, details)
+    pairs = _pair_findings(before, after, details)
     findings = _finding_changes(before, after, pairs)
     regressions = findings["appeared"] + findings["worse"]
-    exceeded = any(change["after"] in _COUNTING[threshold] for change in regressions)
-    gaps = [*_functions_out_of_sight(before, after), *connections["gaps"]]
+    exceeded = any(change["after"] in _FAILING_STATUSES[threshold] for change in regressions)
+    gaps = [*_functions_no_longer_verified(before, after), *connections["gaps"]]
     unmet = [gap["text"] for gap in unmet_requirements(after.diagnosis["functions"])]
     is_incomplete = bool(unmet or (gaps and not accept_incomplete))
-    exceeded |= (connections["counts"] or is_incomplete) and threshold != "never"
+    has_unaccepted_connection_changes = connections["counts"]
+    if threshold != "never" and (has_unaccepted_connection_changes or is_incomplete):
+        exceeded = True
     return {
         "format": FORMAT,
-        "before": _side(before),
-        "after": _side(after),
-        "hosts": _hosts(before, after),
+        "before": _record_summary(before),
+        "after": _record_summary(after),
+        "hosts": _host_changes(before, after),
         "checks": _added_and_removed(before.diagnosis["asserts"], after.diagnosis["asserts"]),
         "limits": {
             name: {"before": before.thresholds.get(name), "after": after.thresholds.get(name)}
@@ -92,27 +103,46 @@ def comparison(
         "connections": connections,
         "causes": _cause_changes(before, after, pairs),
         "findings": findings,
-        "values": _values(pairs.values(), details),
+        "values": _healthy_value_changes(pairs.values(), details),
         "verdict": {"threshold": threshold, "exceeded": exceeded, "gaps": unmet + gaps},
         **({"own_checks": details.own} if details.own else {}),
     }
 
 
 def without_topology(has_earlier: bool, has_later: bool, is_expected: bool) -> ConnectionChanges:
-    """The result when a record lacks the topology. It is a gap if is_expected: the fleet has MidoNet, and the layer was not left out."""
-    lacking = "after" if has_earlier else "before"
-    return not_compared(t(f"connections.no_topology_{lacking if has_earlier or has_later else 'at_all'}"), is_gap=is_expected)
+    """Return the "not compared" result for connections when one or both records lack the virtual topology.
+
+    Args:
+        has_earlier: Whether the earlier record has the topology.
+        has_later: Whether the later record has it.
+        is_expected: Whether the fleet runs MidoNet and the topology layer was included. If so, the comparison is incomplete.
+    """
+    if has_earlier:
+        lacking = "after"
+    elif has_later:
+        lacking = "before"
+    else:
+        lacking = "at_all"
+    return not_compared(t(f"connections.no_topology_{lacking}"), is_gap=is_expected)
 
 
 def not_compared(reason: str, is_gap: bool) -> ConnectionChanges:
+    """Return an empty result that explains why connections were not compared.
+
+    Args:
+        is_gap: Whether this makes the comparison incomplete.
+    """
     gaps = [reason] if is_gap else []
     return ConnectionChanges(
         not_compared=reason, gaps=gaps, changes=[], came=[], went=[], not_simulated=0, unaddressed=0, counts=False, from_log=""
     )
 
 
-def _functions_out_of_sight(before: Side, after: Side) -> Iterator[str]:
-    """A line for each function that worked, and is no longer known to. One that is broken now has a new failure instead."""
+def _functions_no_longer_verified(before: Side, after: Side) -> Iterator[str]:
+    """Yield a line for each cloud function that worked in the earlier record and is no longer known to work.
+
+    A function that is now broken is skipped, because it shows up as a new failure.
+    """
     earlier = {function["name"]: function["state"] for function in before.diagnosis["functions"]}
     for function in after.diagnosis["functions"]:
         name, state = function["name"], function["state"]
@@ -121,27 +151,32 @@ def _functions_out_of_sight(before: Side, after: Side) -> Iterator[str]:
             yield t("compare.function", name=t(f"function.{name}"), detail=function["detail"], **states)
 
 
-# ---- findings of both sides, put together
+# ---- matching the findings of both records
 
 
-def _finding_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair]) -> dict[str, list[dict[str, Any]]]:
-    """The problems that changed, by kind of change, each with the title of its cause."""
+def _finding_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _FindingPair]) -> dict[str, list[dict[str, Any]]]:
+    """Group the changed problems by kind of change, adding the title of each one's cause.
+
+    "untold" holds earlier problems that could not be checked again. These and the cleared problems have a cause only in the earlier record.
+    """
     by_kind: dict[str, list[dict[str, Any]]] = {kind: [] for kind in ("appeared", "worse", "better", "cleared", "untold")}
     earlier_titles = cause_titles(before.diagnosis)
     later_titles = cause_titles(after.diagnosis)
     for key, pair in pairs.items():
-        kind = _kind(pair)
+        kind = _change_kind(pair)
         if kind:
             titles = earlier_titles if kind in ("cleared", "untold") else later_titles
-            by_kind[kind].append({**_change(pair), "cause": titles.get(key, "")})
+            by_kind[kind].append({**_change_entry(pair), "cause": titles.get(key, "")})
     return {kind: sorted(changes, key=_subject_order) for kind, changes in by_kind.items()}
 
 
 def _is_problem(finding: Finding | None) -> bool:
+    """Return whether the finding is a failure or warning that is not waived."""
     return finding is not None and finding.status in _PROBLEMS and finding.waiver is None
 
 
 def _was_checked(finding: Finding | None) -> bool:
+    """Return whether the finding exists and has a definite result or a waiver."""
     if finding is None:
         return False
     return finding.status in EVALUATED or finding.waiver is not None
@@ -152,7 +187,10 @@ def _is_healthy(finding: Finding) -> bool:
 
 
 def _stable_values(finding: Finding) -> dict[str, Any]:
-    """The string and boolean values. Numbers and secret IDs are ignored because they differ in every run."""
+    """Return a finding's string and boolean values, with redacted secrets made uniform.
+
+    Numbers and the IDs of redacted secrets are ignored because they differ in every run.
+    """
     values: dict[str, Any] = {}
     for path, value in finding.values.items():
         if isinstance(value, str):
@@ -162,8 +200,12 @@ def _stable_values(finding: Finding) -> dict[str, Any]:
     return values
 
 
-def _pairs(before: Side, after: Side, details: CheckDetails) -> dict[FindingKey, _Pair]:
-    """Findings that changed or are a problem on either side. Only a hash is kept of the others."""
+def _pair_findings(before: Side, after: Side, details: CheckDetails) -> dict[FindingKey, _FindingPair]:
+    """Match the findings of both records by check and subject, keeping those that changed or are a problem in either.
+
+    To save memory, the earlier findings are read twice: first to store only hashes, and then to fetch the few that matter. An earlier
+    problem whose subject has disappeared is paired with the healthy finding that replaced it, if there is one.
+    """
     unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
     successors = _Successors(before.diagnosis, details)
@@ -182,11 +224,14 @@ def _pairs(before: Side, after: Side, details: CheckDetails) -> dict[FindingKey,
             earlier[key] = finding
         if is_vanished_problem and (successor := successors.of(finding)):
             later[key] = successor
-    return {key: _Pair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
+    return {key: _FindingPair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
 
 
 class _Successors:
-    """Finds the healthy finding that a fixed one has become. A fix can rename its subject, as when a port is bound to another interface."""
+    """An index of later, healthy findings that may have replaced an earlier problem.
+
+    A fix can rename a finding's subject, for example when a port is bound to another interface.
+    """
 
     def __init__(self, earlier_diagnosis: Mapping[str, Any], details: CheckDetails) -> None:
         self._merging_healthy = details.having("merges_healthy")
@@ -194,11 +239,16 @@ class _Successors:
         self._candidates: dict[tuple[str, str], list[Finding]] = {}
 
     def offer(self, later: Finding, is_new: bool) -> None:
-        """Keep a healthy later finding as a candidate if its subject is new, or if it stands for all healthy subjects of its host."""
+        """Remember a finding of the later record if it could be the fixed version of an earlier cause's finding.
+
+        It must be healthy, and either have a subject that the earlier record lacks (`is_new`) or represent all healthy subjects of its
+        host.
+        """
         if later.check in self._checks and _is_healthy(later) and (is_new or later.check in self._merging_healthy):
             self._candidates.setdefault((later.check, later.subject.host), []).append(later)
 
     def of(self, vanished: Finding) -> Finding | None:
+        """Return the healthy later finding that replaced a problem whose subject has disappeared, or None."""
         for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
             if vanished.check in self._merging_healthy or is_same_thing(vanished.subject, candidate.subject):
                 return candidate
@@ -206,7 +256,11 @@ class _Successors:
 
 
 def is_same_thing(earlier: Subject, later: Subject) -> bool:
-    """Whether two subjects on one host are the same: by key, else by name. Without either, the earlier one was the host's only one."""
+    """Return whether two subjects on one host, from different runs, are the same object.
+
+    They are compared by key (such as a port's UUID), or else by name. An earlier subject with neither was the host's only one, so it
+    matches any subject with the same peer.
+    """
     if earlier.peer != later.peer:
         return False
     if earlier.key:
@@ -215,11 +269,15 @@ def is_same_thing(earlier: Subject, later: Subject) -> bool:
 
 
 def _fingerprint(finding: Finding) -> int:
+    """Hash the parts of a finding that count as a change between runs."""
     return hash((finding.status, bool(finding.waiver), json.dumps(_stable_values(finding), sort_keys=True)))
 
 
-def _kind(pair: _Pair) -> str:
-    """The kind of change; empty if there is none. "untold" is an earlier problem that could not be checked again."""
+def _change_kind(pair: _FindingPair) -> str:
+    """Classify how a problem changed between the records, or return "" if it did not.
+
+    "untold" means that an earlier problem could not be checked again.
+    """
     if pair.before is None or not _is_problem(pair.before):
         return "appeared" if _is_problem(pair.after) else ""
     if pair.after is None or not _is_problem(pair.after):
@@ -229,8 +287,8 @@ def _kind(pair: _Pair) -> str:
     return "worse" if pair.after.status == "fail" else "better"
 
 
-def _change(pair: _Pair) -> dict[str, Any]:
-    """A finding with its previous state."""
+def _change_entry(pair: _FindingPair) -> dict[str, Any]:
+    """Build a finding's entry in comparison.json, with its status before and after."""
     latest = pair.latest
     return {
         "check": latest.check,
@@ -244,8 +302,8 @@ def _change(pair: _Pair) -> dict[str, Any]:
     }
 
 
-def _changed_values(pair: _Pair) -> dict[str, Any]:
-    """The changed values, including numbers; empty if one side has none."""
+def _changed_values(pair: _FindingPair) -> dict[str, Any]:
+    """Return {name: {"before": ..., "after": ...}} for each value that both findings have and that differs, numbers included."""
     if not pair.before or not pair.after:
         return {}
     old, new = pair.before.values, pair.after.values
@@ -260,17 +318,22 @@ def _subject_order(change: Mapping[str, Any]) -> tuple[Any, ...]:
 # ---- causes
 
 
-def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair]) -> dict[str, list[dict[str, Any]]]:
+def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _FindingPair]) -> dict[str, list[dict[str, Any]]]:
+    """Sort the causes of both records into "new", "still" (present in both) and "gone".
+
+    In each entry, "known" means that the other record has the problem too, and "judged" that the other record checked all of its findings.
+    A cause that is gone counts as fixed only if "judged" is true.
+    """
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
-    still_named = cause_titles(after.diagnosis)
+    in_later_causes = cause_titles(after.diagnosis)
     unconfirmed = set(map(entry_key, after.diagnosis.get("unconfirmed", ())))
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
         roots = set(map(entry_key, cause["findings"]))
-        if _has_become_warning(change) and roots.isdisjoint(still_named):
+        if _has_become_warning(change) and roots.isdisjoint(in_later_causes):
             change["known"] = False  # it only warns now and belongs to no cause, so it counts as gone
-        elif roots & unconfirmed and roots.isdisjoint(still_named):
-            change.update(known=False, judged=False)  # such as a dead host whose neighbours have not answered either
+        elif roots & unconfirmed and roots.isdisjoint(in_later_causes):
+            change.update(known=False, judged=False)  # such as a dead host whose neighbours did not respond either
     return {
         "new": [cause for cause in later if not cause["known"]],
         "still": [cause for cause in later if cause["known"]],
@@ -279,12 +342,19 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Pair])
 
 
 def _has_become_warning(change: Mapping[str, Any]) -> bool:
+    """Return whether the worst later status among an earlier cause's findings is a warning."""
     statuses = {finding["after"] for finding in change["findings"]}
     return "warn" in statuses and "fail" not in statuses
 
 
-def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], is_later: bool) -> dict[str, Any]:
-    """A cause's entry. known: one of its findings is a problem in the other record too. judged: that record checked them all."""
+def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
+    """Build a cause's entry in comparison.json.
+
+    "known" is true if one of its findings is also a problem in the other record, and "judged" if that record checked all of them.
+
+    Args:
+        is_later: Whether the cause comes from the later record.
+    """
     roots = [pairs[key] for key in map(entry_key, cause["findings"]) if key in pairs]
     counterparts = [pair.before if is_later else pair.after for pair in roots]
     # A cause is only fixed if all of its findings were checked again.
@@ -297,14 +367,15 @@ def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _Pair], i
         "explains": cause["explains"]["findings"],
         "known": any(map(_is_problem, counterparts)),
         "judged": all_checked,
-        "findings": list(map(_change, roots)),
+        "findings": list(map(_change_entry, roots)),
     }
 
 
-# ---- the rest
+# ---- records, hosts and values
 
 
-def _side(side: Side) -> dict[str, Any]:
+def _record_summary(side: Side) -> dict[str, Any]:
+    """Summarise one of the two records for comparison.json."""
     hosts = side.diagnosis["coverage"]["hosts"]
     return {
         "record": side.path,
@@ -322,10 +393,10 @@ def _added_and_removed(before: Iterable[str], after: Iterable[str]) -> dict[str,
     return {"added": sorted(new - old, key=natural), "removed": sorted(old - new, key=natural)}
 
 
-def _hosts(before: Side, after: Side) -> dict[str, Any]:
-    """Hosts that were added or removed, or whose collection status changed."""
-    earlier = _states(before)
-    later = _states(after)
+def _host_changes(before: Side, after: Side) -> dict[str, Any]:
+    """List the hosts that were added or removed, or whose collection status changed."""
+    earlier = _collection_states(before)
+    later = _collection_states(after)
     changed = []
     for host in sorted(earlier.keys() & later.keys(), key=natural):
         old_state, _old_reason = earlier[host]
@@ -335,21 +406,24 @@ def _hosts(before: Side, after: Side) -> dict[str, Any]:
     return {**_added_and_removed(earlier, later), "changed": changed}
 
 
-def _states(side: Side) -> dict[str, tuple[str, str]]:
-    """The collection status and reason of each host."""
+def _collection_states(side: Side) -> dict[str, tuple[str, str]]:
+    """Return (collection status, reason) for each host of a record, by name."""
     states = {entry["host"]: (entry["state"], entry["reason"]) for entry in side.diagnosis["coverage"]["hosts"]["incomplete"]}
     return {host: states.get(host, ("complete", "")) for host in side.hosts}
 
 
-def _values(pairs: Iterable[_Pair], details: CheckDetails) -> list[dict[str, Any]]:
-    """Changed versions, states and settings of healthy subjects, grouped across hosts."""
+def _healthy_value_changes(pairs: Iterable[_FindingPair], details: CheckDetails) -> list[dict[str, Any]]:
+    """List the versions, states and settings that changed on subjects that are healthy in both records.
+
+    Hosts with the same change share one entry. Values that a check declares `volatile` change in normal operation and are ignored.
+    """
     hosts_by_change: dict[tuple[str, str, str, str], dict[str, None]] = {}
     for pair in pairs:
         if not pair.before or not pair.after:
             continue
         if not _is_healthy(pair.before) or not _is_healthy(pair.after):
             continue
-        if details[pair.after.check].merges_healthy:  # its values are those of any one of many subjects
+        if details[pair.after.check].merges_healthy:  # the finding covers many subjects, and has the values of an arbitrary one
             continue
         old = _stable_values(pair.before)
         new = _stable_values(pair.after)

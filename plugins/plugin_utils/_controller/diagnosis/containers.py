@@ -9,43 +9,56 @@ import re
 from ..texts import t
 from .inputs import HostSummary
 
-# By program: the name of its service, its tools, and its files.
+# By program: (service name, regex for its command-line tools, regex for its file paths).
 _SERVICE_PATTERNS = {
     "agent": ("midolman", r"mn-conf|mm-\w+|ip (?:-all )?netns", r"(?<!\S)/(?:etc|var/log)/(?:midolman|midonet_host_id)"),
     "cluster": ("midonet-cluster", "mn-conf", r"(?<![^\s(])/(?:etc|var/log)/midonet\b"),
     "cassandra": ("cassandra", "nodetool", r"(?<!\S)/(?:etc|var/log|var/lib)/cassandra"),
     "zookeeper": ("zookeeper", r"zkCli\.sh|zkCleanup\.sh", r"(?<!\S)/(?:etc|var/log|var/lib)/zookeeper"),
 }
-# It comes from a host and will be pasted into a shell.
-_ENTRY = re.compile(r"(docker|podman) exec [0-9a-f]{12}|(setpriv --no-new-privs )?nsenter -t \d+ -m -p( -S \d+ -G \d+)?")
+# The accepted commands for entering a container. They come from a host and will be pasted into a shell.
+_ENTER_COMMAND = re.compile(r"(docker|podman) exec [0-9a-f]{12}|(setpriv --no-new-privs )?nsenter -t \d+ -m -p( -S \d+ -G \d+)?")
 
 
 def command_for(host: HostSummary, command: str) -> str:
-    """Run the services' tools in their containers. Pipes and other programs stay on the host."""
-    for pid, entry, service, tools, files in _containers(host):
-        command = re.sub(rf"(^|[;&|] )(?=(?:{tools}) )", rf"\1{entry} ", command)
+    """Rewrite a shell command for a host whose services run in containers.
+
+    A service's tools run inside its container, so "nodetool status" becomes "docker exec ID nodetool status". Its files are reached through
+    /proc/PID/root, and with Docker or Podman a service restart becomes a container restart. Pipes and other programs stay on the host.
+    """
+    for pid, enter_command, service, tools, files in _containers(host):
+        command = re.sub(rf"(^|[;&|] )(?=(?:{tools}) )", rf"\1{enter_command} ", command)
         # The container's own shell must expand PATH.
-        command = re.sub(rf"^PATH=[\w$:/]+ (?:{tools}) [\w -]*$", rf"{entry} sh -c '\g<0>'", command)
+        command = re.sub(rf"^PATH=[\w$:/]+ (?:{tools}) [\w -]*$", rf"{enter_command} sh -c '\g<0>'", command)
         command = re.sub(files, rf"/proc/{pid}/root\g<0>", command)
-        if " exec " in entry:
-            command = command.replace(f"service {service} restart", entry.replace(" exec ", " restart "))
+        if " exec " in enter_command:
+            command = command.replace(f"service {service} restart", enter_command.replace(" exec ", " restart "))
     return command
 
 
 def remedy_for(host: HostSummary, remedy: str) -> str:
-    """Adapt the commands that are not meant for another host, and say where the files are."""
-    elsewhere = rf" there| on (?!{re.escape(host.name)}(?![\w-]))"
-    remedy = re.sub(rf"(?<=`)\w[^`]*(?=`(?!{elsewhere}))", lambda command: command_for(host, command[0]), remedy)
-    for pid, _entry, service, _tools, files in _containers(host):
-        remedy = re.sub(rf"\b([Rr])un `service {service} restart`(?!{elsewhere})", rf"\1estart the container of {service}", remedy)
+    """Rewrite the text of a remedy for a host whose services run in containers.
+
+    Commands in backticks are adapted, unless "there" or "on OTHER_HOST" follows them. If the text mentions a service's files, it gains a
+    hint that they are under /proc/PID/root.
+    """
+    on_other_host = rf" there| on (?!{re.escape(host.name)}(?![\w-]))"
+    remedy = re.sub(rf"(?<=`)\w[^`]*(?=`(?!{on_other_host}))", lambda command: command_for(host, command[0]), remedy)
+    for pid, _enter_command, service, _tools, files in _containers(host):
+        remedy = re.sub(rf"\b([Rr])un `service {service} restart`(?!{on_other_host})", rf"\1estart the container of {service}", remedy)
         if re.search(files, remedy):
             remedy = t("cause.in_container", fix=remedy.rstrip("."), host=host.name, root=f"/proc/{pid}/root")
     return remedy
 
 
 def _containers(host: HostSummary) -> list[tuple[int, str, str, str, str]]:
+    """List the host's containerised services that we know and whose enter command is safe to paste.
+
+    Returns:
+        (PID, command that enters the container, service name, regex for its tools, regex for its files) for each.
+    """
     return [
-        (pid, entry, *_SERVICE_PATTERNS[name])
-        for name, pid, entry in host.containers
-        if name in _SERVICE_PATTERNS and _ENTRY.fullmatch(entry)
+        (pid, enter_command, *_SERVICE_PATTERNS[name])
+        for name, pid, enter_command in host.containers
+        if name in _SERVICE_PATTERNS and _ENTER_COMMAND.fullmatch(enter_command)
     ]

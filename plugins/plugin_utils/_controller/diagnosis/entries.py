@@ -31,38 +31,40 @@ FindingKey = tuple[str, Subject]
 
 
 def finding_key(finding: Finding) -> FindingKey:
-    """The check and subject, which identify a finding in any record."""
+    """Return (check ID, subject), which identifies a finding across records."""
     return finding.check, finding.subject
 
 
 def entry_key(entry: FindingEntry) -> FindingKey:
-    """The same key for a finding's entry in the diagnosis."""
+    """Return (check ID, subject) for a finding's entry in diagnosis.json, matching finding_key()."""
     return entry["check"], subject_of(entry)
 
 
 def subject_of(entry: FindingEntry) -> Subject:
+    """Rebuild the Subject of a finding from its entry in diagnosis.json."""
     subject = entry["subject"]
     return Subject(subject["kind"], subject["host"], subject["name"], subject["peer"], subject["key"])
 
 
 def proof_values(entry: FindingEntry) -> dict[str, Any]:
-    """The values for the {fields} in the proof of a finding's check."""
+    """Return the values for the {placeholders} in the `proof` section of a finding's check."""
     return {**entry["values"], "name": entry["subject"]["name"], "key": entry["subject"]["key"]}
 
 
 def symptoms_of(cause: CauseEntry) -> Iterator[FindingEntry]:
-    """The findings that a cause explains."""
+    """Yield the findings that a cause explains."""
     for group in cause["symptoms"]:
         yield from group["findings"]
 
 
 def unresponsive_hosts(diagnosis: Diagnosis) -> list[IncompleteHost]:
-    """The hosts that gave no usable answer, and should have."""
+    """Return the hosts that produced no usable output, except those that are allowed to be out of service."""
     absent = absent_hosts(diagnosis["out_of_service"])
     return [host for host in diagnosis["coverage"]["hosts"]["incomplete"] if host["state"] != "partial" and host["host"] not in absent]
 
 
 def absent_hosts(out_of_service: Iterable[OutOfServiceEntry]) -> set[str]:
+    """Return the hosts that are allowed not to respond, because maintenance or a waiver suppresses all their findings."""
     return {host for entry in out_of_service for host in entry["excused"]}
 
 
@@ -73,16 +75,17 @@ def context_lines(diagnosis: Diagnosis) -> list[str]:
 
 
 def findings_of(cause: CauseEntry) -> list[FindingEntry]:
-    """A cause's own findings, and those that it explains."""
+    """Return a cause's own findings, followed by its symptoms."""
     return [*cause["findings"], *symptoms_of(cause)]
 
 
 def cause_titles(diagnosis: Diagnosis) -> dict[FindingKey, str]:
-    """For each finding of a cause, and each symptom, the title of the first cause that has it."""
+    """Map the (check ID, subject) of each root finding and symptom to the title of the first cause that contains it."""
     return {entry_key(finding): cause["title"] for cause in reversed(diagnosis["causes"]) for finding in findings_of(cause)}
 
 
 def change_entry(event: Event) -> RecentChange:
+    """Convert a change in the virtual topology to its entry in diagnosis.json."""
     owner = event.owner
     time = None if event.time_ms is None else as_datetime(event.time_ms).isoformat()
     return RecentChange(
@@ -98,30 +101,40 @@ def change_entry(event: Event) -> RecentChange:
 
 
 def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) -> str:
-    """The cause's fix, with what was taken away by the change that it names. If it names none, by the last one that touches it."""
-    if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the change was right, and the agent is wrong
+    """Return the cause's remedy, adding the value that a recent topology change removed or replaced, if that is known.
+
+    Use the change that the cause's findings quote. If they quote none, use the latest change to the cause's objects.
+    """
+    if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the agent's flows are at fault, not the change
         return str(cause["remedy"])
-    touching = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
-    named = [change for change in touching if any(change["text"] in finding["message"] for finding in cause["findings"])]
-    losses = [change for change in named or touching if change["former"]]
-    return " ".join([cause["remedy"], *(t("past.fix", time=moment(loss["time"]), former=loss["former"]) for loss in losses[:1])])
+    related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
+    mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
+    with_former_value = [change for change in mentioned or related if change["former"]]
+    sentences = [cause["remedy"]]
+    if with_former_value:
+        sentences.append(t("past.fix", time=moment(with_former_value[0]["time"]), former=with_former_value[0]["former"]))
+    return " ".join(sentences)
 
 
 def changes_touching(causes: Iterable[CauseEntry], changes: Sequence[RecentChange]) -> list[RecentChange]:
-    """The recent changes to objects that a cause is about, or that its fix would change, and then those of its hosts.
+    """Return the recent changes to the objects that these causes or their remedies name, followed by changes to their hosts.
 
-    The VMs that it affects do not count. In a cloud that is in use, something has always just changed.
+    Changes to VMs that are merely affected do not count, because in a busy cloud something has always just changed.
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(map(_text_about_own_objects, findings))
     hosts = {("host", finding["subject"]["host"]) for finding in findings}
-    # For other objects a name would not do: every project has a security group "default".
-    named = [change for change in changes if change["id"] in text or change["text"] in text]
-    return named + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in named]
+    # Only hosts are matched by name. Other names are ambiguous: every project has a security group "default".
+    mentioned = [change for change in changes if change["id"] in text or change["text"] in text]
+    return mentioned + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in mentioned]
 
 
 def _text_about_own_objects(finding: FindingEntry) -> str:
-    """Return the text that names a finding's objects. The fix for a virtual object also names bystanders, such as an example's sender."""
+    """Return the text to search for the IDs of the objects that a finding is about.
+
+    For a virtual object, the remedy and the list of affected VMs are omitted. They also name uninvolved objects, such as the sender of an
+    example packet.
+    """
     subject, values = finding["subject"], finding["values"]
     if subject["kind"] == "object":
         return f"{subject['key']} {values.get('nodes', '')} {finding['message'].replace(values.get('vms') or '', '')}"
@@ -129,25 +142,25 @@ def _text_about_own_objects(finding: FindingEntry) -> str:
 
 
 def age_of(cause: NumberedCause) -> str:
-    """Whether a cause is new, or since when it has been seen; empty if no earlier run tells."""
+    """Describe a cause as new or as seen since a certain time, or return "" if earlier runs show neither."""
     if cause["since"]:
         return t("history.since", time=moment(cause["since"]))
     return t("history.new") if cause["is_new"] else ""
 
 
 def impact_of(cause: NumberedCause) -> str:
-    """One line about the VMs that a cause affects, or that it only costs capacity, or that neither is known."""
+    """Describe a cause's impact in one line: the affected VMs, a mere loss of capacity, or that the impact is not known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
         return "; ".join([t("cause.no_impact"), *impact["left"]])
     if not impact["vm_count"]:
         return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
     counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
-    return t("cause.impact_whose", impact=counts, whose=plain(_whose(impact)))
+    return t("cause.impact_whose", impact=counts, whose=plain(_name_affected(impact)))
 
 
-def _whose(impact: ImpactEntry) -> str:
-    """Name the one VM that is affected, or the projects with most VMs; empty if none is known."""
+def _name_affected(impact: ImpactEntry) -> str:
+    """Name the VM if only one is affected, otherwise the projects with the most affected VMs ("" if none is known)."""
     projects = impact["projects"]
     if impact["vm_count"] == 1:
         vm = impact["vms"][0]

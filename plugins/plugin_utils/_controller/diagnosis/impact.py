@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compute which functions each failure breaks, and for which VMs (docs/internals/impact.md).
+"""Compute which cloud functions each failure breaks, and which VMs it affects (docs/internals/impact.md).
 
-The lines of the functions, affected.csv, the order of causes and the limits of suppression all come from Impact.losses().
+The reported state of each function, affected.csv, the order of causes and the limits of suppression all come from Impact.losses().
 """
 
 from __future__ import annotations
@@ -22,19 +22,20 @@ from .check_details import CheckDetails
 from .entries import subject_of
 from .types import AffectedProject, AffectedVm, CauseEntry, ImpactEntry, NumberedCause
 
-_MAX_LISTED = 1000
-_BETWEEN_HOSTS = ("pair", "neighbour")  # kinds of subject
-# Causes that are grouped by these rules lie in a switch or router.
+_MAX_LISTED_VMS = 1000  # VM ports described in full for each cause
+_PAIR_KINDS = ("pair", "neighbour")  # kinds of subject
+# A cause whose findings were grouped by one of these rules is in a switch or router, not on a host.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path")
 # A gateway needs all of these to carry external traffic.
-_FORWARDING: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
+_FORWARDING_FUNCTIONS: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
 
 
 class FunctionLoss(Struct, frozen=True):
-    """A broken function.
+    """A cloud function, such as tunnels or DHCP, that is broken in one place.
 
-    host  where it fails; empty for the cloud as a whole
-    vms   the VMs that have lost it; empty if they are not known
+    Attributes:
+        host: The host on which it fails; empty for the cloud as a whole.
+        vms: The VMs that have lost the function; empty if they are not known.
     """
 
     function: Function
@@ -43,13 +44,16 @@ class FunctionLoss(Struct, frozen=True):
 
 
 class Impact(Struct, frozen=True, dict=True):
-    """The cloud's VMs and redundant hosts, and what failures mean for them.
+    """A model of how failures affect the cloud's VMs and redundant hosts.
 
-    unknown_hosts  the hosts that may have VMs that `vms` lacks; None if any host may
-    providers      by function, its hosts in this run; None if the cloud does not offer it
-    failures       all findings of the run that failed
-    counts         by check, how many subjects have each status
-    is_limited     the run has left hosts out
+    Attributes:
+        vms: One entry for each VM port.
+        groups: The sets of hosts that back each other up: ZooKeeper, Cassandra and API servers, and gateways.
+        unknown_hosts: The hosts that may run VMs missing from `vms`; None if any host may.
+        providers: The hosts of this run that provide each cloud function; None for a function that the cloud does not offer.
+        failures: All failed findings of the run.
+        counts: The number of subjects with each status, by check ID.
+        is_limited: Whether the run left out some hosts.
     """
 
     vms: Sequence[Vm] = ()
@@ -63,10 +67,12 @@ class Impact(Struct, frozen=True, dict=True):
 
     @cached_property
     def by_port(self) -> dict[str, Vm]:
+        """The VMs by port UUID."""
         return {vm.port: vm for vm in self.vms}
 
     @cached_property
     def _running(self) -> list[Vm]:
+        """The VMs that have a host or a bound interface and are not known to be stopped."""
         return [vm for vm in self.vms if vm.attachment != "stopped" and (vm.interface or vm.host)]
 
     @cached_property
@@ -75,187 +81,254 @@ class Impact(Struct, frozen=True, dict=True):
 
     @cached_property
     def _by_tap(self) -> dict[tuple[str, str], Vm]:
+        """The VMs by (host, tap interface)."""
         return {(vm.host, vm.interface): vm for vm in self.vms if vm.host and vm.interface}
 
     # Hosts and groups
 
     def on_host(self, host: str) -> list[Vm]:
-        """Return the VMs that run there, or should."""
+        """Return the VMs that run, or should be running, on the host."""
         return self._by_host.get(host, [])
 
     def has_handed_over(self, host: str) -> bool:
-        """Tell whether the cloud can do without the host as a server and as a gateway. It may still run VMs."""
+        """Return whether other hosts cover all of this host's duties as a server and gateway.
+
+        The host may still run VMs.
+        """
         return all(group.can_spare(host) for group in self.groups_of(host))
 
     def is_spare(self, host: str) -> bool:
-        """Tell whether it is certain that nothing depends on the host."""
+        """Return whether the cloud certainly works without the host: others cover its duties, and it is known to run no VMs."""
         return self.has_handed_over(host) and self._knows_vms_of(host) and not self.on_host(host)
 
     def groups_of(self, host: str, kind: str = "") -> list[RedundancyGroup]:
-        """Return the host's groups of one kind, or of all kinds."""
+        """Return the host's redundancy groups, optionally only those of one kind, such as "gateway" or "zookeeper"."""
         return [group for group in self.groups if host in group.members and kind in ("", group.kind)]
 
     def service_groups(self, finding: Finding) -> list[RedundancyGroup]:
-        """Return the groups of the one service that a finding is about; empty if it is about its host in general."""
+        """Return the host's redundancy groups for the service that a finding is about.
+
+        The service is the gateway for a finding about external connectivity, and otherwise the role that begins the check ID. The result is
+        empty for a finding about the host in general.
+        """
         role, _dot, _name = finding.check.partition(".")
         is_about_uplink = self.details[finding.check].impact == "gateway" or self.functions_of(finding) == ["outside"]
         return self.groups_of(finding.subject.host, "gateway" if is_about_uplink else role)
 
     def is_last_gateway(self, host: str) -> bool:
-        """Tell whether the host is a gateway, and no other one of its group works."""
-        failing = [self.failing_hosts[function] for function in _FORWARDING]
-        return any(not set(group.serving).difference({host}, *failing) for group in self.groups_of(host, "gateway"))
+        """Return whether the host is a gateway and no other gateway of its redundancy group works."""
+        failing = [self.failing_hosts[function] for function in _FORWARDING_FUNCTIONS]
+        for group in self.groups_of(host, "gateway"):
+            working_others = set(group.serving).difference({host}, *failing)
+            if not working_others:
+                return True
+        return False
 
     def what_is_left(self, hosts: Collection[str]) -> list[str]:
-        """Return a phrase such as "1 of 2 gateways is left", for each kind of server that one of these hosts has ceased to be."""
+        """Describe the remaining redundancy of each service that one of these hosts no longer provides.
+
+        Returns:
+            One phrase for each kind of service, such as "1 of 2 gateways is left".
+        """
         phrases: dict[str, str] = {}
         for group in self.groups:
-            if set(group.members).difference(group.serving).intersection(hosts):
+            not_serving = set(group.members).difference(group.serving)
+            if not_serving.intersection(hosts):
                 members = t(f"members.{group.kind}", n=len(group.members))
-                phrases[group.kind] = t("members.left" if group.serving[1:] else "members.one_left", n=len(group.serving), members=members)
+                serving = len(group.serving)
+                phrases[group.kind] = t("members.left" if serving > 1 else "members.one_left", n=serving, members=members)
         return list(phrases.values())
 
     def _knows_vms_of(self, host: str) -> bool:
+        """Return whether the list of the host's VMs is known to be complete."""
         return self.unknown_hosts is not None and host not in self.unknown_hosts
 
     @cached_property
     def failing_hosts(self) -> dict[Function, set[str]]:
-        """By function, the hosts on which it fails as a whole, whether or not a VM depends on it there."""
+        """For each cloud function, the hosts on which it fails host-wide, even if no VM there depends on it."""
         subjects = defaultdict(list)
         for failure in filter(self._breaks_anything, self.failures):
-            if self.named_by(failure) is None:
+            if self.named_by(failure) is None:  # about a whole host, not particular VMs
                 for function in self.functions_of(failure):
                     subjects[function].append(failure.subject)
         return {function: blamed_hosts(subjects[function]) for function in FUNCTIONS}
 
     @cached_property
     def _lost_everywhere(self) -> set[Function]:
+        """The cloud functions that fail on every host that provides them; empty if the run left out hosts, which may still work."""
         providers = {} if self.is_limited else self.providers
         return {function for function, hosts in providers.items() if self.failing_hosts[function].issuperset(hosts or ())}
 
     # Failures
 
     def functions_of(self, finding: Finding) -> list[Function]:
-        """Return the functions that a finding breaks on its subject, going by its check's `breaks`. Only a failure breaks any."""
+        """Return the cloud functions that a finding breaks on its subject, as its check declares in `breaks`.
+
+        Only a failure breaks anything. A check can make a function depend on the finding's values.
+        """
         breaks = self.details[finding.check].broken_functions if finding.status == "fail" else {}
         return [function for function, allowed in breaks.items() if _has_values(finding, allowed)]
 
     def named_by(self, finding: Finding) -> list[Vm] | None:
-        """Return the VMs that a finding names by port or tap, and all for one about the fleet. None if it is about a whole host."""
+        """Return the VMs that a finding points to directly, rather than through their host.
+
+        Returns:
+            All running VMs for a finding about the fleet or about external connectivity as a whole. Otherwise the VMs that it identifies by
+            port UUID or tap. Failing that, an empty list for a port or virtual object without a known VM, and None for a finding about a
+            whole host.
+        """
         subject = finding.subject
         if subject.kind == "fleet" or self.details[finding.check].impact == "outside":
             return self._running
         if self.details[finding.check].impact == "gateway":
             return None if subject.host else self._running
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
-        if named := [self.by_port[port] for port in ports if port in self.by_port]:
-            return named
+        if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
+            return named_vms
         if vm := self._by_tap.get((subject.host, subject.name)):
             return [vm]
-        is_other_port = subject.kind == "port" and subject.key
-        return [] if is_other_port or not subject.host else None
+        is_port_without_vm = subject.kind == "port" and subject.key
+        return [] if is_port_without_vm or not subject.host else None
 
     def losses(self, findings: Iterable[Finding], at_fault: Collection[str] = ()) -> list[FunctionLoss]:
-        """Return what these findings break. A failure between two hosts is charged to the end in `at_fault`, if there is one."""
+        """Compute which cloud functions these findings break, on which hosts and for which VMs.
+
+        A failure concerns a server, particular VMs, a pair of hosts or a whole host. A failed pair counts against the end that is to blame.
+        If both ends are, each end's VMs lose only the path to the other.
+
+        Args:
+            at_fault: Hosts already known to be faulty. They take the blame for failed pairs that they are part of.
+        """
         losses: list[FunctionLoss] = []
         by_host: dict[str, set[Function]] = defaultdict(set)
         pairs = []
         for failure in filter(self._breaks_anything, findings):
             scope = self.details[failure.check].impact
-            if scope == "server":  # it reaches VMs only through the agents that it makes fail
+            if scope == "server":  # a server affects VMs only through agents, which have failures of their own
                 losses += [FunctionLoss(function, failure.subject.host) for function in self.functions_of(failure)]
-            elif (named := self.named_by(failure)) is not None:
-                losses += self._losses_of_named(failure, named)
+            elif (named_vms := self.named_by(failure)) is not None:
+                losses += self._losses_of_named_vms(failure, named_vms)
             elif _is_pair(failure.subject) and scope != "sender":
                 pairs.append(failure)
             else:
-                by_host[failure.subject.host].update(self._with_dependents(failure))
+                by_host[failure.subject.host].update(self._functions_with_dependents(failure))
         blamed = blamed_hosts((pair.subject for pair in pairs), {*at_fault, *by_host})
         for pair in pairs:
             host, peer = pair.subject.host, pair.subject.peer
             if blamed.issuperset((host, peer)):
                 losses += [*self._losses_towards(host, peer, pair), *self._losses_towards(peer, host, pair)]
             else:
-                by_host[host if host in blamed else peer].update(self._with_dependents(pair))
+                by_host[host if host in blamed else peer].update(self._functions_with_dependents(pair))
         return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
 
     def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[FunctionLoss]:
-        """Return what a host's own VMs lose with the path to one peer. The VMs of other hosts do not use it."""
-        peer_is_gateway = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
-        return list(self._losses_of_own_vms(host, self._with_dependents(failure) if peer_is_gateway else self.functions_of(failure)))
+        """Return the losses of a host's own VMs when its path to one peer fails.
 
-    def _with_dependents(self, failure: Finding) -> list[Function]:
-        """Return the functions that a failure breaks. External connectivity needs the tunnels to the gateways."""
-        functions, subject = self.functions_of(failure), failure.subject
+        VMs on other hosts do not use that path. Broken tunnels also cost external connectivity if the peer is a gateway that is not down.
+        """
+        peer_is_gateway = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
+        functions = self._functions_with_dependents(failure) if peer_is_gateway else self.functions_of(failure)
+        return list(self._losses_of_local_vms(host, functions))
+
+    def _functions_with_dependents(self, failure: Finding) -> list[Function]:
+        """Return the cloud functions that a failure breaks, directly or indirectly.
+
+        External connectivity ("outside") needs the tunnels to the gateways, so it is added if a broken tunnel may lead to one.
+        """
+        functions = self.functions_of(failure)
+        subject = failure.subject
         may_lead_to_gateway = not _is_pair(subject) or any(self.groups_of(end, "gateway") for end in (subject.host, subject.peer))
         return [*functions, "outside"] if "tunnels" in functions and may_lead_to_gateway else functions
 
     def _breaks_anything(self, finding: Finding) -> bool:
-        """Tell whether a finding breaks a function that no other subject of its check may still provide."""
+        """Return whether a finding breaks a cloud function once redundancy is taken into account.
+
+        The subjects of a `redundant` check back each other up. While another subject may work, the failure counts only if its host's whole
+        redundancy group is down.
+        """
         if not self.functions_of(finding):
             return False
-        others_may_work = any(map(self.counts.get(finding.check, {}).get, ("pass", "warn", "unknown")))
+        status_counts = self.counts.get(finding.check, {})
+        others_may_work = any(map(status_counts.get, ("pass", "warn", "unknown")))
         if not (self.details[finding.check].redundant and others_may_work):
             return True
         return any(group.is_down for group in self.service_groups(finding))
 
-    def _losses_of_named(self, failure: Finding, vms: Sequence[Vm]) -> list[FunctionLoss]:
-        host = "" if vms is self._running else failure.subject.host
+    def _losses_of_named_vms(self, failure: Finding, vms: Sequence[Vm]) -> list[FunctionLoss]:
+        """Return the losses from a failure that points to particular VMs, or to all running VMs.
+
+        If `vms` is empty, the functions still count as broken for unknown VMs, unless the failure is about a port that is known to belong
+        to no VM.
+        """
+        is_cloud_wide = vms is self._running
+        host = "" if is_cloud_wide else failure.subject.host
         functions = self.functions_of(failure)
         if not vms:
-            is_no_vms_port = failure.subject.kind == "port" and host and self._knows_vms_of(host)
-            return [] if is_no_vms_port else [FunctionLoss(function, host) for function in functions]
-        if functions[1:]:  # it cuts the VMs off, and they lose whatever they had
-            return [FunctionLoss(function, host, users) for function in functions if (users := self._users(function, vms))]
-        return [FunctionLoss(functions[0], host, self._users(functions[0], vms) if vms is self._running else vms)]
+            is_port_without_vm = failure.subject.kind == "port" and host and self._knows_vms_of(host)
+            return [] if is_port_without_vm else [FunctionLoss(function, host) for function in functions]
+        if len(functions) > 1:  # the VMs are cut off, but each loses only the functions that it had
+            return [FunctionLoss(function, host, users) for function in functions if (users := self._vms_using(function, vms))]
+        return [FunctionLoss(functions[0], host, self._vms_using(functions[0], vms) if is_cloud_wide else vms)]
 
     def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[FunctionLoss]:
-        if self.groups_of(host, "gateway") and functions & _FORWARDING:
+        """Yield the losses when these cloud functions fail on a whole host: for its own VMs and, on a gateway, for all VMs behind it."""
+        if self.groups_of(host, "gateway") and functions & _FORWARDING_FUNCTIONS:
             yield from self._losses_through_gateway(host, functions)
-            if functions == {"outside"}:  # its own VMs use the uplinks like any others
+            if functions == {"outside"}:  # the gateway's own VMs use the uplinks like all other VMs
                 return
-        yield from self._losses_of_own_vms(host, functions)
+        yield from self._losses_of_local_vms(host, functions)
 
-    def _losses_of_own_vms(self, host: str, functions: Iterable[Function]) -> Iterator[FunctionLoss]:
+    def _losses_of_local_vms(self, host: str, functions: Iterable[Function]) -> Iterator[FunctionLoss]:
+        """Yield a loss for each of these failing cloud functions that a VM on the host uses.
+
+        Without such a VM, a function that the host provides still counts as lost if the host may run unknown VMs, or if the function fails
+        on every host.
+        """
         for function in functions:
-            users = self._users(function, self.on_host(host))
+            users = self._vms_using(function, self.on_host(host))
             providers = self.providers.get(function) or ()
             may_have_users = function in self._lost_everywhere or not self._knows_vms_of(host)
             if users or (may_have_users and host in providers):
                 yield FunctionLoss(function, host, users)
 
     def _losses_through_gateway(self, host: str, functions: set[Function]) -> list[FunctionLoss]:
-        """Return what the VMs of all hosts lose. A gateway that has withdrawn costs them nothing while another serves."""
-        groups, users = self.groups_of(host, "gateway"), self._users("outside", self._running)
+        """Return the losses of VMs across the cloud when these functions fail on a gateway.
+
+        A gateway that may still attract traffic affects every VM with external connectivity ("outside"). A gateway that is down has
+        withdrawn its routes, and affects no VM as long as another gateway serves.
+        """
+        groups = self.groups_of(host, "gateway")
+        users = self._vms_using("outside", self._running)
         if any(host not in group.down for group in groups):
-            return [FunctionLoss(function, host, users) for function in _FORWARDING if function in {"outside", *functions}]
+            return [FunctionLoss(function, host, users) for function in _FORWARDING_FUNCTIONS if function in {"outside", *functions}]
         return [] if all(group.serving for group in groups) else [FunctionLoss("outside", host, users)]
 
-    def _users(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
-        """Return those of the VMs that have the function while the cloud works."""
+    def _vms_using(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
+        """Select the VMs that have this function when the cloud is healthy; "outside" is external connectivity."""
         if function == "outside":
             return [vm for vm in vms if vm.has_external_connectivity or vm.floating_ips]
-        return [] if self.providers.get(function, ()) is None else vms
+        is_offered = self.providers.get(function, ()) is not None
+        return vms if is_offered else []
 
     # Causes
 
     def losses_of(self, cause: Cause) -> list[FunctionLoss]:
-        """Return what a cause and its symptoms break."""
+        """Return the cloud functions that a cause and its symptoms break, with the affected hosts and VMs."""
         symptoms = [symptom.finding for symptom in cause.symptoms]
-        if all(_is_pair(root.subject) and "outside" in self._with_dependents(root) for root in cause.findings):
-            # A measurement from end to end cannot tell whose connections fail, but the broken tunnels can.
+        if all(_is_pair(root.subject) and "outside" in self._functions_with_dependents(root) for root in cause.findings):
+            # The broken tunnels show which VMs lose external connectivity. A failed end-to-end test would count all VMs.
             symptoms = [symptom for symptom in symptoms if "outside" not in self.details[symptom.check].shows]
         return self.losses([*cause.findings, *symptoms], blamed_hosts(root.subject for root in cause.findings))
 
     def entry(self, cause: Cause) -> ImpactEntry:
-        """Describe the impact of a cause for the diagnosis."""
+        """Summarise a cause's impact for diagnosis.json: the broken cloud functions, the affected VMs and the remaining redundancy."""
         losses = self.losses_of(cause)
-        lost: dict[str, set[Function]] = defaultdict(set)
+        lost_by_port: dict[str, set[Function]] = defaultdict(set)
         for loss in losses:
             for vm in loss.vms:
-                lost[vm.port].add(loss.function)
-        vms = sorted(map(self.by_port.__getitem__, lost), key=lambda vm: (natural(vm.host), natural(vm.name), vm.port))
-        by_functions = group_by((vm.port for vm in vms), lambda port: frozenset(lost[port]))
+                lost_by_port[vm.port].add(loss.function)
+        vms = sorted(map(self.by_port.__getitem__, lost_by_port), key=lambda vm: (natural(vm.host), natural(vm.name), vm.port))
+        by_functions = group_by((vm.port for vm in vms), lambda port: frozenset(lost_by_port[port]))
         return {
             "functions": _failing_hosts_by_function(losses),
             "losses": [{"functions": sorted(functions, key=FUNCTIONS.index), "ports": ports} for functions, ports in by_functions.items()],
@@ -263,23 +336,31 @@ class Impact(Struct, frozen=True, dict=True):
             "network_count": len({vm.network_id for vm in vms}),
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
             "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
-            "projects": _projects(vms),
-            "vms": list(map(_listed, vms[:_MAX_LISTED])),
-            "more_ports": [vm.port for vm in vms[_MAX_LISTED:]],
+            "projects": _affected_projects(vms),
+            "vms": list(map(_vm_entry, vms[:_MAX_LISTED_VMS])),
+            "more_ports": [vm.port for vm in vms[_MAX_LISTED_VMS:]],
             "only_capacity": not losses and self._only_costs_capacity(cause),
             "left": self.what_is_left(blamed_hosts(root.subject for root in cause.findings)),
         }
 
     def _only_costs_capacity(self, cause: Cause) -> bool:
-        """Tell whether the cloud does without all that fails. A server that goes on serving may do harm that no check follows."""
+        """Return whether the cloud can do without every host or service that the cause blames.
+
+        The result is False if the blamed servers all keep serving, because a faulty server may harm its clients in ways that no check
+        detects.
+        """
         hosts = blamed_hosts(root.subject for root in cause.findings)
-        serves = any(host in group.serving for host in hosts for group in self.groups_of(host))
-        if not hosts or (serves and not self.what_is_left(hosts)):
+        is_still_serving = any(host in group.serving for host in hosts for group in self.groups_of(host))
+        has_lost_member = bool(self.what_is_left(hosts))
+        if not hosts or (is_still_serving and not has_lost_member):
             return False
         return all(self.can_do_without(root) for root in cause.findings if root.subject.host in hosts)
 
     def can_do_without(self, finding: Finding) -> bool:
-        """Tell whether nothing depends on the service that a finding is about, or else on its whole host."""
+        """Return whether the cloud works without the subject of a finding.
+
+        For a redundant service, the other members must cover for it. For any other finding, nothing may depend on the whole host.
+        """
         host = finding.subject.host
         groups = self.service_groups(finding)
         return all(group.can_spare(host) for group in groups) if groups else self.is_spare(host)
@@ -291,11 +372,15 @@ def _failing_hosts_by_function(losses: Iterable[FunctionLoss]) -> dict[str, list
 
 
 def _is_pair(subject: Subject) -> bool:
-    return subject.kind in _BETWEEN_HOSTS and bool(subject.peer)
+    """Return whether the subject is a path between two inventory hosts."""
+    return subject.kind in _PAIR_KINDS and bool(subject.peer)
 
 
 def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
-    """Tell whether the finding has an allowed value for each name. For a list, one allowed element is enough."""
+    """Return whether the finding has one of the allowed values for every name in `allowed`.
+
+    If the finding's value is a list, one allowed element is enough.
+    """
     for name, options in allowed.items():
         value = finding.values.get(name)
         elements = value if isinstance(value, list) else [value]
@@ -305,15 +390,15 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
-    """Return the hosts that a cause of the diagnosis blames."""
+    """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
     return set() if cause["folded"] in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
 
 
 def blamed_hosts(subjects: Iterable[Subject], known: Collection[str] = ()) -> set[str]:
-    """Return the hosts at fault for these failed subjects, including those that are `known` to be.
+    """Return the hosts at fault for these failed subjects, plus the hosts already `known` to be at fault.
 
-    Every host fails towards one that is cut off. So a pair is ignored if one end has a failure of its own.
-    Otherwise the end in more failed pairs is blamed, or both in a tie.
+    When one host is cut off, every other host fails to reach it. A failed pair is therefore ignored if one end has a failure of its own.
+    Otherwise the end that appears in more failed pairs is blamed, or both ends in a tie.
     """
     pairs = set()
     blamed = set(known)
@@ -325,28 +410,30 @@ def blamed_hosts(subjects: Iterable[Subject], known: Collection[str] = ()) -> se
     unexplained = [pair for pair in pairs if blamed.isdisjoint(pair)]
     counts = Counter(host for pair in unexplained for host in pair)
     for pair in unexplained:
-        most = max(counts[host] for host in pair)
-        blamed.update(host for host in pair if counts[host] == most)
+        max_count = max(counts[host] for host in pair)
+        blamed.update(host for host in pair if counts[host] == max_count)
     return blamed - {""}
 
 
 def affected_ports(cause: NumberedCause, function: Function | None = None) -> list[str]:
-    """Return the UUIDs of the ports that have lost this function to a cause, or any function."""
+    """Return the UUIDs of the VM ports that a cause affects, optionally only those that lost one particular cloud function."""
     losses = (loss for loss in cause["impact"]["losses"] if function is None or function in loss["functions"])
     return [port for loss in losses for port in loss["ports"]]
 
 
 def count_vms(vms: Iterable[Vm]) -> int:
+    """Count the distinct VMs behind these ports, treating a port without a Nova UUID (`server`) as a VM of its own."""
     return len({vm.server or vm.port for vm in vms})
 
 
-def _projects(vms: Iterable[Vm]) -> list[AffectedProject]:
+def _affected_projects(vms: Iterable[Vm]) -> list[AffectedProject]:
+    """Count the VMs of each OpenStack project, listing the project with the most VMs first."""
     by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
-    projects = [AffectedProject(id=project, name=own[0].project_name, vm_count=count_vms(own)) for project, own in by_project.items()]
+    projects = [AffectedProject(id=project, name=project_vms[0].project_name, vm_count=count_vms(project_vms)) for project, project_vms in by_project.items()]
     return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
 
 
-def _listed(vm: Vm) -> AffectedVm:
+def _vm_entry(vm: Vm) -> AffectedVm:
     """Select the fields of a VM that the diagnosis shows."""
     shown = {name: getattr(vm, name) for name in AffectedVm.__annotations__}
     return cast("AffectedVm", {**shown, "floating_ips": list(vm.floating_ips)})

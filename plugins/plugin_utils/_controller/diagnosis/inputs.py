@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The input of a diagnosis."""
+"""The data from which build.py builds a diagnosis."""
 
 from __future__ import annotations
 
@@ -31,29 +31,36 @@ class HostSummary(Struct, frozen=True):
 
     @property
     def responded(self) -> bool:
+        """Whether the host returned any usable output."""
         return self.state in ("complete", "partial")
 
 
 class DiagnosisInput(Struct, frozen=True):
-    """The input of a diagnosis.
+    """The findings, causes and run metadata from which a diagnosis is built.
 
-    findings     at least those of every check that did not pass everywhere
-    counts       status counts by layer and check; computed from `findings` if empty
-    asserts      the assertion of each evaluated check, by ID
-    details      how each check is reported
-    impact       the VMs of the cloud, and what failures mean for them
-    waived_ports the ports whose loss the operator has accepted
-    waived       the causes among the waived findings
-    unconfirmed  failures that are not counted as causes
-    unexplained  log messages that belong to no cause
-    today        the day from which a suggested waiver runs
-    tool_errors  internal errors, one line each
-    unread       unreadable parts of the record
-    needed       the role of each check that a function of the cloud needs, by ID, whether it was evaluated or not
-    scope        what the run left out on purpose, in a few words
-    passed_on    for each check that can show a function working, the hosts on which it passed; "" is the fleet
-    login        Ansible's connection options: inventory, user, privileges
-    options      playbook options to repeat after a fix
+    Attributes:
+        findings: At least the findings of every check that did not pass everywhere.
+        counts: Status counts by (layer, check ID). If empty, they are computed from `findings`.
+        impact: The cloud's VMs, and how failures affect them.
+        waived_ports: The UUIDs of the ports whose loss the operator has accepted.
+        zones: The UUIDs of the tunnel zones.
+        waived: The causes found among the waived findings.
+        unconfirmed: Failures that are not counted as causes.
+        unexplained: Log messages that belong to no cause.
+        today: The first day of a suggested waiver.
+        asserts: The assertion of each evaluated check, by check ID.
+        details: How each check is reported.
+        tool_errors: Internal errors, one line each.
+        unread: The parts of the record that could not be read.
+        needed: The Ansible role of each check that a cloud function needs, by check ID, even if it was not evaluated.
+        scope: A few words on what the run left out on purpose.
+        passed_on: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
+        login: Ansible's connection options: inventory, user and privileges.
+        options: The playbook options to repeat after a fix.
+        changes_source: A sentence about the source of `changes`, if they come from ZooKeeper's log.
+        last_known: A note for the operator, if the VMs and changes come from a snapshot taken without a quorum.
+        cut_off: The unresponsive hosts that an interrupted run did not wait for.
+        lacks_layers: The hosts that skipped commands which this analysis needs.
     """
 
     hosts: Sequence[HostSummary]
@@ -83,12 +90,12 @@ class DiagnosisInput(Struct, frozen=True):
     changes: Sequence[RecentChange] = ()
     changes_source: str = ""
     last_known: str = ""
-    cut_off: frozenset[str] = frozenset()  # the silent hosts that an interrupted run did not wait for
-    lacks_layers: Sequence[str] = ()  # the hosts that skipped commands which this analysis needs
+    cut_off: frozenset[str] = frozenset()
+    lacks_layers: Sequence[str] = ()
 
     @property
     def unresponsive(self) -> set[str]:
-        """The hosts that gave no usable answer."""
+        """The names of the hosts that returned no usable output."""
         return {host.name for host in self.hosts if not host.responded}
 
     @property
@@ -98,7 +105,10 @@ class DiagnosisInput(Struct, frozen=True):
 
     @property
     def tested_pairs(self) -> int:
-        """Between how many pairs of hosts the connectivity test sent packets. Each direction has a finding of its own."""
+        """The number of host pairs between which the connectivity test sent packets.
+
+        The test's checks are those that mark a tunnel as "tested". Each direction has its own finding, so the count is halved.
+        """
         checks = [check for check, states in self.details.having("tunnel_map").items() if states.passed == "tested"]
         all_counts = [counts for (_layer, check), counts in self.counts.items() if check in checks]
         directions = (sum(counts.get(status, 0) for status in EVALUATED) for counts in all_counts)

@@ -23,17 +23,19 @@ from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 
-Symptoms = Callable[[Iterable[Finding]], list[Finding]]
+Symptoms = Callable[[Iterable[Finding]], list[Finding]]  # returns the findings that the given findings explain
 
 _WORD = re.compile(r"[\w.-]+")
 _HOST_RESPONDED = "meta.host.answered"
 
 
 class _SuppressionScope(Struct, frozen=True):
-    """What the operator has accepted by one waiver, or by declaring maintenance.
+    """The impact that the operator accepts with one waiver or maintenance declaration.
 
-    host   the host whose services may be down, if any
-    ports  the ports that may be affected
+    Attributes:
+        rule: The waiver; None for maintenance.
+        host: The host whose services may be down; empty if there is none.
+        ports: The UUIDs of the VM ports that may be affected.
     """
 
     rule: WaiverRule | None
@@ -42,11 +44,13 @@ class _SuppressionScope(Struct, frozen=True):
 
 
 class Suppression(Struct, frozen=True, dict=True):
-    """The waivers and the maintenance of one run.
+    """The waivers and maintenance declarations of one run.
 
-    hosts, planned  all hosts of the run, and those in maintenance
-    guarded         the hosts that a role verifies; they keep their own findings during maintenance
-    effects         the checks that show only an effect, such as a peer that does not answer
+    Attributes:
+        hosts: All hosts of the run.
+        planned: The hosts in maintenance.
+        guarded: The hosts that a standalone role is verifying. Maintenance does not suppress their own findings.
+        effects: The IDs of the checks that show only the effect of a fault, such as a peer that does not respond.
     """
 
     impact: Impact
@@ -58,29 +62,46 @@ class Suppression(Struct, frozen=True, dict=True):
     effects: Collection[str]
 
     def apply(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> list[Finding]:
-        """Return the findings, waived or skipped where they are suppressed, and a note for each waiver that does not apply."""
-        accepted, rejections = self._accepted(findings, symptoms_of)
+        """Suppress the findings that waivers and maintenance cover.
+
+        If a stopped server is suppressed, so are the checks of that server that could not be evaluated.
+
+        Args:
+            symptoms_of: Returns the findings that the given findings explain.
+
+        Returns:
+            All findings, with the suppressed ones marked as waived or skipped, followed by an info finding for each waiver that matches but
+            does not apply.
+        """
+        accepted, rejections = self._decide_acceptance(findings, symptoms_of)
         # A failure that still counts keeps all its symptoms, so that its impact is complete.
-        explained = set(map(id, symptoms_of(finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)))
+        remaining_failures = (finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)
+        explained = set(map(id, symptoms_of(remaining_failures)))
         roots = [finding for finding in findings if id(finding) in accepted and id(finding) not in explained]
         suppressed = set(map(id, [*roots, *symptoms_of(roots)]))
-        stopped = {_service_of(finding) for finding in findings if id(finding) in suppressed and self._stops_service(finding)}
+        stopped_services = {_service_of(finding) for finding in findings if id(finding) in suppressed and self._stops_service(finding)}
 
         def revised(finding: Finding) -> Finding:
             if id(finding) in suppressed:
-                return _suppressed(finding, accepted[id(finding)].rule)
+                return _mark_suppressed(finding, accepted[id(finding)].rule)
             host, role = _service_of(finding)
-            is_of_stopped_server = finding.status == "unknown" and role in SERVERS and (host, role) in stopped
-            return _suppressed(finding, None) if is_of_stopped_server else finding
+            is_about_stopped_server = finding.status == "unknown" and role in SERVERS and (host, role) in stopped_services
+            return _mark_suppressed(finding, None) if is_about_stopped_server else finding
 
-        return list(map(revised, findings)) + self._notes((finding for finding in findings if id(finding) not in suppressed), rejections)
+        unsuppressed = (finding for finding in findings if id(finding) not in suppressed)
+        return list(map(revised, findings)) + self._ignored_waiver_notes(unsuppressed, rejections)
 
-    def _accepted(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
-        """Return what accepts each finding or symptom, and the objection to each that is not accepted. The keys are their id()."""
+    def _decide_acceptance(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
+        """Decide for each finding that a waiver or maintenance matches whether it can be suppressed along with its symptoms.
+
+        Returns:
+            Two dicts keyed by id(finding): the scope that accepts each finding or symptom, and the reason why each matched finding was
+            rejected ("" if it was accepted).
+        """
         accepted: dict[int, _SuppressionScope] = {}
         rejections = {}
         matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._scopes(finding))]
-        # Symptoms come before their causes: one that is accepted by itself no longer counts against its cause.
+        # Shortest first puts symptoms before their causes. A symptom that is accepted by itself no longer counts against its cause.
         for finding, *symptoms in sorted(matched, key=len):
             remaining = [finding, *(symptom for symptom in symptoms if id(symptom) not in accepted)]
             for scope in self._scopes(finding):
@@ -93,103 +114,157 @@ class Suppression(Struct, frozen=True, dict=True):
     # What the operator has accepted
 
     @cached_property
-    def _valid(self) -> list[WaiverRule]:
+    def _unexpired_waivers(self) -> list[WaiverRule]:
         return [rule for rule in self.waivers if not rule.expired(self.today)]
 
     @cached_property
     def _host_waivers(self) -> dict[str, WaiverRule]:
-        """By host, the waiver that covers all of it. A dead agent outside the inventory goes by its name in NSDB."""
+        """The waivers that cover everything on a host, by host name. A dead agent outside the inventory has its name from NSDB."""
         hosts = {*self.hosts, *map(_host_of, self.impact.failures)} - {""}
-        return {host: rule for rule in self._valid if rule.is_for_whole_hosts for host in fnmatch.filter(hosts, rule.host)}
+        host_rules = [rule for rule in self._unexpired_waivers if rule.is_for_whole_hosts]
+        return {host: rule for rule in host_rules for host in fnmatch.filter(hosts, rule.host)}
 
     @cached_property
-    def _waived(self) -> frozenset[str]:
+    def _waived_hosts(self) -> frozenset[str]:
+        """The hosts of the run that are waived as a whole."""
         return frozenset(self._host_waivers).intersection(self.hosts)
 
     @cached_property
-    def _blamed(self) -> set[str]:
+    def _blamed_hosts(self) -> set[str]:
+        """The hosts at fault for any failure that breaks a cloud function."""
         return blamed_hosts(failure.subject for failure in self.impact.failures if self.impact.functions_of(failure))
 
     @cached_property
-    def _absent(self) -> set[str]:
-        """The hosts that may be away altogether."""
-        return {*filter(self.impact.is_spare, self.planned), *filter(self.impact.has_handed_over, self._waived)}
+    def _absent_hosts(self) -> set[str]:
+        """The hosts that are allowed to be completely down.
+
+        Other hosts must cover their duties as servers and gateways. A host in maintenance must also run no VMs, whereas a waiver accepts
+        the loss of the host's VMs.
+        """
+        return {*filter(self.impact.is_spare, self.planned), *filter(self.impact.has_handed_over, self._waived_hosts)}
 
     @cached_property
     def _port_by_name(self) -> dict[str, str]:
-        """The UUID of each VM's port, by the subjects that name it in a waiver."""
+        """The UUID of each VM port, by every name that a waiver may use for it: UUID, Neutron's tap name, interface or host:interface."""
         return {
             name: vm.port for vm in self.impact.vms for name in (vm.port, f"tap{vm.port[:11]}", vm.interface, f"{vm.host}:{vm.interface}")
         }
 
     def _scopes(self, finding: Finding) -> Iterator[_SuppressionScope]:
-        """Yield the waivers and declarations that match a finding, whatever its impact."""
+        """Yield the accepted host and VM ports for each waiver or maintenance declaration that matches a finding.
+
+        A waiver for a whole host accepts the loss of its VMs, any other waiver only the port that it names, and maintenance none. The
+        caller compares this with the finding's actual impact.
+        """
         for host in self._hosts_accounting_for(finding):
             rule = self._host_waivers.get(host)
             # The VMs of a host outside the inventory are known only from the finding about it.
             vms = self.impact.on_host(host) if host in self.hosts else self.impact.named_by(finding) or ()
             yield _SuppressionScope(rule, host, {vm.port for vm in vms} if rule else ())
-        for rule in self._valid:
+        for rule in self._unexpired_waivers:
             if rule.covers(finding) and not rule.is_for_whole_hosts:
                 yield _SuppressionScope(rule, ports={self._port_by_name.get(rule.subject, "")})
 
     def _hosts_accounting_for(self, finding: Finding) -> list[str]:
-        """Return the hosts that are out of service, and whose absence the finding may show."""
+        """Return the hosts in maintenance or under a whole-host waiver whose outage could explain the finding.
+
+        This is the finding's own host if it qualifies. Otherwise it is another host that the finding names and that is allowed to be down,
+        provided the finding is unknown or shows only an effect, such as an unreachable peer.
+        """
         host = _host_of(finding)
         if finding.status in ("error", "info"):
             return []
         is_result = finding.status != "unknown" and finding.check != _HOST_RESPONDED
-        if self._is_planned(finding) or (host in self._host_waivers and (is_result or host in self._absent)):
+        if self._is_covered_by_maintenance(finding):
             return [host]
-        others = {finding.subject.peer, finding.values.get(OTHER_HOST)}
+        # A host's waiver covers missing data only if the cloud can do without the host.
+        if host in self._host_waivers and (is_result or host in self._absent_hosts):
+            return [host]
+        other_hosts = {finding.subject.peer, finding.values.get(OTHER_HOST)}
         if finding.status == "unknown":
             is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
-            return sorted(self._absent & others.union(() if is_needed else _WORD.findall(finding.reason)))
-        return sorted(self._absent & others) if finding.check in self.effects else []
+            if not is_needed:  # no cloud function depends on the result, so a mention of the host in the reason is enough
+                other_hosts.update(_WORD.findall(finding.reason))
+            return sorted(self._absent_hosts & other_hosts)
+        return sorted(self._absent_hosts & other_hosts) if finding.check in self.effects else []
 
-    def _is_planned(self, finding: Finding) -> bool:
+    def _is_covered_by_maintenance(self, finding: Finding) -> bool:
+        """Return whether the finding's host is in maintenance and the cloud can do without the host or service concerned.
+
+        A host that a standalone role is verifying (`guarded`) keeps its findings, except those about a peer.
+        """
         subject = finding.subject
         is_guarded = subject.host in self.guarded and not subject.peer
         return subject.host in self.planned and not is_guarded and self.impact.can_do_without(finding)
 
-    # The rule
+    # Whether the impact is acceptable
 
     def _rejection_reason(self, scope: _SuppressionScope, findings: Sequence[Finding]) -> str:
-        """Return why a finding and its symptoms cannot be suppressed, as a key of "objection" in en.yml; empty if they can."""
+        """Return why a waiver or maintenance declaration cannot suppress a finding, or "" if it can.
+
+        The loss of the quorum or the last gateway can never be suppressed. Any other impact must lie within the scope, unless the waiver
+        sets accept_impact for this finding.
+
+        Args:
+            scope: The host and VM ports whose outage the operator has accepted.
+            findings: The finding, followed by its symptoms.
+
+        Returns:
+            A key under "objection" in en.yml: "vital", "vms", "function", "service" or "clients".
+        """
         host = scope.host
         subject = findings[0].subject
-        # That one end of a failed pair is waived does not show that this end is at fault.
-        is_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
-        at_fault = self._blamed.intersection((subject.host, subject.peer)) if is_either_end else {host or subject.host}
+        # A waiver for one end of a failed pair does not prove that this end is at fault.
+        may_be_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
+        at_fault = self._blamed_hosts.intersection((subject.host, subject.peer)) if may_be_either_end else {host or subject.host}
         failures = [finding for finding in findings if finding.status == "fail"]
         if self._is_vital(failures, at_fault):
             return "vital"
         if scope.rule and scope.rule.accepts_impact_of(findings[0]):
             return ""
-        to_losses = [self._rejection_for_function(loss, scope) for loss in self.impact.losses(failures, at_fault)]
-        to_services = [self._rejection_for_service(failure, host) for failure in failures]
-        return next(filter(None, to_losses + to_services), "")
+        function_reasons = [self._rejection_for_function(loss, scope) for loss in self.impact.losses(failures, at_fault)]
+        service_reasons = [self._rejection_for_service(failure, host) for failure in failures]
+        return next(filter(None, function_reasons + service_reasons), "")
 
     def _rejection_for_function(self, loss: FunctionLoss, scope: _SuppressionScope) -> str:
+        """Return why the loss of a cloud function exceeds what the operator accepted, or "" if it does not.
+
+        "vms" means that it affects a VM outside the scope. A loss without known VMs gives "function", unless it is on the waived host and
+        that host is allowed to be down.
+        """
         if loss.vms:
             return "" if all(vm.port in scope.ports for vm in loss.vms) else "vms"
-        is_on_waived_host = scope.rule and loss.host == scope.host and loss.host in self._absent
+        is_on_waived_host = scope.rule and loss.host == scope.host and loss.host in self._absent_hosts
         return "" if is_on_waived_host else "function"
 
     def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
-        """Tell whether these failures take away the quorum or the last gateway."""
-        of_zookeeper = [failure for failure in failures if failure.check.startswith("zookeeper.")]
-        of_edge = [failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host]
-        if self.impact.losses(of_zookeeper + of_edge):
+        """Return whether these failures cost the ZooKeeper quorum or the last gateway, neither of which can be waived.
+
+        Args:
+            at_fault: The hosts to blame for failures between two hosts.
+        """
+        zookeeper_failures = [failure for failure in failures if failure.check.startswith("zookeeper.")]
+        edge_failures = [failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host]
+        if self.impact.losses(zookeeper_failures + edge_failures):
             return True
-        of_hosts = (failure for failure in failures if self.impact.named_by(failure) is None)
-        return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(of_hosts, at_fault))
+        host_failures = (failure for failure in failures if self.impact.named_by(failure) is None)
+        return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(host_failures, at_fault))
 
     def _stops_service(self, finding: Finding) -> bool:
+        """Return whether the finding is a failure that means a service is down, which a check declared `redundant` implies."""
         details = self.impact.details[finding.check]
         return finding.status == "fail" and (details.stops_service or details.redundant)
 
     def _rejection_for_service(self, failure: Finding, accepted_host: str) -> str:
+        """Return why a failure's effect on a service forbids suppressing it, or "" if it does not.
+
+        Args:
+            accepted_host: The host whose outage the operator has accepted; may be empty.
+
+        Returns:
+            "service" if a service is down, unless it involves the accepted host and enough other members serve. "clients" if a broken
+            server is still serving clients.
+        """
         host = failure.subject.host
         groups = self.impact.service_groups(failure)
         if self._stops_service(failure):
@@ -199,62 +274,87 @@ class Suppression(Struct, frozen=True, dict=True):
         misleads_clients = self.impact.functions_of(failure) and any(host in group.serving for group in groups if group.kind != "gateway")
         return "clients" if misleads_clients else ""
 
-    # What the operator is told
+    # Reporting
 
-    def _notes(self, remaining: Iterable[Finding], rejections: dict[int, str]) -> list[Finding]:
-        """Return a note for each waiver that matches a finding that still counts."""
+    def _ignored_waiver_notes(self, remaining: Iterable[Finding], rejections: dict[int, str]) -> list[Finding]:
+        """Return one info finding for each waiver that matches an unsuppressed finding but has expired or was rejected.
+
+        Args:
+            remaining: The findings that were not suppressed.
+            rejections: The reasons for rejection, by id(finding).
+        """
         notes: dict[WaiverRule, Finding] = {}
         for finding in remaining:
             for rule in self.waivers:
                 rejection = "expired" if rule.expired(self.today) else rejections.get(id(finding))
                 if rejection and rule not in notes and rule.covers(finding):
-                    notes[rule] = _note(rule, finding, rejection)
+                    notes[rule] = _ignored_waiver_note(rule, finding, rejection)
         return list(notes.values())
 
     def waived_ports(self, findings: Sequence[Finding]) -> set[str]:
-        """Return the ports that may not work, as the operator has accepted. findings: the result of apply()."""
-        lost = self.impact.losses((finding for finding in findings if finding.waiver), self._absent)
-        named = {self._port_by_name.get(rule.subject) for rule in self._valid}.intersection(
-            finding.subject.key for finding in findings if finding.waiver
-        )
-        unproven = [vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived or vm.port in named)]
-        return {vm.port for vms in (unproven, *(loss.vms for loss in lost)) for vm in vms}
+        """Return the UUIDs of the VM ports whose possible outage the operator has accepted.
+
+        These are the ports affected by waived failures, plus any port that is not shown to be plugged in and is waived by name or by host.
+
+        Args:
+            findings: The result of apply().
+        """
+        waived = [finding for finding in findings if finding.waiver]
+        losses = self.impact.losses(waived, self._absent_hosts)
+        ports_in_waivers = {self._port_by_name.get(rule.subject) for rule in self._unexpired_waivers}
+        named_ports = ports_in_waivers.intersection(finding.subject.key for finding in waived)
+        unproven = [vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived_hosts or vm.port in named_ports)]
+        return {vm.port for vm in unproven} | {vm.port for loss in losses for vm in loss.vms}
 
     def entries(self) -> Iterator[OutOfServiceEntry]:
-        """Describe the hosts that are in maintenance, and those that are waived as a whole."""
-        at_risk = (group for group in self.impact.groups if not group.works_without(*self.planned, *self._waived))
+        """Yield one report entry for the hosts in maintenance and one for the hosts waived as a whole, if there are any.
+
+        The text includes the remaining redundancy, and names the hosts on which the cloud may still depend.
+        """
+        at_risk = (group for group in self.impact.groups if not group.works_without(*self.planned, *self._waived_hosts))
         last_members = {member for group in at_risk for member in group.members}
-        for how, hosts in (("planned", self.planned - self._waived), ("waived", self._waived)):
+        for kind, hosts in (("planned", self.planned - self._waived_hosts), ("waived", self._waived_hosts)):
             if not hosts:
                 continue
-            absent = hosts & self._absent
-            hidden = count_vms(vm for host in absent for vm in self.impact.on_host(host))
-            parts = [t(f"service.{how}", hosts=plain.hosts(hosts), vms=hidden), *self.impact.what_is_left(absent)]
-            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - (absent - last_members)))
+            absent = hosts & self._absent_hosts
+            hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.on_host(host))
+            parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.what_is_left(absent)]
+            dispensable = absent - last_members
+            text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - dispensable))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))
 
 
 def _host_of(finding: Finding) -> str:
+    """Return the host that a finding is about, using the name in NSDB if the subject is a registered agent."""
     return finding.subject.name if finding.subject.kind == "agent" else finding.subject.host
 
 
 def _service_of(finding: Finding) -> tuple[str, str]:
+    """Return (host, role) for a finding, where the role is the first part of the check ID, such as "zookeeper"."""
     role, _dot, _name = finding.check.partition(".")
     return finding.subject.host, role
 
 
-def _suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
+def _mark_suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
+    """Return a copy of the finding marked as waived, or as skipped if it is unknown or there is no waiver (maintenance)."""
     if rule and finding.status != "unknown":
         return replace(finding, waiver=rule.waiver)
     return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
 
 
-def _note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:
+def _ignored_waiver_note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:
+    """Build the info finding that explains why a waiver does not apply to a finding.
+
+    Unless the waiver has expired or the failure is vital, the remedy suggests a waiver that would apply.
+
+    Args:
+        rejection: The reason, as a key under "objection" in en.yml.
+    """
     subject = finding.subject
     keys = {"check": finding.check, "host": subject.host, "subject": subject.name if subject.host else str(subject), "accept_impact": True}
-    if finding.check == _HOST_RESPONDED:  # nothing on a silent host was checked
+    if finding.check == _HOST_RESPONDED:  # nothing on an unresponsive host was checked
         keys = {"check": "*", "host": subject.host}
-    accepting = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
+    suggested_waiver = ", ".join(f"{key}: {json.dumps(value)}" for key, value in keys.items() if value)
     why = t(f"objection.{rejection}", until=rule.waiver.until)
     return Finding(
         check="meta.waiver.expired" if rejection == "expired" else "meta.waiver.exceeded",
@@ -262,5 +362,5 @@ def _note(rule: WaiverRule, finding: Finding, rejection: str) -> Finding:
         status="info",
         layer=finding.layer,
         message=t("objection.line", check=finding.check, subject=str(subject), why=why),
-        remedy=t(f"objection.{rejection}_fix") if rejection in ("expired", "vital") else t("objection.accept", keys=accepting),
+        remedy=t(f"objection.{rejection}_fix") if rejection in ("expired", "vital") else t("objection.accept", keys=suggested_waiver),
     )

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Record types of diagnosis.json (Diagnosis) and of the connections in comparison.json. PRIVATE."""
+"""Record types of diagnosis.json (Diagnosis) and of the connections in comparison.json."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ FunctionState = Literal["seen_working", "configured", "broken", "unknown", "not_
 
 
 class Source(TypedDict):
-    """One place in the record."""
+    """A reference to one command's output in the record."""
 
     host: Annotated[str, "Inventory name of the host."]
     item: Annotated[str, "ID of the command."]
 
 
 class Waiver(TypedDict):
-    """The waiver that covers it."""
+    """The reason and expiry date of a waiver."""
 
     reason: Annotated[str, "The reason."]
     until: Annotated[str, "The last day it applies, YYYY-MM-DD."]
@@ -63,14 +63,14 @@ class RecentChange(TypedDict):
     id: Annotated[str, "Its UUID."]
     name: Annotated[str, "Its name, or else its UUID."]
     age_s: Annotated[int, "Seconds from the write until the topology was read."]
-    writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null if NSDB does not tell."]
+    writer: Annotated[str | None, "api, neutron, containers, binding or health_monitor; null if NSDB does not record it."]
     text: Annotated[str, "What was written, when and by whom, in words."]
     time: Annotated[str | None, "When ZooKeeper logged it, in ISO 8601; null if only the object's last write is known."]
-    former: Annotated[str, "What the log says it was before, in words; empty if there was nothing, or that is not known."]
+    former: Annotated[str, "The previous value in ZooKeeper's log, in words; empty if there was nothing, or that is not known."]
 
 
 class IncompleteHost(TypedDict):
-    """One host."""
+    """A host whose output is partial or missing."""
 
     host: Annotated[str, "Inventory name."]
     groups: Annotated[list[str], "Its groups."]
@@ -154,7 +154,7 @@ class FindingEntry(TypedDict):
 
 
 class Explains(TypedDict):
-    """The extent of its symptoms."""
+    """The extent of a cause's symptoms."""
 
     findings: Annotated[int, "Number of findings that it explains."]
     hosts: Annotated[list[str], "The hosts on which those were observed."]
@@ -191,7 +191,7 @@ class MessageEntry(TypedDict):
 
 
 class UnexplainedMessage(MessageEntry):
-    """A message that keeps coming, and whose effect is unknown."""
+    """A recurring log message whose effect is unknown."""
 
     waiver: Annotated[str, "The line that accepts it for 90 days, for the file in midonet_waivers."]
 
@@ -213,14 +213,16 @@ class CauseEntry(TypedDict):
     explains: Annotated[Explains, "The extent of its symptoms."]
     symptoms: Annotated[list[SymptomGroup], "Its symptoms by check, most frequent first."]
     remedy: Annotated[str, "What to do; may be empty."]
-    quotes: Annotated[list[MessageEntry], "What the failing hosts log and healthy ones do not, the most telling first."]
+    quotes: Annotated[list[MessageEntry], "Messages that only the failing hosts log, most relevant first."]
     differences: Annotated[list[DifferenceEntry], "How the hosts differ from their peers. Only set if the findings show just an effect."]
     folded: Annotated[str, "The rule that grouped the findings; empty for a single finding."]
     group: Annotated[str, "What the grouped findings share: a rack, a server or a setting; may be empty."]
 
 
 class AffectedVm(TypedDict):
-    name: Annotated[str, "What screens call it: by its VM's name, or else by its port's name, address or interface."]
+    """A VM port that a cause affects."""
+
+    name: Annotated[str, "Display name: the VM's name, or else the port's name, address or interface."]
     port: Annotated[str, "UUID of its port."]
     server: Annotated[str | None, "UUID of its VM."]
     server_name: Annotated[str | None, "The VM's name, as its host knows it."]
@@ -231,18 +233,22 @@ class AffectedVm(TypedDict):
 
 
 class AffectedProject(TypedDict):
+    """An OpenStack project with affected VMs."""
+
     id: Annotated[str, "Its ID."]
     name: Annotated[str | None, "Its name, if a compute host knows it."]
     vm_count: Annotated[int, "How many of the VMs it has."]
 
 
 class LossEntry(TypedDict):
+    """VM ports that have lost the same cloud functions."""
+
     functions: Annotated[list[Function], "The functions that they have lost."]
     ports: Annotated[list[str], "UUIDs of the ports."]
 
 
 class ImpactEntry(TypedDict):
-    """What a cause breaks, and for whom. The counts are 0 if no ports could be read."""
+    """The cloud functions and VMs that a cause affects. The counts are 0 if no ports could be read."""
 
     functions: Annotated[dict[str, list[str]], "The functions that it breaks, each with the hosts on which it fails."]
     losses: Annotated[list[LossEntry], "All affected ports, grouped by what they have lost."]
@@ -258,6 +264,8 @@ class ImpactEntry(TypedDict):
 
 
 class NumberedCause(CauseEntry):
+    """A root cause with its rank, age, impact and commands."""
+
     number: Annotated[int, "Its rank, starting at 1. Causes that affect more VMs come first, and then newer ones."]
     is_new: Annotated[bool, "The run before this one could have seen it and did not, or it has spread since."]
     since: Annotated[str | None, "When the first of the earlier runs that saw it began, in ISO 8601; null if none did."]
@@ -291,7 +299,7 @@ class UnknownGroup(TypedDict):
 
 
 class Note(TypedDict):
-    """One note."""
+    """Information that is not a fault."""
 
     check: Annotated[str, "ID of the check."]
     message: Annotated[str, "The text of the note."]
@@ -299,7 +307,7 @@ class Note(TypedDict):
 
 
 class NotChecked(TypedDict):
-    """One gap."""
+    """A reason why the run is incomplete."""
 
     text: Annotated[str, "What was not checked, and why."]
     hosts: Annotated[list[str], "The affected hosts."]
@@ -307,14 +315,14 @@ class NotChecked(TypedDict):
 
 
 class FunctionStatus(TypedDict):
-    """One thing that users need from the network."""
+    """The state of one cloud function, such as DHCP or external connectivity."""
 
     name: Annotated[Function, "Traffic between hosts, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
         "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers or hosts.",
     ]
-    detail: Annotated[str, "What showed it, what breaks it, or why neither is known."]
+    detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]
     fix: Annotated[str, "How to find out whether it works; empty if that is known."]
     hosts: Annotated[list[str], "Where it was seen working, is broken or is unknown."]
     host_count: Annotated[int, "Hosts of this run that provide it."]
@@ -341,7 +349,7 @@ class Verdict(TypedDict):
 
 
 class OutOfServiceEntry(TypedDict):
-    """Hosts that were declared in the same way."""
+    """The hosts in maintenance, or the hosts that are waived as a whole."""
 
     text: Annotated[str, "One line about them."]
     hosts: Annotated[list[str], "Their inventory names."]
@@ -349,7 +357,7 @@ class OutOfServiceEntry(TypedDict):
 
 
 class NextStep(TypedDict):
-    """One step."""
+    """A suggested next step."""
 
     why: Annotated[str, "The purpose of the step."]
     do: Annotated[str, "The command, or what to do."]
@@ -388,7 +396,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
     kind: Annotated[str, "The playbook of the run: troubleshoot, smoke, …"]
     timeline: Annotated[list[TimelineRow], "The outages during a watch; empty without one."]
     changes: Annotated[list[RecentChange], "The last hour's changes in NSDB: those from the log first, then those through the API."]
-    changes_source: Annotated[str, "From when on they come from ZooKeeper's log, as a sentence; empty if that was not read."]
+    changes_source: Annotated[str, "A sentence on how far back ZooKeeper's log covers the changes; empty if it was not read."]
     times: Annotated[Times, "When the run took place. Runs with the same findings differ only here."]
     coverage: Annotated[Coverage, "Host and check coverage."]
     counts: Annotated[Counts, "Finding counts."]
@@ -407,7 +415,7 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
     out_of_service: Annotated[list[OutOfServiceEntry], "The hosts that are in maintenance, and those that are waived as a whole."]
     ignored_waivers: Annotated[list[Note], "The waivers that match a finding and do not apply, with the reason."]
     history: Annotated[list[str], "Lines about the earlier runs: what became of their causes, and records that were passed over."]
-    zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run knows the cloud."]
+    zones: Annotated[list[str], "UUIDs of the tunnel zones, by which a later run recognises the cloud."]
     in_flux: Annotated[list[FindingEntry], "VMs in a transitional state, and unconfirmed findings."]
     broken: Annotated[list[FindingEntry], "Checks that crashed."]
     tool_errors: Annotated[list[str], "Internal errors, one line each. If there are any, the diagnosis is incomplete."]
@@ -417,21 +425,27 @@ class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
 
 
 class ConnectionEnd(TypedDict):
+    """A source or destination of changed connections."""
+
     name: Annotated[str, "The name of a VM's port or else its address, a router, or networks."]
     id: Annotated[str, "UUID of the port or router; empty for networks."]
-    addresses: Annotated[list[str], "Addresses, networks in CIDR notation, or all. Of a destination, those that are sent to."]
+    addresses: Annotated[list[str], "Addresses, networks in CIDR notation, or all. For a destination, the targeted ones."]
     excepted: Annotated[list[str], "The parts of those networks for which it does not hold."]
 
 
 class ConnectionDestination(ConnectionEnd):
-    services: Annotated[list[str], "Those of the change that concern this destination."]
+    """A destination of changed connections, with its services."""
+
+    services: Annotated[list[str], "The changed services that concern this destination."]
 
 
 class ConnectionChange(TypedDict):
+    """Connections that changed in the same way between two records."""
+
     kind: Annotated[
         Literal["lost", "opened", "gained", "unknown"], "opened: gained from the outside; unknown: it can no longer be simulated."
     ]
-    text: Annotated[str, "All of it in one sentence."]
+    text: Annotated[str, "The change in one sentence."]
     sources: list[ConnectionEnd]
     destinations: list[ConnectionDestination]
     services: Annotated[list[str], "Such as icmp, tcp/22 or udp/5000-5100. Fragments and ICMP's types only if nothing else changed."]
@@ -448,10 +462,12 @@ class ConnectionChange(TypedDict):
 
 
 class ConnectionChanges(TypedDict):
+    """The changes in simulated connectivity between two records."""
+
     not_compared: Annotated[str, "Why connections were not compared; empty if they were."]
     gaps: Annotated[list[str], "What should have been compared and was not, such as a missing or cut topology."]
     changes: Annotated[list[ConnectionChange], "Lost ones first."]
-    came: Annotated[list[str], "VMs that run only in the later record. Only what the outside reaches of them is a change."]
+    came: Annotated[list[str], "VMs that run only in the later record. Only external access to them counts as a change."]
     went: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
     not_simulated: Annotated[int, "Senders (VMs, the outside) with connections that could not be simulated in one record or both."]
     unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The verdict of a run: faults, incomplete, unexplained or healthy.
 
-A run is incomplete if a host did not answer or a function of the cloud is unknown (cloud_functions.py).
+A run is incomplete if a host did not respond or a function of the cloud is unknown (cloud_functions.py).
 Other gaps are reported but do not change the verdict.
 """
 
@@ -26,11 +26,18 @@ INCOMPLETE: Final = "incomplete"
 UNEXPLAINED: Final = "unexplained"
 HEALTHY: Final = "healthy"
 
-_ROOT = 0
+_ROOT_UID = 0
 
 
 def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], has_unexplained: bool) -> Outcome:
-    """The verdict from the worst finding, from what was not checked, and from the messages that nothing explains."""
+    """Decide whether a run found faults, is incomplete, has unexplained log messages, or is healthy.
+
+    Args:
+        worst: The most severe status among the findings.
+        threshold: "warn" if warnings also count as faults.
+        gaps: The reasons why the run is incomplete.
+        has_unexplained: Whether there are log messages that no cause explains.
+    """
     if worst == "fail" or (worst == "warn" and threshold == "warn"):
         return FAULTS
     if gaps:
@@ -39,7 +46,13 @@ def outcome(worst: str, threshold: str, gaps: Sequence[NotChecked], has_unexplai
 
 
 def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplained: bool) -> bool:
-    """Whether the run ends with exit code 2."""
+    """Return whether the run ends with exit code 2.
+
+    Args:
+        verdict: The result of outcome().
+        threshold: The lowest status that fails the run: "fail", "warn" or "never".
+        has_unexplained: Whether there are log messages that no cause explains. They count as warnings.
+    """
     if threshold == "never":
         return False
     if has_unexplained and threshold == "warn":
@@ -52,12 +65,19 @@ def exceeded(verdict: str, threshold: str, accept_incomplete: bool, has_unexplai
 def gaps(
     unknown: Iterable[Finding], needed: Collection[str], unresponsive: Collection[str], summaries: Sequence[HostSummary]
 ) -> list[NotChecked]:
-    """The gaps that make a run incomplete, largest first: {"text", "hosts", "fix"}.
+    """List the missing evidence that makes a run incomplete.
 
-    unknown    findings of checks that could not be carried out
-    needed     ids of the checks that a function needs
-    silent     hosts that gave no usable answer
-    summaries  of all hosts
+    An unknown finding counts only if a cloud function needs its check, or if it is a suspected fault (unsettled).
+
+    Args:
+        unknown: The findings of checks that could not be evaluated.
+        needed: The IDs of the checks that a cloud function needs.
+        unresponsive: The hosts that returned no usable output.
+        summaries: All hosts of the run.
+
+    Returns:
+        Entries with "text", "hosts" and "fix": first for unresponsive or slow hosts, then for hosts collected without root, and then for
+        each other reason, largest first.
     """
     uids = {host.name: host.uid for host in summaries if host.uid is not None}
     problems = {host.name: access_problem(host.state, host.reason) for host in summaries}
@@ -68,7 +88,7 @@ def gaps(
     for finding in unchecked:
         if finding.check not in needed and not finding.is_unsettled:
             continue
-        if uids.get(finding.subject.host, _ROOT) != _ROOT:
+        if uids.get(finding.subject.host, _ROOT_UID) != _ROOT_UID:
             unprivileged.add(finding.subject.host)
         elif problems.get(finding.subject.host) == "slow":
             inaccessible.add(finding.subject.host)
@@ -82,51 +102,62 @@ def gaps(
     return entries + [_gap_of_findings(by_reason[key], unchecked) for key in largest_first]
 
 
-def _access_gaps(names: Iterable[str], problems: Mapping[str, str | None]) -> list[NotChecked]:
+def _access_gaps(host_names: Iterable[str], problems: Mapping[str, str | None]) -> list[NotChecked]:
+    """Return one gap for each kind of problem in accessing these hosts, largest first.
+
+    `problems` gives the kind by host name. A host without one is reported as not responding ("silent").
+    """
     by_problem: dict[str, list[str]] = {}
-    for name in sorted(names):
+    for name in sorted(host_names):
         by_problem.setdefault(problems.get(name) or "silent", []).append(name)
     entries = [gap(problem, affected, n=len(affected)) for problem, affected in by_problem.items()]
     return sorted(entries, key=lambda entry: -len(entry["hosts"]))
 
 
 def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) -> NotChecked:
-    """The gap for needed findings with one reason and remedy. Its text counts all checks that have this reason."""
-    first = findings[0]
-    names = {finding.subject.host for finding in findings} - {""}
-    text = first.reason
-    if first.message != first.reason:  # if they are equal, the check has worded a whole sentence itself
-        checks = {finding.check for finding in unchecked if finding.reason == first.reason}
-        text = not_checked(checks, hosts(names), first.reason)
-    return {"text": text, "hosts": sorted(names, key=natural), "fix": first.remedy}
+    """Build the gap for unknown findings that share a reason and a remedy.
 
-
-def gap(kind: str, names: Collection[str] = (), **values: object) -> NotChecked:
-    """A gap on these hosts, with the texts gap.KIND and gap.KIND_fix.
-
-    kind  an AccessProblem; root: checks need it; unconfirmed; interrupted; no_slice: hosts are in none; nothing: no check was done
+    The text counts every check in `unchecked` that has this reason, including checks that no cloud function needs.
     """
-    return {"text": t(f"gap.{kind}", hosts=hosts(names), **values), "hosts": sorted(names, key=natural), "fix": t(f"gap.{kind}_fix")}
+    first = findings[0]
+    host_names = {finding.subject.host for finding in findings} - {""}
+    text = first.reason
+    if first.message != first.reason:  # if they are equal, the check supplied a complete sentence
+        checks = {finding.check for finding in unchecked if finding.reason == first.reason}
+        text = not_checked(checks, hosts(host_names), first.reason)
+    return {"text": text, "hosts": sorted(host_names, key=natural), "fix": first.remedy}
+
+
+def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChecked:
+    """Build a reason why the run is incomplete, from the texts gap.KIND and gap.KIND_fix in en.yml.
+
+    Args:
+        kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
+            run), "other_layers" (the hosts skipped needed commands) or "nothing" (no check was evaluated).
+        **values: Further values for the text's placeholders.
+    """
+    return {"text": t(f"gap.{kind}", hosts=hosts(host_names), **values), "hosts": sorted(host_names, key=natural), "fix": t(f"gap.{kind}_fix")}
 
 
 def unconfirmed(finding: Finding) -> NotChecked:
-    """The gap for a failure that other findings neither confirm nor refute."""
+    """Build the coverage gap for a failure that other findings neither confirm nor refute."""
     return gap("unconfirmed", {finding.subject.host} - {""}, message=finding.message)
 
 
 def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
+    """Return a coverage gap for each cloud function whose state is unknown."""
     unknown = (function for function in functions if function["state"] == "unknown")
     return [{"text": function["detail"], "hosts": function["hosts"], "fix": function["fix"]} for function in unknown]
 
 
 def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
-    """A gap for each function that midonet_require names and that was not seen working."""
+    """Return a coverage gap for each cloud function that midonet_require names and that was not seen working."""
     unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
     return [{"text": t("gap.required", function=described(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
 
 
 def described(function: FunctionStatus) -> str:
-    """Such as "DHCP: seen working (by test packets, on 3 of 3 hosts)"."""
+    """Format a cloud function's status, such as "DHCP: seen working (by test packets, on 3 of 3 hosts)"."""
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
 
 
@@ -146,7 +177,7 @@ def scope(run: Run) -> str:
 
 
 def times(started: str | None, finished: str | None) -> Times:
-    """Two times of a manifest, and the seconds between them if both are valid."""
+    """Return a run's ISO 8601 start and end with the seconds between them, which are None if either is missing or invalid."""
     try:
         seconds = (datetime.fromisoformat(finished or "") - datetime.fromisoformat(started or "")).total_seconds()
     except (ValueError, TypeError):
@@ -155,10 +186,14 @@ def times(started: str | None, finished: str | None) -> Times:
 
 
 def extent(diagnosis: Diagnosis) -> str:
-    """One line with the functions by state and what the run left out. With faults or gaps, only broken and unknown ones are listed."""
+    """Summarise in one line the cloud functions by state, and what the run left out on purpose.
+
+    If the run found faults or is incomplete, only the broken and unknown functions are listed.
+    """
     is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
     parts = []
-    for state in ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown"):
+    states = ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown")
+    for state in states:
         names = [t(f"function.{function['name']}") for function in diagnosis["functions"] if function["state"] == state]
         if names:
             parts.append(f"{t(f'function_state.{state}')}: {', '.join(names)}")
@@ -166,14 +201,17 @@ def extent(diagnosis: Diagnosis) -> str:
 
 
 def checked_nothing(diagnosis: Diagnosis) -> bool:
-    """Tell whether no host has answered, or no check has passed."""
+    """Return whether no host responded or no check passed."""
     host_counts = diagnosis["coverage"]["hosts"]
     has_output = host_counts["complete"] or host_counts["partial"]
     return not has_output or not any(counts["pass"] for counts in diagnosis["counts"]["by_layer"].values())
 
 
 def headline(diagnosis: Diagnosis) -> tuple[str, str]:
-    """(status, sentence) of a run that found no cause."""
+    """Return the (status, sentence) that heads the report of a run without any root cause.
+
+    Such a run can still have the outcome "faults" if warnings count as faults.
+    """
     result = diagnosis["verdict"]["outcome"]
     if diagnosis["tool_errors"]:
         return "fail", t("verdict.tool_failed")
@@ -189,7 +227,7 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
 
 
 def coverage(diagnosis: Diagnosis) -> list[str]:
-    """How many hosts answered, how many checks were done, and how long the run took."""
+    """Return phrases for how many hosts responded, how many checks were evaluated and, if known, how long the run took."""
     host_counts = diagnosis["coverage"]["hosts"]
     check_counts = diagnosis["coverage"]["checks"]
     host_states = {state: host_counts[state] for state in ("complete", "partial", "not_reached", "failed")}
@@ -210,11 +248,15 @@ def coverage(diagnosis: Diagnosis) -> list[str]:
 
 
 def _states_text(counts: Mapping[str, int]) -> str:
+    """Format the non-zero counts by state, such as "103 complete, 4 partial"."""
     return ", ".join(t(f"coverage.{state}", n=number) for state, number in counts.items() if number)
 
 
 def witnesses(unresponsive: IncompleteHost) -> str:
-    """Whether other hosts can reach a host that did not answer (an IncompleteHost)."""
+    """Describe whether other hosts can reach a host that did not respond to Ansible.
+
+    If access to the host was refused, report that instead.
+    """
     if access_problem(unresponsive["state"], unresponsive["reason"]) in REFUSALS:
         return t("coverage.refused")
     if unresponsive["reached_by"]:

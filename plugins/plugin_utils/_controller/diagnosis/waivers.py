@@ -21,7 +21,15 @@ _Waivable = Literal["fail", "warn", "info"]
 
 
 class WaiverRule(Strict, frozen=True):
-    """An entry of a waiver file. check, host and subject are patterns (* and ?); the last matches a subject's name, key or text."""
+    """An entry of a waiver file.
+
+    Attributes:
+        check: A pattern with * and ? for the check ID.
+        host: A pattern for the inventory name.
+        subject: A pattern for the subject's name, key or text.
+        status: The only status to waive; None for fail, warn and info.
+        accept_impact: Whether to waive the finding even if it affects VMs or services.
+    """
 
     check: Text
     reason: Text
@@ -33,17 +41,20 @@ class WaiverRule(Strict, frozen=True):
 
     @property
     def waiver(self) -> Waiver:
+        """The reason and expiry date to attach to a waived finding."""
         return Waiver(self.reason, self.until.isoformat())
 
     def expired(self, today: datetime.date) -> bool:
+        """Return whether the waiver's last day has passed."""
         return self.until < today
 
     @property
     def is_for_whole_hosts(self) -> bool:
-        """Whether it waives everything on hosts that it names."""
+        """Whether the rule waives everything on particular hosts. A host pattern of only wildcards does not qualify."""
         return self.check == self.subject == "*" and self.status is None and bool(self.host.strip("*?"))
 
     def covers(self, finding: Finding) -> bool:
+        """Return whether the rule's status and patterns match a finding, regardless of expiry and impact."""
         subject = finding.subject
         if finding.status not in get_args(_Waivable) or self.status not in (None, finding.status):
             return False
@@ -52,14 +63,21 @@ class WaiverRule(Strict, frozen=True):
         return any(name == self.subject or fnmatchcase(name, self.subject) for name in (subject.name, subject.key, str(subject)))
 
     def accepts_impact_of(self, finding: Finding) -> bool:
-        """Tell whether it has accept_impact, and names the finding's check and its host or subject exactly."""
+        """Return whether the rule sets accept_impact and names the finding's check, and its host or subject, without wildcards."""
         subject = finding.subject
-        names_place = self.host == subject.host or self.subject in (subject.name, subject.key, str(subject))
-        return self.accept_impact and self.check == finding.check and names_place
+        names_host_or_subject = self.host == subject.host or self.subject in (subject.name, subject.key, str(subject))
+        return self.accept_impact and self.check == finding.check and names_host_or_subject
 
 
 def load_waivers(source: Path | str | Sequence[Any]) -> list[WaiverRule]:
-    """The waivers of a file (a list, or a mapping with the list "waivers") or of a list. Raises FileError, one line."""
+    """Load and validate waivers.
+
+    Args:
+        source: A list of waivers, or the path of a YAML file that holds such a list at the top level or under "waivers".
+
+    Raises:
+        FileError: The file cannot be read or a waiver is invalid. The message is one line.
+    """
     if isinstance(source, (str, Path)):
         place = str(source)
         data = read_yaml(Path(source), FileError)
