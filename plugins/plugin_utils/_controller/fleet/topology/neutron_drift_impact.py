@@ -71,11 +71,11 @@ class DriftImpact:
             changes_routing = is_on_one_side or _has_withdrawn_route(drift.in_neutron, drift.in_midonet)
             return self._on_networks_of(drifted.id) if changes_routing else []
         is_interface = drift.kind is kinds.PORTS and drifted.kind == kinds.INTERFACE
-        return self._cloud.on(drifted.network_id) if is_interface and is_on_one_side else []
+        return self._cloud.vms_on(drifted.network_id) if is_interface and is_on_one_side else []
 
     def _on_networks_of(self, router: str) -> list[str]:
         interfaces = [port for port in self._ports if (port.device_id, port.kind) == (router, kinds.INTERFACE)]
-        return [vm for port in interfaces for vm in self._cloud.on(port.network_id)]
+        return [vm for port in interfaces for vm in self._cloud.vms_on(port.network_id)]
 
     @cached_property
     def _cloud(self) -> Cloud:

@@ -102,11 +102,11 @@ class Cloud:
         self.floating_ips = {floating.address: floating for floating in topology.neutron.floating_ips.values()}
         self.static_nat: dict[str, set[tuple[str, str | None, str | None]]] = {}
 
-    def among(self, port_ids: Iterable[str | None]) -> list[str]:
+    def vms_among(self, port_ids: Iterable[str | None]) -> list[str]:
         """Filter port UUIDs, keeping the ports that have a running VM."""
         return [port_id for port_id in port_ids if port_id and port_id in self._running_ids]
 
-    def on(self, bridge: str | None) -> list[str]:
+    def vms_on(self, bridge: str | None) -> list[str]:
         """Return the port UUIDs of the running VMs on a bridge."""
         return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
@@ -124,7 +124,7 @@ class Cloud:
             downstream = [neighbour for neighbour in self._downstream_devices(pending.pop()) if neighbour not in reached]
             reached.update(dict.fromkeys(downstream))
             pending += downstream
-        return [vm for bridge in reached for vm in self.on(bridge)]
+        return [vm for bridge in reached for vm in self.vms_on(bridge)]
 
     def _downstream_devices(self, device: str) -> list[str]:
         """Return the UUIDs of the devices that are one link further from the outside than `device`.
@@ -175,7 +175,7 @@ class Cloud:
         Raises:
             MalformedAddress: An address or prefix cannot be parsed.
         """
-        ports = filter(None, map(self.topology.neutron.ports.get, self.on(bridge)))
+        ports = filter(None, map(self.topology.neutron.ports.get, self.vms_on(bridge)))
         return [port for port in ports if any(contains(str(prefix), address) for address in port.addresses or ())]
 
     @cached_property

@@ -9,7 +9,7 @@ from typing import Literal
 
 from ..explain import api_repairs, drops, names, security_groups
 from ..explain.api_repairs import SECURITY_GROUP_RULES, rebuild, resend
-from ..explain.changes import listed_in
+from ..explain.changes import nodes_dating_loss
 from ..explain.names import NamedObject
 from ..explain.remedies import delete_rule, midonet_cli, remedy
 from ..model import Port, Rule, Topology
@@ -143,7 +143,7 @@ def _chain_of(topology: Topology, group: str, direction: str | None) -> str | No
 
 def _running_members(cloud: Cloud, group: str) -> list[str]:
     """Return the port UUIDs of the running VMs in a security group."""
-    return cloud.among(port.id for port in cloud.topology.neutron.ports_by_group[group])
+    return cloud.vms_among(port.id for port in cloud.topology.neutron.ports_by_group[group])
 
 
 def missing_rules(cloud: Cloud, group: str) -> Iterator[Problem]:
@@ -244,7 +244,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     for port in topology.neutron.ports_by_group[group]:
         for address in port.addresses or ():
             is_ipv4 = "." in address
-            if is_ipv4 and address not in addresses and cloud.among([port.id]):
+            if is_ipv4 and address not in addresses and cloud.vms_among([port.id]):
                 missing[address] = port.id
     if not missing:
         return
@@ -252,7 +252,7 @@ def missing_members(cloud: Cloud, group: str) -> Iterator[Problem]:
     text = f"MidoNet's address list of {subject} lacks {names.listing(missing)}, so rules that admit the group's members do not match"
     fix = api_repairs.repair("addresses", [group], "Add what is missing.", (api_repairs.add_address(group, address) for address in missing))
     vms = list(dict.fromkeys(missing.values()))
-    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=listed_in(topology, group), suspect=group)
+    yield Problem(Kind.NOT_MADE, subject, text, fix, vms, nodes=nodes_dating_loss(topology, group), suspect=group)
 
 
 def port_filters(cloud: Cloud, port: Port) -> Iterator[Problem]:

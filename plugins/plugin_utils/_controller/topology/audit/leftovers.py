@@ -89,7 +89,7 @@ def _stale_translation(cloud: Cloud, router: str, rules: list[Rule]) -> Problem:
         requests += _arp_entry_deletions(topology, _router_macs(topology, router), public)
     fix = repair("nat", [subject.id], "Delete what is left of that translation.", requests)
     # The floating IP's new VM on the same router is affected too, because the old rule may match first.
-    vms = cloud.among([*holders, floating.port_id if floating and floating.router_id == router else None])
+    vms = cloud.vms_among([*holders, floating.port_id if floating and floating.router_id == router else None])
     kind = Kind.NOT_MADE if vms else Kind.DRIFT
     return Problem(kind, subject, text, fix, vms, prefixes=[public], nodes=[rule.id for rule in rules])
 
@@ -146,7 +146,7 @@ def ports(cloud: Cloud, port: Port) -> Iterator[Problem]:
         subject = names.port(topology, port.id)
         text = f"{subject} on {names.device(topology, port.device_id)} was made by Neutron, which no longer has it"
         fix = _deletion_fix(topology, "port", port.id, _stored_macs(topology, port))
-        yield Problem(Kind.DRIFT, subject, text, fix, cloud.among([port.id]), nodes=[port.id])
+        yield Problem(Kind.DRIFT, subject, text, fix, cloud.vms_among([port.id]), nodes=[port.id])
 
 
 def _stored_macs(topology: Topology, port: Port) -> set[str]:
@@ -170,5 +170,5 @@ def enabled(cloud: Cloud, neutron_object: NeutronPort | NeutronRouter | NeutronN
     subject = names.port(topology, uuid) if is_port else names.device(topology, uuid)
     noun: admin_state.Noun = "network" if uuid in topology.bridges else "router"
     fix = admin_state.reconcile(topology, "port" if is_port else noun, uuid)
-    vms = cloud.among([uuid]) if is_port else cloud.affected_by(uuid)
+    vms = cloud.vms_among([uuid]) if is_port else cloud.affected_by(uuid)
     yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[uuid])

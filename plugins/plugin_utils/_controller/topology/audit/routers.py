@@ -11,7 +11,7 @@ from ...network.ip import contains, is_ipv4, parse_network
 from ...network.packet import METADATA_ADDRESS
 from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import rebuild
-from ..explain.changes import listed_in
+from ..explain.changes import nodes_dating_loss
 from ..explain.names import NamedObject
 from ..explain.remedies import Command, add_route, associate_again, delete_route, midonet_cli, remedy
 from ..explain.wrong_routes import replace_route
@@ -114,7 +114,7 @@ def interfaces(cloud: Cloud, neutron_port: NeutronPort) -> Iterator[Problem]:
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
         fix = add_route(router, str(port.network), port.id)
-        nodes = listed_in(topology, port.id)
+        nodes = nodes_dating_loss(topology, port.id)
         yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, [port.network], nodes)
 
 
@@ -170,7 +170,7 @@ def gateway(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
     elif not _has_route(midonet_router.routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        yield gateway_problem("no default route", fix, cloud.affected_by(router), listed_in(topology, port.id))
+        yield gateway_problem("no default route", fix, cloud.affected_by(router), nodes_dating_loss(topology, port.id))
     elif neutron_router.snat is False:
         yield _disabled_snat(cloud, router, port, neutron_port)
     elif neutron_router.snat and not _has_snat(_reachable_rules(topology, midonet_router.out_filters), port):
@@ -353,7 +353,7 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
     if router not in topology.routers or not is_ipv4(address) or not is_ipv4(floating.fixed_address):
         return
     subject = NamedObject("floating IP", floating.id, address)
-    vms = cloud.among([floating.port_id])
+    vms = cloud.vms_among([floating.port_id])
     label = f"{subject} of {names.port(topology, str(floating.port_id))}"
     defect, chains = _floating_ip_defect(cloud, floating)
     if defect:

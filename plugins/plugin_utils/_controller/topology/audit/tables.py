@@ -29,7 +29,7 @@ def arp_against_dhcp(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
             continue
         for lease in subnet.leases.all():
             port_id = bridge.port_of_mac(lease.mac)
-            if not cloud.among([port_id]) or port_id in topology.neutron.ports:
+            if not cloud.vms_among([port_id]) or port_id in topology.neutron.ports:
                 continue
             listed_mac = bridge.mac_of_address(str(lease.address))
             if listed_mac not in (None, lease.mac) and not _may_have_taken_over(cloud, bridge, str(listed_mac), str(lease.address)):
@@ -39,7 +39,7 @@ def arp_against_dhcp(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
 def _may_have_taken_over(cloud: Cloud, bridge: Bridge, mac: str, address: str) -> bool:
     """Return whether `mac` belongs to a running VM whose anti-spoofing rules, if it has any, let it use the address."""
     port_id = bridge.port_of_mac(mac)
-    if not cloud.among([port_id]):
+    if not cloud.vms_among([port_id]):
         return False
     return all(contains(prefix, address) for prefix in _anti_spoofing_values(cloud.topology, cloud.topology.port(port_id), "source"))
 

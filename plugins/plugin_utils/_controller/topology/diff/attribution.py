@@ -118,7 +118,8 @@ class Attribution:
         if segment is None or witness.receiver == OUTSIDE:
             return self._space.nothing
         receiver = self._space.receiver.equal_to(witness.receiver)
-        if segment.port == witness.receiver:  # at the receiver's port; a security group's rule affects all its members
+        if segment.port == witness.receiver:
+            # The edit is at the receiver's port; a security group's rule affects all its members.
             return receiver | self._members_of(edit.rule.chain_id if edit.rule else None)
         if segment.device in sender_devices:  # near the sender
             return self._space.nothing

@@ -46,7 +46,7 @@ def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = 
     return _describe_write(topology, object_name, change)
 
 
-def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
+def nodes_dating_loss(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
     """Return `nodes` if their last write can date the loss of a route or address, otherwise ().
 
     In MidoNet 5.x, a port lists its routes and a group its addresses, so a deletion rewrites that object. Up to 2015.06 there are no such
@@ -59,7 +59,7 @@ def listed_in(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
     return nodes if is_nsdb_v5 else ()
 
 
-def behind_missing_rule(topology: Topology, chains: Sequence[str | None], packet: Packet) -> Sequence[str | None]:
+def nodes_dating_missing_rule(topology: Topology, chains: Sequence[str | None], packet: Packet) -> Sequence[str | None]:
     """Return the UUIDs of the objects whose last change may explain why no rule in `chains` allows a packet.
 
     These are the deleted rules in ZooKeeper's log that covered the packet's service, and the chains that the log does not mention.

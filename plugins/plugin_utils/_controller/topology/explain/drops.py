@@ -16,7 +16,7 @@ from ..simulation import DropReason, Step, StepKind, Termination
 from ..simulation.conditions import set_fields
 from . import admin_state, names, security_groups
 from .api_repairs import resend
-from .changes import behind_missing_rule, listed_in
+from .changes import nodes_dating_missing_rule, nodes_dating_loss
 from .names import NamedObject
 from .remedies import Command, delete_route, delete_rule, midonet_cli, remedy, route_addition
 
@@ -164,7 +164,7 @@ def _explain_missing_static_route(topology: Topology, termination: Termination) 
     uplinks = [uplink.id for uplink in topology.uplinks[termination.device]]
     text = f"{router} has no route to {termination.packet.destination}, and no BGP peer to learn one from"
     fix = _default_route_fix(topology, router.id, uplinks[0])
-    return DropExplanation(router, text, fix, nodes=listed_in(topology, *uplinks))
+    return DropExplanation(router, text, fix, nodes=nodes_dating_loss(topology, *uplinks))
 
 
 def _default_route_fix(topology: Topology, router: str, uplink: str) -> str:
@@ -378,7 +378,7 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, p
     listed = names.listing(group.name for group in groups)
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
-    return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=behind_missing_rule(topology, chains, packet))
+    return DropExplanation(group, text, remedy("To allow it, run `{}`.", command), nodes=nodes_dating_missing_rule(topology, chains, packet))
 
 
 def _explain_firewall_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:

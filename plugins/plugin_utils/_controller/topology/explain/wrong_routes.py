@@ -14,7 +14,7 @@ from ..model import Port, Route, Topology
 from ..relations import device_of, distances_from, is_default_route
 from ..simulation import DropReason, Outcome, Step, StepKind
 from . import names
-from .changes import listed_in
+from .changes import nodes_dating_loss
 from .drops import DropExplanation
 from .remedies import add_route, midonet_cli, remedy, route_addition
 
@@ -172,7 +172,7 @@ class _Leg:
         router = names.device(self._topology, router_id)
         prefix = self._missing_prefix(port)
         fix = add_route(router_id, prefix, port.id, self._next_hop_behind(port))
-        nodes = listed_in(self._topology, port.id)
+        nodes = nodes_dating_loss(self._topology, port.id)
         return DropExplanation(router, f"{router} has no route to {prefix}", fix, nodes=nodes)
 
     def _is_left_to_neutron(self, router_id: str) -> bool:

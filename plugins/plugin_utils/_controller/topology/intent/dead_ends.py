@@ -58,7 +58,7 @@ def _dead_failover(cloud: Cloud, port: Port) -> Iterator[Problem]:
     bridge = topology.bridges.resolve(port.device_id)
     for address in filter(is_ipv4, reserving.addresses or ()):
         is_unclaimed = bridge.port_of_mac(str(bridge.mac_of_address(address))) == port.id
-        sharing = cloud.among(sharing_ports(topology, port.id, address)) if is_unclaimed else []
+        sharing = cloud.vms_among(sharing_ports(topology, port.id, address)) if is_unclaimed else []
         sharing = [vm for vm in sharing if _is_pair_of(topology.neutron.ports[vm], address)]
         if not sharing:
             continue

@@ -15,7 +15,7 @@ from ...simulation import nat
 from .versions import Edit, Versions
 
 
-def requests_behind(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> Iterator[Edit]:
+def updates_explaining_rule(versions: Versions, rule: Rule, prefixes: Sequence[str]) -> Iterator[Edit]:
     """Yield the updates of a Neutron port, floating IP or router gateway that would have created or deleted a MidoNet rule.
 
     Args:

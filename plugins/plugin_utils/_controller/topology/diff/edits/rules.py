@@ -27,7 +27,7 @@ def rule_edits(versions: Versions, rule: Rule) -> Iterator[Edit]:
     if _counterpart(versions.other, rule):
         return
     prefixes = (*filter(None, (rule.condition.source, rule.condition.destination)), *(target.first_address for target in rule.nat_targets))
-    for neutron_edit in neutron.requests_behind(versions, rule, prefixes):
+    for neutron_edit in neutron.updates_explaining_rule(versions, rule, prefixes):
         yield replace(neutron_edit, prefixes=prefixes, rule=rule)
     text = f"{_rule_name(versions.own, rule)} {versions.only_in_own}"
     for other in versions.other.rules_of(rule.chain_id).known:
