@@ -60,7 +60,7 @@ def test_a_layer_finds_the_same_without_the_unneeded_commands(name: str, layer: 
 
 
 def test_only_for_names_layers_and_breaks_no_sequence() -> None:
-    entries = commands._own_entries()
+    entries = commands._builtin_entries()
     assert {layer for entry in entries for layer in entry.only_for} <= set(roles())
     assert commands.only_for_other_layers([]).isdisjoint(entry.after for entry in entries)
 

@@ -680,8 +680,8 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     gaps = verdict.gaps(index.with_status("unknown"), inputs.needed, unresponsive, inputs.hosts)
     if inputs.lacks_layers:
         gaps.insert(0, verdict.gap("other_layers", inputs.lacks_layers))
-    if inputs.run.not_handed_over:
-        gaps.insert(0, verdict.gap("no_slice", inputs.run.not_handed_over))
+    if inputs.run.hosts_of_missing_slices:
+        gaps.insert(0, verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
     if inputs.run.is_interrupted:
         interruption = verdict.gap("interrupted")
         for gap in gaps:

@@ -130,8 +130,8 @@ class Functions:
             return _unknown_from(verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0])
         if inputs.impact.providers[function] is None:  # the cloud does not offer it
             return None
-        if inputs.run.not_handed_over:  # the fleet was collected in slices (batches), and some hosts are in none
-            return _unknown_from(verdict.gap("no_slice", inputs.run.not_handed_over))
+        if inputs.run.hosts_of_missing_slices:  # the fleet was collected in slices (batches), and some hosts are in none
+            return _unknown_from(verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
         if inputs.run.is_interrupted:
             return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:

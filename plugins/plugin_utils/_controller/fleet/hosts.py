@@ -299,7 +299,7 @@ def is_shared(host: Host, address: str, link_name: str) -> bool:
     That applies to interfaces without ARP (service addresses on dummies), bridges without an uplink (containers), and interfaces that
     disappeared during collection.
     """
-    if ip.is_everywhere(address, link_name):
+    if ip.is_host_local(address, link_name):
         return True
     links = host.links
     if links is None:

@@ -244,7 +244,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     if host.facts["addresses"] is not None:
         return
     for address in registered.addresses:
-        if not ip.is_everywhere(address, ""):
+        if not ip.is_host_local(address, ""):
             fleet.by_address.setdefault(address, []).append(host.name)
 
 

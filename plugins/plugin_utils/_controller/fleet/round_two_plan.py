@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
 from ....module_utils._host.collector.command import is_word
-from ..network.ip import host_of, is_everywhere
+from ..network.ip import host_of, is_host_local
 from . import probe_failures
 from .agent import metadata
 from .builders import fleet_fact
@@ -111,6 +111,6 @@ def _api_addresses(fleet: Fleet) -> Iterator[str]:
 def _first_address(host: Host) -> str:
     """The host's first IPv4 address that other hosts can use; empty if there is none."""
     for assigned in host.addresses:
-        if assigned["family"] == "inet" and not is_everywhere(assigned["address"], ""):
+        if assigned["family"] == "inet" and not is_host_local(assigned["address"], ""):
             return assigned["address"]
     return ""

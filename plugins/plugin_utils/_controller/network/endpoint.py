@@ -74,7 +74,7 @@ def split_place(name: str) -> tuple[str, str]:
     return (ip, place) if place and is_ipv4_address(ip) else ("", name)
 
 
-def free_name(user_input: str) -> str:
+def extract_vm_name(user_input: str) -> str:
     """Extract the VM name, in lower case, from an endpoint that the user gave as NAME or ADDRESS@NAME.
 
     The result is "" for a keyword, an IP or MAC address, a UUID or a Nova tap name. A tenant can call a VM "8.8.8.8", so text in one of

@@ -272,7 +272,7 @@ def is_local(text: str) -> bool:
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
-def is_everywhere(text: str, link: str) -> bool:
+def is_host_local(text: str, link: str) -> bool:
     """Return whether any host may have this address, so that it does not identify a host.
 
     This applies to loopback, wildcard, link-local and multicast addresses, to those of libvirt and container bridges and of MidoNet's BGP

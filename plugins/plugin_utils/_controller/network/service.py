@@ -100,14 +100,14 @@ def parse_service(text: str) -> Service:
     if not port_or_type and not has_source_port:
         return service
     if service.has_ports and not code:
-        return replace(service, port=_parse_optional_port(port_or_type), client_port=_parse_optional_port(client_port), snat_port=_parse_optional_port(snat_port))
+        return replace(service, port=_parse_port(port_or_type), client_port=_parse_port(client_port), snat_port=_parse_port(snat_port))
     has_icmp_type = service.protocol == ICMP and fragment != "later"
     if has_icmp_type and not has_source_port:
         return replace(service, icmp=(_parse_number(port_or_type, _BYTES), _parse_number(code or "0", _BYTES)))
     raise ValueError(text)
 
 
-def _parse_optional_port(text: str | None) -> int | None:
+def _parse_port(text: str | None) -> int | None:
     return _parse_number(text, _PORTS) if text else None
 
 

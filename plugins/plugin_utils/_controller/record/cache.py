@@ -51,7 +51,7 @@ class Cache(Generic[T]):
             return True
         return False
 
-    def or_else(self, compute: Callable[[], T]) -> T:
+    def get_or_compute(self, compute: Callable[[], T]) -> T:
         """Return the cached value, computing and storing it first if there is none."""
         value = self.read()
         if value is None:

@@ -153,6 +153,6 @@ class Run(Criteria):
         return self.plan is not None and self.plan.hosts is None
 
     @property
-    def not_handed_over(self) -> list[str]:
+    def hosts_of_missing_slices(self) -> list[str]:
         """The hosts that a merged run lacks because no slice's record covered them."""
         return self.slices.missing if self.slices else []

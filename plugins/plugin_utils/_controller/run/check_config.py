@@ -218,7 +218,7 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
     """The checks that make sense for this kind of run."""
     if record.run.slices:  # they may start at any time
         checks = [check for check in checks if check.id != "meta.evidence.age"]
-    if record.run.left_out or record.run.not_handed_over:  # those hosts cannot be told from agents outside the inventory
+    if record.run.left_out or record.run.hosts_of_missing_slices:  # those hosts cannot be told from agents outside the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
     return checks if record.run.playbook.simulates_cloud else checks_of_trace(checks)
 

@@ -57,7 +57,7 @@ class HostOverview(Struct):
     @classmethod
     def of(cls, record: Record, check_config: CheckConfig) -> HostOverview:
         """The overview that is kept in the record, or a new one if that is outdated or damaged."""
-        return Cache(record, "hosts", cls, check_config.facts_key).or_else(lambda: LoadedFacts(record).overview)
+        return Cache(record, "hosts", cls, check_config.facts_key).get_or_compute(lambda: LoadedFacts(record).overview)
 
     def save(self, record: Record, check_config: CheckConfig) -> None:
         Cache(record, "hosts", HostOverview, check_config.facts_key).write(self)

@@ -32,7 +32,7 @@ def is_large_run(record: Record, topology: Topology) -> bool:
 
 def verified(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
     """Return the violations of a snapshot's intents. snapshot: the run itself, or one of its confirmation passes."""
-    return _cache(snapshot, run).or_else(lambda: verify(topology))
+    return _cache(snapshot, run).get_or_compute(lambda: verify(topology))
 
 
 def is_verified(record: Record) -> bool:

@@ -15,7 +15,7 @@ from ..inventory import nova
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings
 from ..inventory.nova_vms import NovaVm
-from ..network.endpoint import free_name
+from ..network.endpoint import extract_vm_name
 from ..record.manifest import NovaHosts
 from ..record.record import Record
 from ..texts import plain, t
@@ -121,4 +121,4 @@ def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[li
 
 
 def free_names(asked: Iterable[str]) -> list[str]:
-    return sorted(set(filter(None, map(free_name, asked))))
+    return sorted(set(filter(None, map(extract_vm_name, asked))))

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterable
 from msgspec import Struct
 from msgspec.structs import replace
 
-from ..network.endpoint import free_name
+from ..network.endpoint import extract_vm_name
 from ..network.ip import is_ipv4_address
 from ..network.service import Service
 from ..topology import audit, intent
@@ -32,7 +32,7 @@ class UserQuery(Struct, frozen=True):
 
     def with_vm_ids(self, directory: NameDirectory) -> UserQuery:
         """Return a copy with the VM names resolved to UUIDs, which NSDB can be searched for."""
-        free_names = filter(None, map(free_name, self.names))
+        free_names = filter(None, map(extract_vm_name, self.names))
         return replace(self, vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
 
 

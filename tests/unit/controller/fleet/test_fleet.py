@@ -217,7 +217,7 @@ def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dic
     ],
 )
 def test_addresses_that_every_host_may_have(address: str, link: str, shared: bool) -> None:
-    assert ip.is_everywhere(address, link) is shared
+    assert ip.is_host_local(address, link) is shared
 
 
 # --- scale

@@ -133,7 +133,7 @@ def test_loopback_and_the_wildcard_mean_the_host_itself():
     ],
 )
 def test_an_address_that_any_host_may_have_identifies_none(address, link):
-    assert ip.is_everywhere(address, link)
+    assert ip.is_host_local(address, link)
 
 
 @pytest.mark.parametrize(
@@ -141,7 +141,7 @@ def test_an_address_that_any_host_may_have_identifies_none(address, link):
     [("10.0.0.1", "eth0"), ("172.23.0.1", "eth0"), ("203.0.113.1", "mbgp1"), ("169.1.0.1", "eth0"), ("fd00::1", "eth0")],
 )
 def test_any_other_address_identifies_its_host(address, link):
-    assert not ip.is_everywhere(address, link)
+    assert not ip.is_host_local(address, link)
 
 
 @pytest.mark.parametrize(

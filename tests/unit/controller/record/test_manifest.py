@@ -47,7 +47,7 @@ def test_rewriting_keeps_what_is_unknown_or_invalid(tmp_path):
 
 def test_an_invalid_value_does_not_lower_the_demands(tmp_path):
     record = opened(tmp_path, connectivity="yes", slices={"missing": [7]}, waivers=[{"check": "*"}], judged_by={"waivers": "none"})
-    assert (record.run.connectivity, record.run.not_handed_over, record.run.waivers) == (True, ["7"], [])
+    assert (record.run.connectivity, record.run.hosts_of_missing_slices, record.run.waivers) == (True, ["7"], [])
     assert len(record.problems) == 3
 
 

@@ -269,4 +269,4 @@ def _foreign_macs(fleet: Fleet) -> dict[str, str]:
 def _links_to_fleet(neighbours: Iterable[Neighbour], known_macs: Collection[str]) -> set[str | None]:
     """The interfaces on which a host of the fleet is a neighbour."""
     known = (neighbour for neighbour in neighbours if neighbour["mac"] in known_macs)
-    return {neighbour["link"] for neighbour in known if not ip.is_everywhere(neighbour["address"], neighbour["link"] or "")}
+    return {neighbour["link"] for neighbour in known if not ip.is_host_local(neighbour["address"], neighbour["link"] or "")}

@@ -86,10 +86,8 @@ def tunnel_services(
         endpoints: The tunnel endpoints by host name. If the host has none, its tunnel protocol is guessed.
         probed_peers: The names of the peers that the host pings.
     """
-    if host.name in endpoints:
-        incoming = [_zone_tunnel(fleet, host, endpoints, probed_peers, peer_lists)]
-    else:
-        incoming = _guessed_tunnels(fleet, host)
+    is_zone_member = host.name in endpoints
+    incoming = [_zone_tunnel(fleet, host, endpoints, probed_peers, peer_lists)] if is_zone_member else _guessed_tunnels(fleet, host)
     for received in incoming:
         yield received
         yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)

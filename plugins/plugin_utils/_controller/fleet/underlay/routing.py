@@ -60,7 +60,7 @@ def source_towards(host: Host, destination: str) -> str | None:
 def routable_addresses(agent: NsdbHost) -> list[str]:
     """Return the IPv4 addresses that an agent reported to NSDB, except host-local ones such as those of lo and docker0."""
     links = {address: interface.name for interface in agent.interfaces.known for address in interface.addresses}
-    return [address for address in agent.addresses if ip.is_ipv4_address(address) and not ip.is_everywhere(address, links.get(address, ""))]
+    return [address for address in agent.addresses if ip.is_ipv4_address(address) and not ip.is_host_local(address, links.get(address, ""))]
 
 
 def is_default(route: Route) -> bool:

@@ -188,7 +188,7 @@ def _reported_state(fleet: Fleet, host: Host) -> EnsembleState:
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
-    """Return the inventory names of the NSDB servers to which any host has a socket open."""
+    """Return the inventory names of the ZooKeeper servers to which any host has an established connection."""
     sessions = (session for host in fleet.hosts for session in host.nsdb["sessions"] or ())
     return {fleet.named(ip.host_of(session["server"])) for session in sessions}
 

@@ -11,7 +11,7 @@ from typing import Any, TypedDict
 
 from msgspec.structs import replace
 
-from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, free_name, split_place
+from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extract_vm_name, split_place
 from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
@@ -341,7 +341,7 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
     try:
         address = str(parse_address(query.strip()))
     except ValueError:
-        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if free_name(query) else ""
+        advice = t("locate.ask_for_uuid", gaps="; ".join(topology.directory.gaps)) if extract_vm_name(query) else ""
         raise EndpointNotFound(t("locate.no_port", vm=query) + _describe_unread_sources(topology) + advice) from None
     cloud_subnet = next((subnet.network for subnet in subnets_of(topology) if is_in_network(subnet.network, address)), None)
     if cloud_subnet or not knows_vms or not _vm_addresses_were_read(topology):
@@ -449,7 +449,7 @@ class _NameMatcher:
         matches a VM is not treated as a port's name.
         """
         self._text = text
-        is_free_text = bool(free_name(text))
+        is_free_text = bool(extract_vm_name(text))
         directory = topology.directory
         is_known_uuid = text in directory.vms or text in directory.states
         self.vm_ids = [text] if is_known_uuid else []
