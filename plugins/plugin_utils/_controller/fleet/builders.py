@@ -25,7 +25,7 @@ _Function = TypeVar("_Function", bound=Callable[..., Any])
 
 
 class Builder(Struct, frozen=True, dict=True):
-    """A function that makes one named value. Checks can read a fact, but not an intermediate result."""
+    """A registered function that builds a fleet fact, which checks can read, or an intermediate result, which they cannot."""
 
     name: str
     function: Callable[..., Any]
@@ -33,11 +33,12 @@ class Builder(Struct, frozen=True, dict=True):
 
     @cached_property
     def parameters(self) -> list[str]:
+        """The function's parameter names, which are the names of the values that it depends on."""
         return list(inspect.signature(self.function).parameters)
 
     @property
     def declared_type(self) -> Any:
-        """The type of a fact, annotated with its description."""
+        """The fact's type (T in the return annotation Built[T]), annotated with the builder's docstring as its description."""
         value_type, _about_type = get_args(get_type_hints(self.function, include_extras=True)["return"])
         description = " ".join((self.function.__doc__ or "").split())
         return Annotated[value_type, description]
@@ -47,16 +48,23 @@ BUILDERS: dict[str, Builder] = {}
 
 
 def fleet_fact(name: str) -> Callable[[_FactFunction], _FactFunction]:
-    """Declare the builder of ``fleet.<name>``. Checks are compiled against its return type, and its docstring is the documentation."""
+    """Return a decorator that registers a function as the builder of the fact ``fleet.<name>``.
+
+    Checks are compiled against the function's return type, and its docstring becomes the fact's documentation.
+    """
     return lambda function: _register(name, function, is_fact=True)
 
 
 def intermediate(name: str) -> Callable[[_Function], _Function]:
-    """Declare the builder of a value that only other builders read. They may iterate over it more than once."""
+    """Return a decorator that registers the builder of a value that only other builders read.
+
+    If the builder returns an iterator, it is stored as a list, so that it can be read more than once.
+    """
     return lambda function: _register(name, function, is_fact=False)
 
 
 def _register(name: str, function: _Function, is_fact: bool) -> _Function:
+    """Add a builder to BUILDERS and return its function unchanged, raising ValueError if the name is taken."""
     if name in BUILDERS:
         raise ValueError(f'"{name}" is built by both {BUILDERS[name].function.__module__} and {function.__module__}')
     BUILDERS[name] = Builder(name, function, is_fact)
@@ -64,28 +72,31 @@ def _register(name: str, function: _Function, is_fact: bool) -> _Function:
 
 
 class FleetFacts(dict[str, Any]):
-    """The facts of the fleet by name. Each is built when it is first read, and "about" then says where it came from.
+    """The fleet facts by name, each built on first access. The key "about" holds the source of each fact built so far.
 
-    They do not depend on the order of the hosts. Their size and the time that they take grow linearly with the number of hosts, because
-    pairs are sampled (pings.offsets).
+    The facts do not depend on the order of the hosts. Their size and build time grow linearly with the number of hosts, because host pairs
+    are sampled (pings.offsets).
 
-    errors  if given, a fact whose builder crashes is unknown, and the crash is noted here
-    given   intermediate results that replace those of their builders
+    Args:
+        errors: If given, a builder's crash is appended to this list and its fact becomes unknown. Otherwise the exception propagates.
+        **overrides: Intermediate results to use instead of running their builders.
     """
 
-    def __init__(self, hosts: Iterable[Host], topology: Topology, errors: list[str] | None = None, **given: Any) -> None:
+    def __init__(self, hosts: Iterable[Host], topology: Topology, errors: list[str] | None = None, **overrides: Any) -> None:
         super().__init__(about={})
         self._hosts = list(hosts)
         self._topology = topology
         self._errors = errors
-        self._built = given
+        self._built = overrides
 
     def get(self, name: str, _default: Any = None) -> Any:
+        """Return a fact, building it if necessary, which dict.get() would not do; the default is ignored."""
         return self[name]
 
     def __missing__(self, name: str) -> Any:
+        """Build and cache a fact on first access, and store its source under "about"."""
         try:
-            self[name], self["about"][name] = self._fact(name)
+            self[name], self["about"][name] = self._build_fact(name)
         except Exception as error:  # the checks that do not read it can still be evaluated
             if self._errors is None:
                 raise
@@ -97,8 +108,12 @@ class FleetFacts(dict[str, Any]):
     def _fleet(self) -> Fleet:
         return index_hosts(self._hosts, self._topology)
 
-    def _fact(self, name: str) -> Built[Any]:
-        value = self._value(name)
+    def _build_fact(self, name: str) -> Built[Any]:
+        """Build a fact and return (value, source).
+
+        A fact that is unknown for lack of the virtual topology becomes "not_applicable" if no host runs MidoNet.
+        """
+        value = self._resolve(name)
         source = self["about"][name]
         has_midonet = self._fleet.agents or self._fleet.in_group("api")
         lacks_topology = source["state"] == "unknown" and source["reason"] == self._topology.origin.reason
@@ -106,13 +121,16 @@ class FleetFacts(dict[str, Any]):
             return None, {**source, "state": "not_applicable", "reason": "no host in this fleet runs MidoNet"}
         return value, source
 
-    def _value(self, name: str) -> Any:
-        """The fleet, fact or intermediate result of this name. Runs its builder on first use, after the builders that it depends on."""
+    def _resolve(self, name: str) -> Any:
+        """Return the fleet, fact or intermediate result with this name, running its builder on first use.
+
+        The builder's parameter names are resolved in the same way. A fact's builder also returns its source, which is stored under "about".
+        """
         if name == "fleet":
             return self._fleet
         if name not in self._built:
             builder = BUILDERS[name]
-            value = builder.function(*map(self._value, builder.parameters))
+            value = builder.function(*map(self._resolve, builder.parameters))
             if builder.is_fact:
                 value, self["about"][name] = value
             self._built[name] = list(value) if isinstance(value, Iterator) else value

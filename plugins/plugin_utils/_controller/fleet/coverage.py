@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How well the run covers the cloud: which hosts answered and when, and where the inventory, the agents and NSDB disagree."""
+"""How well the run covers the cloud: which hosts responded and when, and where the inventory, the agents and NSDB disagree."""
 
 from __future__ import annotations
 
@@ -24,6 +24,8 @@ from .topology.vms import all_vms
 
 
 class FleetHost(Struct, kw_only=True):
+    """An inventory host and its collection status."""
+
     host: Annotated[str, "Inventory name of the host the entry is about."]
     groups: Annotated[list[str] | None, "Inventory groups of the host."] = None
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "The collection state."] = None
@@ -34,6 +36,8 @@ class FleetHost(Struct, kw_only=True):
 
 
 class ExpectedAgent(HostEntry, kw_only=True):
+    """A host that should run a MidoNet agent because of its inventory group."""
+
     group: Annotated[str, "The inventory group."]
     others: Annotated[int, "How many other hosts of the group have an agent."]
     stranded_taps: Annotated[int, "Without an agent, the taps on the host that NSDB has bound to virtual ports (count)."]
@@ -41,7 +45,9 @@ class ExpectedAgent(HostEntry, kw_only=True):
 
 
 class RegisteredHost(Struct, kw_only=True):
-    id: Annotated[str, "Its identity."]
+    """An agent host that is registered in NSDB."""
+
+    id: Annotated[str, "Its host ID."]
     name: Annotated[str, "Its host name."]
     alive: Annotated[bool | None, "Whether its agent has a session with ZooKeeper."] = None
     in_inventory: Annotated[bool, "Whether a host of the inventory has its identity, name or address."]
@@ -50,6 +56,8 @@ class RegisteredHost(Struct, kw_only=True):
 
 
 class FormerIdentity(HostEntry, kw_only=True):
+    """A host whose ID has changed, leaving a dead entry in NSDB."""
+
     host_id: Annotated[str, "The ID that the host has now."]
     former_id: Annotated[str, "The ID of the dead host in NSDB that has its name or address."]
     vm_ports: Annotated[list[str] | None, "UUIDs of the ports that are bound to the former ID, and whose interfaces are in use."] = None
@@ -58,7 +66,7 @@ class FormerIdentity(HostEntry, kw_only=True):
 
 @fleet_fact("hosts")
 def build_hosts(fleet: Fleet) -> Built[Iterable[FleetHost]]:
-    """Every host of the inventory."""
+    """List every inventory host with its collection status."""
     entries = []
     for host in fleet.hosts:
         entry = FleetHost(
@@ -76,36 +84,36 @@ def build_hosts(fleet: Fleet) -> Built[Iterable[FleetHost]]:
 
 @fleet_fact("expected_agents")
 def build_expected_agents(fleet: Fleet) -> Built[Iterable[ExpectedAgent]]:
-    """Hosts of the inventory groups compute and gateway, one entry for each group."""
+    """List the hosts that should run an agent: one entry for each membership of the groups compute and gateway."""
     return list(_expected_agents(fleet)), about(evidence=["agent.packages", "agent.processes", "agent.files"])
 
 
 @fleet_fact("registered_hosts")
 def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | None]:
-    """Agent hosts in NSDB; null if no API host listed them."""
+    """List the agent hosts in NSDB; null if they could not be read."""
     nsdb_hosts = fleet.topology.hosts
     shared = fleet.shared("topology.rest")
     if not nsdb_hosts.was_read:
         return None, about("not_applicable", fleet.topology.origin.reason, shared=shared)
     bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
+    # Listing all VMs is only necessary if some port is bound to a host outside this run.
     has_other_hosts = not all(binding.host for binding in fleet.bindings)
-    unseen = {vm.port for vm in all_vms(fleet) if vm.attachment == "left_out"} if has_other_hosts else set()
-    return [_registered_host(fleet, nsdb_host, bindings.get(nsdb_host.id, []), unseen) for nsdb_host in nsdb_hosts.values()], about(
-        shared=shared
-    )
+    ports_outside_run = {vm.port for vm in all_vms(fleet) if vm.attachment == "left_out"} if has_other_hosts else set()
+    entries = [_registered_host(fleet, nsdb_host, bindings.get(nsdb_host.id, []), ports_outside_run) for nsdb_host in nsdb_hosts.values()]
+    return entries, about(shared=shared)
 
 
 @fleet_fact("former_identities")
 def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
-    """The dead hosts in NSDB whose name or tunnel address a host with another ID has."""
+    """List the dead hosts in NSDB whose name or tunnel address now belongs to a host with a different ID."""
     bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
     entries = []
     for former in fleet.topology.hosts.values():
         if former.alive is not False or former.id in fleet.by_id:
             continue
         name = former.name or ""
-        in_zones = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]
-        successors = filter(None, map(fleet.named, [name, short_name(name), *in_zones]))
+        tunnel_addresses = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]
+        successors = filter(None, map(fleet.named, [name, short_name(name), *tunnel_addresses]))
         host = fleet.by_name.get(next(successors, ""))
         if host and host.host_id:
             entries.append(_former_identity(host, former.id, bindings))
@@ -113,21 +121,31 @@ def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
 
 
 def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[NsdbBinding]]) -> FormerIdentity:
-    bound_anew = {binding.interface for binding in bindings.get(str(host.host_id), ())}
-    unbound = {name for name, link in host.all_links.items() if link["carrier"]} - bound_anew
+    """Describe a host whose ID has changed, with the ports that are stranded on its former ID.
+
+    A port is stranded if its interface has a carrier but no binding under the new ID.
+
+    Args:
+        bindings: NSDB's port bindings, by host ID.
+    """
+    bound_to_new_id = {binding.interface for binding in bindings.get(str(host.host_id), ())}
+    unbound = {name for name, link in host.all_links.items() if link["carrier"]} - bound_to_new_id
     stranded = [binding.port for binding in bindings.get(former_id, ()) if binding.interface in unbound]
     return FormerIdentity(
         host=host.name,
         host_id=str(host.host_id),
         former_id=former_id,
         vm_ports=None if host.links is None else stranded,
-        new_bindings=len(bound_anew),
+        new_bindings=len(bound_to_new_id),
         reason=host.why("links") if host.links is None else None,
     )
 
 
 def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
-    """For each compute and gateway host: whether it has MidoNet, and how many others in its group do."""
+    """Yield for each compute and gateway host whether it has a MidoNet agent, and how many others in its group do.
+
+    A host without any trace of an agent has these inventory groups in "without_agent" instead of `groups`.
+    """
     agents_in_group = Counter(group for host in fleet.agents for group in host.groups)
     bound_interfaces = {binding.interface for binding in fleet.bindings}
     for host in fleet.hosts:
@@ -146,20 +164,28 @@ def _expected_agents(fleet: Fleet) -> Iterator[ExpectedAgent]:
                 )
 
 
-def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: list[NsdbBinding], unseen_ports: set[str]) -> RegisteredHost:
+def _registered_host(fleet: Fleet, nsdb_host: NsdbHost, bindings: list[NsdbBinding], ports_outside_run: set[str]) -> RegisteredHost:
+    """Describe a host in NSDB, matching it to the inventory by ID, name or address.
+
+    Args:
+        bindings: The port bindings of this host.
+        ports_outside_run: The UUIDs of the VM ports that are on no host of this run.
+    """
     name = nsdb_host.name or ""
     aliases = (name, short_name(name), *nsdb_host.addresses)
     in_inventory = nsdb_host.id in fleet.by_id or any(alias in fleet.by_address for alias in aliases)
-    ports = [binding.port for binding in bindings if binding.port in unseen_ports]
+    ports = [binding.port for binding in bindings if binding.port in ports_outside_run]
     return RegisteredHost(
         id=nsdb_host.id, name=name, alive=nsdb_host.alive, in_inventory=in_inventory, bindings=len(bindings), vm_ports=ports
     )
 
 
-# --- when each host was asked: comparisons between hosts need data from about the same time
+# --- collection times: comparisons between hosts need data from about the same time
 
 
 class EvidenceTime(HostEntry, kw_only=True):
+    """A host's collection time relative to the other hosts."""
+
     after_others_s: Annotated[
         float | None,
         "Seconds from the median collection time of all hosts to this host's, by the controller's clock; negative when it came before.",
@@ -168,14 +194,15 @@ class EvidenceTime(HostEntry, kw_only=True):
 
 @fleet_fact("evidence_times")
 def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
-    """When each host was asked."""
-    moments = [host.collected_at for host in fleet.hosts if host.collected_at is not None]
-    median = statistics.median_low(moments) if moments else None
+    """List when each host's data was collected, relative to the fleet's median."""
+    timestamps = [host.collected_at for host in fleet.hosts if host.collected_at is not None]
+    median = statistics.median_low(timestamps) if timestamps else None
     times = [_evidence_time(host, median) for host in fleet.hosts]
     return times, about(evidence=["underlay.clock"])
 
 
 def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
+    """Return how many seconds after the fleet's median time the host was collected, or the reason why that is unknown."""
     if host.collected_at is None or median is None:
         reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
         return EvidenceTime(host=host.name, reason=reason)

@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Common fields of the fleet's lists, their sources, and the parameters of the second round.
+"""Types shared by fleet facts: the common fields of entries, their sources, and the parameters of the second round.
 
-An entry of a list is a view: it holds the facts of a host that it is about, and declares only what it adds to them. What it cannot
-tell stays None.
+An entry refers to the host facts that it is about, and declares only the fields that it adds. Unknown values are None.
 """
 
 from __future__ import annotations
@@ -21,15 +20,21 @@ Built = tuple[T, Entry]  # what the builder of a fact returns: the value, and wh
 
 
 class HostEntry(Struct, kw_only=True):
+    """An entry about one host."""
+
     host: Annotated[str, "Inventory name of the host the entry is about."]
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 class PairEntry(HostEntry, kw_only=True):
+    """An entry about a host and one of its peers."""
+
     peer: Annotated[str, "Inventory name of the other host; empty when no single inventory host is known for the address."]
 
 
 class Measured(Struct, kw_only=True):
+    """The result of comparing a predicted failure with real traffic."""
+
     outcome: Annotated[
         Literal["works", "live", "fails"] | None,
         "works: new traffic passes; live: only existing connections work; fails: it fails as predicted; null: not measured.",
@@ -41,12 +46,14 @@ UNMEASURED = Measured()
 
 
 class SharedEvidence(TypedDict):
+    """A command whose output is evidence for all entries of a fact."""
+
     host: Annotated[str, "Inventory name."]
     item: Annotated[str, "ID of the command."]
 
 
 class Provenance(TypedDict):
-    """Where a list came from."""
+    """The source of a fleet fact."""
 
     state: Annotated[Literal["known", "unknown", "not_applicable"], "known, unknown or not_applicable."]
     reason: Annotated[str | None, "Why it is not known."]
@@ -55,7 +62,14 @@ class Provenance(TypedDict):
 
 
 def about(state: str = "known", reason: str = "", evidence: Iterable[str] = (), shared: Iterable[Entry] = ()) -> Entry:
-    """Where a list came from: commands that ran on each entry's own host, and commands that ran elsewhere."""
+    """Build the Provenance that a builder returns with its fleet fact.
+
+    Args:
+        state: "known", "unknown" or "not_applicable".
+        reason: Why the fact is not known.
+        evidence: The IDs of the commands that ran on each entry's own host.
+        shared: {"host": name, "item": command ID} for each command that ran elsewhere, such as the read of the topology.
+    """
     return {"state": state, "reason": reason or None, "evidence": list(evidence), "shared": list(shared)}
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One host as the fleet sees it: its whole facts, with lookups."""
+"""Wrap one host's facts with the lookups that builders of fleet facts need."""
 
 from __future__ import annotations
 
@@ -40,12 +40,12 @@ _VIRTUAL_PORT_KINDS = ("veth", "tun", "dummy", "macvtap")
 
 Record = TypeVar("Record")
 
-_unknown: Callable[[type], Any] = cache(blank)  # one for all hosts
+_blank_record: Callable[[type], Any] = cache(blank)  # all hosts share one blank record of each type
 
 
 def _or_unknown(record: Record | None, kind: type[Record]) -> Record:
-    """The record, or one with None in every field."""
-    return record or cast(Record, _unknown(kind))
+    """Return the record, or if it is missing, a record of this type with None in every field."""
+    return record or cast(Record, _blank_record(kind))
 
 
 class SourceAddress(Struct, frozen=True):
@@ -69,15 +69,21 @@ class OwnAddress(Struct, frozen=True):
 
 
 class Host:
-    """Whatever its facts do not show is None.
+    """One host's facts, with convenient lookups. Unknown values are None.
 
-    Of the subsystems that are attributes, an unknown record has None in every field, and an unknown list is empty. `facts` tells the
-    difference.
+    A subsystem is a top-level key of the facts, such as "agent" or "routes". In the attributes named after subsystems, an unknown record
+    has None in every field and an unknown list is empty.
+
+    Attributes:
+        facts: The original facts, in which an unknown subsystem is None and so differs from an empty one.
+        about: The collection status of each subsystem.
+        name: The inventory name.
+        host_id: The agent's UUID in NSDB.
     """
 
     def __init__(self, facts: HostFacts, is_collected_again: bool = False) -> None:
         self.facts = facts
-        self.is_collected_again = is_collected_again  # the facts are from a second look
+        self.is_collected_again = is_collected_again  # the facts are from a confirmation round
         self.about = facts["about"]
         self.info = _or_unknown(facts["host"], HostInfo)
         self.name = self.info["name"] or ""
@@ -112,13 +118,14 @@ class Host:
     # --- roles
 
     def is_in(self, *groups: str) -> bool:
-        """Whether the host is in any of these inventory groups."""
+        """Return whether the host is in any of these inventory groups."""
         if len(groups) == 1:
             return groups[0] in self.groups
         return not set(groups).isdisjoint(self.groups)
 
     @property
     def is_agent(self) -> bool:
+        """Whether the host is a compute host or gateway that is expected to run a MidoNet agent."""
         return "compute" in self.groups or "gateway" in self.groups
 
     @property
@@ -130,20 +137,22 @@ class Host:
 
     @cached_property
     def links(self) -> Mapping[str, Link] | None:
-        """The interfaces other than taps, by name."""
+        """The interfaces other than taps, by name; None if the interfaces are unknown."""
         links = self.facts["links"]
         return None if links is None else {link["name"]: link for link in links if link["name"] not in self.taps}
 
     @cached_property
     def taps(self) -> Mapping[str, Link]:
+        """The tun/tap devices and any other interfaces named tap*, by name."""
         return {link["name"]: link for link in self.facts["links"] or () if link["kind"] == "tun" or link["name"].startswith("tap")}
 
     @cached_property
     def all_links(self) -> Mapping[str, Link]:
+        """All interfaces including taps, by name; empty if they are unknown."""
         return {**(self.links or {}), **self.taps}
 
     def link(self, name: str | None) -> Link | None:
-        """An interface by name; None if it does not exist or the interfaces are unknown."""
+        """Return the interface with this name, or None if it does not exist or the interfaces are unknown."""
         return self.all_links.get(name or "")
 
     @cached_property
@@ -158,21 +167,23 @@ class Host:
 
     @cached_property
     def sources(self) -> tuple[SourceAddress, ...]:
+        """The IPv4 addresses that the host can send from."""
         return tuple(_source_addresses(self.facts))
 
     @cached_property
     def own_addresses(self) -> list[OwnAddress]:
+        """The host's addresses that must be unique in the fleet."""
         return list(_own_addresses(self))
 
     def address_beside(self, other: str) -> str | None:
-        """The host's own address in the network of another address; None if it has none there."""
-        for own in self.addresses:
-            if ip.is_in_network(f"{own['address']}/{own['prefix_length']}", other):
-                return own["address"]
+        """Return the host's first address whose subnet contains the address `other`, or None."""
+        for assigned in self.addresses:
+            if ip.is_in_network(f"{assigned['address']}/{assigned['prefix_length']}", other):
+                return assigned["address"]
         return None
 
     def lacks_link(self, name: str) -> bool:
-        """Whether an interface is known not to exist."""
+        """Return whether an interface is known not to exist, which requires a complete list of interfaces."""
         return self.lists_all("links") and self.link(name) is None
 
     # --- the datapath
@@ -188,77 +199,92 @@ class Host:
 
     @cached_property
     def tunnel_ports(self) -> Mapping[str, Port]:
+        """The datapath's GRE and VXLAN tunnel ports, by name."""
         return {port["name"]: port for port in self.datapath["ports"] or () if port["name"].startswith(("tngre", "tnvxlan"))}
 
     def tunnel_flows(self, direction: Literal["to", "from"]) -> list[Peer]:
-        """The totals of the flows to, or from, each tunnel peer."""
+        """Return the totals of the datapath flows to, or from, each tunnel peer."""
         return [peer for peer in self.tunnels["peers"] or () if peer["direction"] == direction]
 
     def tunnels_are_idle(self, counter: Literal["rx_packets", "tx_packets"]) -> bool:
-        """Whether no tunnel port counted a packet between the samples. Counters that were reset prove nothing."""
+        """Return whether this counter is known to have stayed the same on every tunnel port between the two samples.
+
+        A port without a delta, for example after a counter reset, proves nothing and makes the result False.
+        """
         deltas = [port["delta"] for port in self.tunnel_ports.values()]
         return bool(deltas) and all(delta and delta[counter] == 0 for delta in deltas)
 
     # --- services
 
     def sockets(self, protocol: Literal["tcp", "udp"], namespace: str = "") -> list[NamespaceSocket]:
-        """The listening sockets in the namespace of a BGP daemon, or in the host's own."""
+        """Return the listening sockets in a BGP daemon's network namespace, or by default in the host's own."""
         sockets = self.facts["sockets"] or ()
         return [socket for socket in sockets if socket["protocol"] == protocol and (socket["namespace"] or "") == namespace]
 
     def is_listening(self, port: int, namespace: str = "") -> bool | None:
-        """Whether a TCP port is open; None if the namespace's ports are unknown, for example without root."""
+        """Return whether a TCP port is listening in a network namespace, by default the host's own.
+
+        Return None if the port was not found and the socket list is empty or truncated, for example without root.
+        """
         ports = {socket["port"] for socket in self.sockets("tcp", namespace)}
         return certain(port in ports, is_complete=bool(ports) and self.is_complete("sockets"))
 
     def process_age_s(self, *programs: str) -> int | None:
-        """How long the oldest process of these programs has been running; None if none runs."""
+        """Return the age in seconds of the oldest process of these programs, or None if none is running."""
         ages = [process["age_s"] or 0 for process in self.processes if process["program"] in programs]
         return max(ages, default=None)
 
     def servers(self, service: str) -> list[str]:
-        """The "zookeeper" or "cassandra" servers that the host's agent or API server is configured with."""
+        """Return the "zookeeper" or "cassandra" servers that the host is configured to use.
+
+        The agent's configuration takes precedence. The fallback is the API server's configuration for ZooKeeper, and mn-conf for Cassandra.
+        """
         if service == "zookeeper":
             api_config = self.api["config"]
-            return self.agent_config["zookeeper_servers"] or (api_config and api_config["zookeeper_servers"]) or []
+            api_servers = api_config["zookeeper_servers"] if api_config else None
+            return self.agent_config["zookeeper_servers"] or api_servers or []
         settings = self.agent["settings"]
-        central = (settings["cassandra_servers"] or []) if settings and self.is_agent else []
-        # Where nobody has set the servers, mn-conf gives a loopback address.
-        return self.agent_config["cassandra_servers"] or [server for server in central if not ip.is_loopback(ip.host_of(server))]
+        mn_conf_servers = (settings["cassandra_servers"] or []) if settings and self.is_agent else []
+        # mn-conf reports a loopback address if the servers were never configured.
+        return self.agent_config["cassandra_servers"] or [server for server in mn_conf_servers if not ip.is_loopback(ip.host_of(server))]
 
     # --- what is missing, and why
 
     def reason(self, subsystem: str) -> str:
-        """Why a subsystem's data is missing or partial; empty if there is no reason."""
+        """Return why the facts of a subsystem, such as "links", are missing or partial, or "" if no reason was recorded."""
         status = self.about.get(subsystem)
         return status["reason"] if status else ""
 
     def why(self, subsystem: str) -> str:
-        """Why a subsystem is not known."""
+        """Return why the facts of a subsystem are missing, with a generic text if no reason was recorded."""
         return self.reason(subsystem) or f"no {subsystem} data from {self.name}"
 
     def why_command(self, subsystem: str, command_id: str) -> str:
-        """The part of a subsystem's reason that is about one command; empty if there is none."""
+        """Return the recorded reasons for a subsystem's missing facts that concern one command, or "" if there are none."""
         return "; ".join(reason for reason in self.reason(subsystem).split("; ") if reason.startswith(command_id))
 
     def state(self, subsystem: str) -> str:
-        """How well a subsystem is known: known, partial, unknown or not_applicable."""
+        """Return the collection status of a subsystem's facts: "known", "partial", "unknown" or "not_applicable"."""
         status = self.about.get(subsystem)
         return status["state"] if status else "unknown"
 
     def is_complete(self, subsystem: str, *command_ids: str) -> bool:
-        """Whether the subsystem's lists are complete: none of its commands (or of the given ones) was truncated."""
+        """Return whether none of a subsystem's commands, or none of the given ones, had its output truncated.
+
+        This is also true for a subsystem that was not collected; lists_all() rules that out.
+        """
         status = self.about.get(subsystem)
         if not status or not status["cut"]:
             return True
         return bool(command_ids) and set(command_ids).isdisjoint(status["cut"])
 
     def lists_all(self, subsystem: str) -> bool:
-        """Whether what the host did not list really is missing. An unknown or truncated list proves nothing."""
+        """Return whether a subsystem's list was collected in full, so that anything absent from it does not exist."""
         return cast(Facts, self.facts)[subsystem] is not None and self.is_complete(subsystem)
 
 
 def _source_addresses(facts: HostFacts) -> Iterator[SourceAddress]:
+    """Yield the host's valid IPv4 addresses, noting for each whether a default route uses its interface."""
     routes = facts["routes"] or ()
     default_links = {route["link"] or "" for route in routes if route["destination"] == "default"}
     for assigned in facts["addresses"] or ():
@@ -273,6 +299,7 @@ def _source_addresses(facts: HostFacts) -> Iterator[SourceAddress]:
 
 
 def _own_addresses(host: Host) -> Iterator[OwnAddress]:
+    """Yield the host's addresses that no other host may have, each with its interface's MAC address."""
     links = host.links or {}
     for assigned in host.addresses:
         name = assigned["link"] or ""
@@ -282,7 +309,7 @@ def _own_addresses(host: Host) -> Iterator[OwnAddress]:
 
 
 def routed_addresses(host: Host) -> Iterator[str]:
-    """The global addresses on lo and dummy interfaces."""
+    """Yield the global addresses on lo and dummy interfaces, which a routing protocol may announce."""
     links = host.links or {}
     for assigned in host.addresses:
         if not assigned["address"] or assigned["scope"] != "global":
@@ -294,10 +321,10 @@ def routed_addresses(host: Host) -> Iterator[str]:
 
 
 def is_shared(host: Host, address: str, link_name: str) -> bool:
-    """Whether other hosts may also have this address, because it is not reachable from outside.
+    """Return whether other hosts may legitimately have the same address, because it is not reachable from outside the host.
 
-    That applies to interfaces without ARP (service addresses on dummies), bridges without an uplink (containers), and interfaces that
-    disappeared during collection.
+    This applies to addresses that every host has, interfaces without ARP (service addresses on dummies), bridges without an uplink
+    (containers), and interfaces that disappeared during collection.
     """
     if ip.is_host_local(address, link_name):
         return True
@@ -313,5 +340,5 @@ def is_shared(host: Host, address: str, link_name: str) -> bool:
 
 
 def _has_only_virtual_ports(bridge: str, links: Iterable[Link]) -> bool:
-    """Whether all ports of a bridge lead to local VMs and containers."""
+    """Return whether all ports of a Linux bridge lead to local VMs and containers."""
     return all(link["kind"] in _VIRTUAL_PORT_KINDS for link in links if link["master"] == bridge)

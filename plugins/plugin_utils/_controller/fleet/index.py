@@ -39,7 +39,14 @@ class FleetAddress(Struct, frozen=True):
 
 
 class Fleet(Struct, dict=True):
-    """All hosts and their lookup indexes. Read-only once built."""
+    """All hosts of a run with their lookup indexes, and the virtual topology. Read-only once index_hosts() has built it.
+
+    Attributes:
+        hosts: The hosts, sorted by inventory name.
+        by_name: The hosts by inventory name.
+        by_address: The inventory names of the hosts that have each IP address or host name.
+        by_id: The inventory names of the hosts that have each NSDB host ID. Cloned hosts can share one.
+    """
 
     hosts: list[Host]
     topology: Topology
@@ -50,9 +57,11 @@ class Fleet(Struct, dict=True):
 
     @cached_property
     def agents(self) -> list[Host]:
+        """The compute hosts and gateways."""
         return [host for host in self.hosts if host.is_agent]
 
     def in_group(self, group: str) -> list[Host]:
+        """Return the hosts of an inventory group, sorted by name."""
         return [host for host in self.hosts if group in host.groups]
 
     @cached_property
@@ -66,12 +75,12 @@ class Fleet(Struct, dict=True):
 
     @cached_property
     def bindings(self) -> Iterable[NsdbBinding]:
-        """NSDB's bindings, sorted and without repetitions."""
+        """NSDB's port bindings that have both a host ID and an interface, sorted and without duplicates."""
         bindings = set()
         for binding in self.topology.bindings.known:
             host_id = binding.host_id
             interface = (binding.interface or "").strip()
-            port = (binding.port_id).strip()
+            port = binding.port_id.strip()
             if host_id and interface:
                 bindings.add(NsdbBinding(self.member(host_id), interface, port, intern(host_id)))
         return sorted(bindings)
@@ -94,36 +103,50 @@ class Fleet(Struct, dict=True):
         return reader.clock["epoch_s"] if reader else None
 
     def is_complete(self, *command_ids: str) -> bool:
-        """Whether the topology lists from these commands, or from the reading of NSDB that replaces them, are complete."""
-        cut = self.topology.origin.cut_command_ids
+        """Return whether the topology lists fetched by these API commands were not truncated.
+
+        If the topology was read directly from NSDB, that single command is checked instead.
+        """
+        truncated = self.topology.origin.cut_command_ids
         if self.has_read_nsdb:
-            return _NSDB_COMMAND not in cut
-        return set(command_ids).isdisjoint(cut)
+            return _NSDB_COMMAND not in truncated
+        return set(command_ids).isdisjoint(truncated)
 
     def knows_hosts(self, *command_ids: str) -> bool:
-        """Whether NSDB's hosts, zones and uplinks, and the ports of this run's hosts, are all known. A finished partial read has them."""
+        """Return whether NSDB's hosts, tunnel zones and uplinks, and the ports of this run's hosts, are all known.
+
+        They are if the output of these commands is complete, or if a deliberately partial read of NSDB ran to its end.
+        """
         return self.is_complete(*command_ids) or self.topology.is_finished_part
 
     @cached_property
     def knows_bindings(self) -> bool:
-        """Tell whether all bindings are known, or all those of the hosts that a confirmation is about."""
+        """Whether all port bindings are known, or at least all bindings of the hosts that a confirmation round searched NSDB for."""
         has_hosts_in_question = self.topology.is_finished_part and bool(self.topology.searched_hosts)
         return has_hosts_in_question or self.is_complete(_REST_COMMAND, "topology.rest_details")
 
     def knows_zones(self, *command_ids: str) -> bool:
-        """Like knows_hosts(), and no tunnel zone or member of one is malformed."""
+        """Return whether these commands read all tunnel zones (see knows_hosts()), and no zone or member is malformed."""
         has_malformed = any(broken.kind in ("TunnelZone", "ZoneMember") for broken in self.topology.broken)
         return self.knows_hosts(*command_ids) and not has_malformed
 
     def knows_routers(self, *command_ids: str) -> bool:
-        """Like is_complete(), and no router or port of one is malformed."""
-        if self.topology.is_finished_part:  # it has every router with an uplink
+        """Return whether these commands read all routers and their ports, and none of them is malformed."""
+        if self.topology.is_finished_part:  # a finished partial read includes every router with an uplink
             return not self.topology.broken
         routers = self.topology.routers
         return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())
 
     def shared(self, command_id: str) -> list[Entry]:
-        """The host and command to cite as evidence for the topology: command_id, or the command that replaced it. Empty without a host."""
+        """Return the evidence to cite for a fact that comes from the virtual topology.
+
+        Args:
+            command_id: The command that normally fetches the data. If the NSDB read or the main API command supplied the data instead, that
+                command is cited.
+
+        Returns:
+            [{"host": the host that read the topology, "item": command ID}], or [] if no host read it.
+        """
         if not self.topology.origin.host:
             return []
         evidence = self.topology.origin.command_ids
@@ -134,12 +157,16 @@ class Fleet(Struct, dict=True):
         return [{"host": self.topology.origin.host, "item": command_id}]
 
     def about_list(self, objects: PartialCatalog[Any] | PartialListing[Any], *evidence: str) -> Entry:
-        """The source of a fact that is known only if this list of the topology was read."""
+        """Return the Provenance of a fleet fact that is known only if this collection of topology objects was read.
+
+        Args:
+            *evidence: The IDs of further commands, which ran on each entry's own host.
+        """
         state = "known" if objects.was_read else "unknown"
         return about(state, self.topology.origin.reason, evidence, self.shared(_REST_COMMAND))
 
     def inside(self, network: str) -> list[FleetAddress]:
-        """The IPv4 addresses in a network (address/length), in the order of the hosts and of their addresses.
+        """Return the fleet's IPv4 addresses within a CIDR network, in host order; empty if `network` is not IPv4 CIDR.
 
         Each prefix length gets an index on first use, because scanning the fleet for every host would be quadratic.
         """
@@ -152,6 +179,7 @@ class Fleet(Struct, dict=True):
         return self._by_prefix[length].get(ip.prefix(subnet.first, length), [])
 
     def _group_by_prefix(self, length: int) -> dict[int, list[FleetAddress]]:
+        """Group the IPv4 addresses of all hosts by their first `length` bits."""
         by_prefix: dict[int, list[FleetAddress]] = {}
         sources = ((host, source) for host in self.hosts for source in host.sources)
         for position, (host, source) in enumerate(sources):
@@ -160,17 +188,21 @@ class Fleet(Struct, dict=True):
         return by_prefix
 
     def named(self, address: str) -> str:
-        """The inventory host that has an address or name; empty when none or several have it."""
+        """Return the inventory name of the host with this IP address or host name, or "" if none or several have it."""
         holders = self.by_address.get(address, ())
         return holders[0] if len(holders) == 1 else ""
 
-    def whose(self, address: str, says: str = "") -> str | None:
-        """The inventory host that owns an address or name, or else the address itself. None for an unresolved name.
+    def whose(self, address: str, seen_from: str = "") -> str | None:
+        """Resolve an IP address or host name to the inventory name of its owner.
 
-        says   the host that uses the name; loopback and wildcard addresses refer to it
+        Args:
+            seen_from: The host that uses the address. Loopback and wildcard addresses resolve to this host.
+
+        Returns:
+            The inventory name. If no single host matches, an IP address is returned unchanged and a host name gives None.
         """
-        if says and (address == "localhost" or ip.is_local(address)):
-            return says
+        if seen_from and (address == "localhost" or ip.is_local(address)):
+            return seen_from
         owner = self.named(address)
         if owner:
             return owner
@@ -179,18 +211,21 @@ class Fleet(Struct, dict=True):
         return self.named(ip.short_name(address)) or None
 
     def is_dead(self, host_id: str) -> bool:
-        """Whether NSDB shows that the agent with this identity has no session."""
+        """Return whether NSDB shows that the agent with this host ID has no ZooKeeper session."""
         registered = self.topology.hosts.get(host_id)
         return registered is not None and registered.alive is False
 
     def member(self, host_id: str) -> str:
-        """The inventory host with an identity in NSDB; empty when none or several have it."""
+        """Return the inventory name of the host with this NSDB host ID, or "" if none or several have it."""
         holders = self.by_id.get(host_id, ())
         return holders[0] if len(holders) == 1 else ""
 
 
 def index_hosts(hosts: Iterable[Host], topology: Topology) -> Fleet:
-    """Sort the hosts by name, and map addresses, names and NSDB IDs to inventory names."""
+    """Build the Fleet: sort the hosts, and map their addresses, names and NSDB IDs to inventory names.
+
+    Each host's own facts are indexed first. Gaps are then filled from NSDB, name lookups, and the member lists of ZooKeeper and Cassandra.
+    """
     ordered = sorted(hosts, key=lambda host: host.name)
     fleet = Fleet(ordered, topology, {host.name: host for host in ordered})
     for host in fleet.hosts:
@@ -200,17 +235,17 @@ def index_hosts(hosts: Iterable[Host], topology: Topology) -> Fleet:
         _add_unreachable_host(fleet, registered)
     _add_resolved_names(fleet)
     voters = (server["host"] for host in fleet.hosts for server in host.zookeeper_config["servers"] or ())
-    _add_last_server(fleet, "zookeeper", voters)
+    _add_server_by_elimination(fleet, "zookeeper", voters)
     ring = (node["address"] for host in fleet.in_group("cassandra") for node in host.cassandra["ring"] or ())
-    _add_last_server(fleet, "cassandra", ring)
+    _add_server_by_elimination(fleet, "cassandra", ring)
     return fleet
 
 
 def _add_host(fleet: Fleet, host: Host) -> None:
     """Index the names, addresses and ID that a host reports for itself."""
-    addresses = [own.address for own in host.own_addresses]
+    addresses = [own_address.address for own_address in host.own_addresses]
     for name in dict.fromkeys([host.name, host.hostname, host.info["address"], *addresses]):
-        # An inventory name means that host, whoever else uses it.
+        # Skip another host's inventory name, which must always resolve to that host.
         if name and fleet.by_name.get(name, host) is host:
             fleet.by_address.setdefault(name, []).append(host.name)
     if host.host_id:
@@ -218,7 +253,10 @@ def _add_host(fleet: Fleet, host: Host) -> None:
 
 
 def _add_routed_addresses(fleet: Fleet) -> None:
-    """Assign addresses on lo and dummy interfaces to a host if they are unique. Routing protocols announce such addresses."""
+    """Index each address on a lo or dummy interface that only one host has.
+
+    Routing protocols announce such addresses, so other hosts may use them to reach the host.
+    """
     owners_by_address: dict[str, list[str]] = {}
     for host in fleet.hosts:
         for address in routed_addresses(host):
@@ -229,7 +267,7 @@ def _add_routed_addresses(fleet: Fleet) -> None:
 
 
 def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
-    """Fill in a host's ID and addresses from NSDB, if it did not report them itself."""
+    """Index the ID and addresses of an NSDB host under the inventory host of the same name, if that did not report them itself."""
     name = registered.name or ""
     host_id = registered.id
     host = fleet.by_name.get(fleet.named(name) or fleet.named(ip.short_name(name)))
@@ -249,7 +287,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
 
 
 def _add_resolved_names(fleet: Fleet) -> None:
-    """Index the names of servers, as hosts resolve them."""
+    """Index each server name that the hosts looked up under the inventory hosts that own the resulting addresses."""
     owners_by_name: dict[str, set[str]] = {}
     for host in fleet.hosts:
         for lookup in host.facts["names"] or ():
@@ -260,8 +298,12 @@ def _add_resolved_names(fleet: Fleet) -> None:
             fleet.by_address.setdefault(name, sorted(owners))
 
 
-def _add_last_server(fleet: Fleet, group: str, addresses: Iterable[str | None]) -> None:
-    """If exactly one server has no known address and one server address has no owner, match them up."""
+def _add_server_by_elimination(fleet: Fleet, group: str, addresses: Iterable[str | None]) -> None:
+    """Match a cluster's only unclaimed address to the only host of its inventory group whose addresses are unknown.
+
+    Args:
+        addresses: The cluster's members, according to the ZooKeeper configuration or the Cassandra ring.
+    """
     unresponsive = [host.name for host in fleet.in_group(group) if host.facts["addresses"] is None]
     if len(unresponsive) != 1:
         return

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a service stopped or is failing, from the last burst of errors in its log or from its standard error."""
+"""Find why a service stopped or is failing, from the last burst of errors in its log or from its standard error."""
 
 from __future__ import annotations
 
@@ -22,9 +22,11 @@ from .service_blockers import PROGRAMS, Service
 
 
 class LastError(Struct, kw_only=True):
+    """The last burst of errors of one service on one host."""
+
     host: Annotated[str, "Inventory name of the host the entry is about."]
-    service: Annotated[Service, "Whose log it is."]
-    item: Annotated[str, "Where it was read."]
+    service: Annotated[Service, "The service that logged the error."]
+    item: Annotated[str, "ID of the command that read the log."]
     age_s: Annotated[float | None, "How long ago, in seconds."] = None
     message: Annotated[str, "The first and the last error of the burst, each after its exception."]
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
@@ -37,8 +39,8 @@ class _LoggedError(Struct, frozen=True):
 
 
 _DAY_S = 86400
-_START_UP_S = 600
-_MOMENT_S = 300
+_START_UP_S = 600  # errors this soon after a start count as start-up errors
+_RELATED_WITHIN_S = 300  # events this close together may be related
 # Messages with which a service shuts itself down, and the noise that it logs during shutdown.
 _SHUTDOWN = re.compile(r"shutting down|so exiting")
 _SHUTDOWN_NOISE = re.compile(
@@ -47,35 +49,45 @@ _SHUTDOWN_NOISE = re.compile(
     r"|The web application \[[^]]*\] (?:appears to have started|created a|registered the|is still processing)"
     r"|Exception sending context destroyed event"
 )
-_SHUTDOWN_S = 60
+_SHUTDOWN_S = 60  # errors this soon after a shutdown message are part of the shutdown
 _MAX_MESSAGE_LENGTH = 400
 
 
 @fleet_fact("last_words")
 def build_last_words(fleet: Fleet) -> Built[Iterable[LastError]]:
-    """The last error in the log of each service, of the last day."""
+    """List the last error that each service logged in the past day."""
     errors = [error for host in fleet.hosts for error in _last_errors(fleet, host)]
     return errors, about(evidence=[f"{service}.log" for service in PROGRAMS])
 
 
 def _last_errors(fleet: Fleet, host: Host) -> Iterator[LastError]:
-    """The last error of each service that had one in the last day."""
+    """Yield the last relevant error of each service on the host.
+
+    For the agent, errors of its helper process (minions) take precedence over its log, and standard error is the last resort.
+    """
     for service in PROGRAMS:
         errors = _minions_errors(host, service) or _logged_errors(host, service)
         if errors:
-            yield _summarise(fleet, host, service, f"{service}.log", errors)
+            yield _summarise_burst(fleet, host, service, f"{service}.log", errors)
         elif service == "agent" and (output := _standard_error(host)):
-            yield _summarise(fleet, host, service, "agent.watchdog_log", [_LoggedError(output)])
+            yield _summarise_burst(fleet, host, service, "agent.watchdog_log", [_LoggedError(output)])
 
 
 def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
-    """The errors that made the agent give up on its helper process (minions). The agent's own last error is then just the shutdown."""
+    """Return the errors that made the agent give up on its helper process (minions); empty for other services.
+
+    In that case, the agent's own last error only reports the shutdown.
+    """
     records = host.agent["minions_errors"] if service == "agent" else None
     return [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in records or ()]
 
 
 def _standard_error(host: Host) -> str | None:
-    """Why the agent exited before it opened its log. That output has no timestamp, and is obsolete once the agent stays up."""
+    """Return the output that explains why the agent exited before it opened its log, or None.
+
+    This output has no timestamp, so it is considered obsolete once the agent has been up for an hour. If the agent was killed or stopped on
+    request, its last output is not the reason, and only a JVM error counts.
+    """
     if (host.process_age_s("agent") or 0) > HOUR_S:
         return None
     if host.agent["ended_by"] in ("signal", "request"):
@@ -83,20 +95,32 @@ def _standard_error(host: Host) -> str | None:
     return host.agent["jvm_error"] or host.agent["last_output"]
 
 
-def _summarise(fleet: Fleet, host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
-    """Quote both ends of the last burst: a service logs the reason first, and then that it gives up."""
+def _summarise_burst(fleet: Fleet, host: Host, service: Service, command_id: str, errors: list[_LoggedError]) -> LastError:
+    """Summarise a service's last burst of errors by quoting the first and the last.
+
+    A service logs the reason first, and then that it is giving up.
+
+    Args:
+        command_id: The command that read the errors.
+        errors: At least one error, oldest first.
+    """
     last = errors[-1]
     burst = [error for error in errors if (error.age_s or 0) - (last.age_s or 0) <= BURST_S]
     first = burst[0]
-    last_exception = next((error.exception for error in reversed(burst) if error.exception), "")
+    exceptions = [error.exception for error in burst if error.exception]
+    last_exception = exceptions[-1] if exceptions else ""
     parts = [part.rstrip(".") for part in (first.exception, first.message, last_exception, last.message) if part]
     message = "; ".join(dict.fromkeys(parts))[:_MAX_MESSAGE_LENGTH]
     remedy = _remedy(fleet, host, service, "; ".join(f"{error.exception}; {error.message}" for error in burst))
     return LastError(host=host.name, service=service, item=command_id, age_s=last.age_s, message=message, remedy=remedy)
 
 
-def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | None:
-    known_message = lookup_error(errors)
+def _remedy(fleet: Fleet, host: Host, service: Service, error_text: str) -> str | None:
+    """Return the advice for a service's logged errors, or None if no remedy is known.
+
+    The wording depends on whether the service is running, and on whether this run's measurements show that the problem is over.
+    """
+    known_message = lookup_error(error_text)
     if not known_message.remedy:
         return None
     is_running = host.process_age_s(*PROGRAMS[service]) is not None
@@ -106,7 +130,11 @@ def _remedy(fleet: Fleet, host: Host, service: Service, errors: str) -> str | No
 
 
 def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
-    """The errors in a service's log that may explain a failure, oldest first."""
+    """Return the errors in a service's log that may explain its failure, oldest first.
+
+    A message with which the service shut itself down replaces the other errors, unless one came well after it. Errors are dropped if the
+    service outlived them and ended later.
+    """
     log = _log_of(host, service)
     if log is None:
         return []
@@ -125,21 +153,22 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
 
 
 def _last_written_s(host: Host, service: str) -> int | None:
-    """The seconds since the service last wrote to any of its logs."""
+    """Return the seconds since the service last wrote to any of its log files, or None if that is unknown."""
     files = host.facts["files"]["found"] if host.facts["files"] else ()
     logs = [file for file in files if file["kind"] == "log" and file["service"] == service]
     return min((log["age_s"] for log in logs if log["age_s"] is not None), default=None)
 
 
 def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None) -> bool:
-    """Whether a service that is down went on logging for minutes after this error, which then is not why it ended.
+    """Return whether a stopped service kept logging for minutes after this error, which therefore did not stop it.
 
-    written_age_s  the age of its log files, which also shows the entries that are not collected
+    Args:
+        written_age_s: The seconds since its log files were modified. This also reflects entries that were not collected.
     """
     signs_of_life = [age_s for age_s in (log["last_entry_age_s"], written_age_s) if age_s is not None]
     if error.age_s is None or not signs_of_life:
         return False
-    return error.age_s - min(signs_of_life) > _MOMENT_S
+    return error.age_s - min(signs_of_life) > _RELATED_WITHIN_S
 
 
 def _log_of(host: Host, service: Service) -> Log | None:
@@ -148,6 +177,11 @@ def _log_of(host: Host, service: Service) -> Log | None:
 
 
 def _is_error(record: Message) -> bool:
+    """Return whether a log entry counts as an error that could explain a failure.
+
+    Noise from a shutdown never counts. A warning counts only if it is recent, has an exception, and is not known to be routine or a mere
+    risk.
+    """
     if _SHUTDOWN_NOISE.match(record["message"]):
         return False
     if record["level"] in ERROR_LEVELS:
@@ -156,21 +190,28 @@ def _is_error(record: Message) -> bool:
     if known_message.routine or known_message.risk:
         return False
     # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
-    return (record["age_s"] or 0) <= _MOMENT_S and bool(record["exception"])
+    return (record["age_s"] or 0) <= _RELATED_WITHIN_S and bool(record["exception"])
 
 
 def _may_explain_failure(age_s: float | None, uptime_s: float | None) -> bool:
-    """Whether an error of this age can explain a failure. For a running service, it must be recent or from start-up."""
+    """Return whether an error of this age can explain a service's current failure.
+
+    For a stopped service (`uptime_s` is None), the error must be from the past day. For a running service, it must be from the past hour or
+    from around its start. An error of unknown age always counts.
+    """
     if age_s is None:
         return True
     if uptime_s is None:
         return age_s <= _DAY_S
-    from_start_up = uptime_s - _START_UP_S <= age_s <= uptime_s + _MOMENT_S
+    from_start_up = uptime_s - _START_UP_S <= age_s <= uptime_s + _RELATED_WITHIN_S
     return age_s <= HOUR_S or from_start_up
 
 
 def _find_shutdown(log: Log, uptime_s: float | None) -> _LoggedError | None:
-    """The message with which the service shut down in the last day, unless it has restarted since."""
+    """Find the message with which the service shut itself down in the past day, unless it has restarted since.
+
+    `uptime_s` is None if the service is not running.
+    """
     for signature in log["signatures"]:
         age_s = signature["age_s"]
         if age_s is None or age_s > _DAY_S:
@@ -182,17 +223,20 @@ def _find_shutdown(log: Log, uptime_s: float | None) -> _LoggedError | None:
 
 
 def _has_later_error(errors: list[_LoggedError], shutdown: _LoggedError) -> bool:
-    """Whether the last error came too long after the shutdown to be a part of it."""
+    """Return whether the last error came too long after the shutdown message to be part of the shutdown."""
     if not errors:
         return False
     return (shutdown.age_s or 0) - (errors[-1].age_s or 0) > _SHUTDOWN_S
 
 
 def _was_survived(error: _LoggedError, agent: Agent) -> bool:
-    """Whether the agent went on after this error, and later ended for another reason."""
+    """Return whether the agent survived this error and later ended for another reason.
+
+    That is the case if it ran on for minutes, or if it was killed or stopped from outside.
+    """
     if agent["ended_age_s"] is None or error.age_s is None:
         return False
-    if error.age_s > agent["ended_age_s"] + _MOMENT_S:
+    if error.age_s > agent["ended_age_s"] + _RELATED_WITHIN_S:
         return True
     # MidoNet starts its JVM with an option that sends SIGKILL when the heap is exhausted.
     killed_itself = "OutOfMemoryError" in f"{error.message} {error.exception}"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the services and the kernel have logged lately, and what each message may be taken for.
+"""List the recent log messages of the services and the kernel, and rate how serious each one is.
 
 Every warning and error counts, known or not. The roles' log_messages.yml list the harmless ones and explain the known ones.
 docs/decisions/logs-explain.md gives the reasons.
@@ -32,7 +32,9 @@ Weight = Literal["lost", "unexplained", "context", "none"]
 
 
 class LogMessage(HostEntry, kw_only=True):
-    service: Annotated[str, "Whose log it is: agent, api, bgp, cassandra, zookeeper, datapath or kernel."]
+    """All recent occurrences of one message in one log of a host."""
+
+    service: Annotated[str, "The source of the log: agent, api, bgp, cassandra, zookeeper, datapath or kernel."]
     kept: Annotated[bool, "Whether the service keeps a log where it is looked for."] = True
     other_host: Annotated[str, "The other host that the message is about; empty if it names none."] = ""
     name: Annotated[str, "Identifies the message on all hosts."] = ""
@@ -42,58 +44,59 @@ class LogMessage(HostEntry, kw_only=True):
     age_s: Annotated[float | None, "Age of the last occurrence, in seconds."] = None
     weight: Annotated[
         Weight | None,
-        "What the message is taken for. While it keeps coming: lost (a function does not work) or unexplained. "
+        "The severity of the message. While it recurs: lost (a function does not work) or unexplained. "
         "Otherwise context, which only matters beside a failure of the host, or none.",
     ] = None
-    account: Annotated[str, "Who logs it and how often, after what it means if that is known."] = ""
+    account: Annotated[str, "Its consequence, if known, followed by which service logs it and how often."] = ""
     remedy: Annotated[str | None, "The remedy, if one is known."] = None
 
 
-class _Source(Struct, frozen=True):
-    """A log: who writes it, and on the hosts of which groups."""
+class _LogSource(Struct, frozen=True):
+    """A log, with the display name of its writer and the inventory groups whose hosts have it."""
 
     writer: str
     groups: tuple[str, ...]
 
 
 _SOURCES = {
-    "agent": _Source("the agent", ("compute", "gateway")),
-    "api": _Source("the API server", ("api",)),
-    "bgp": _Source("bgpd", ("gateway",)),
-    "cassandra": _Source("Cassandra", ("cassandra",)),
-    "zookeeper": _Source("ZooKeeper", ("zookeeper",)),
-    "datapath": _Source("the kernel", ("compute", "gateway")),
-    "kernel": _Source("the kernel", ("compute", "gateway", "api", "cassandra", "zookeeper")),
+    "agent": _LogSource("the agent", ("compute", "gateway")),
+    "api": _LogSource("the API server", ("api",)),
+    "bgp": _LogSource("bgpd", ("gateway",)),
+    "cassandra": _LogSource("Cassandra", ("cassandra",)),
+    "zookeeper": _LogSource("ZooKeeper", ("zookeeper",)),
+    "datapath": _LogSource("the kernel", ("compute", "gateway")),
+    "kernel": _LogSource("the kernel", ("compute", "gateway", "api", "cassandra", "zookeeper")),
 }
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
 _FRESH_S = 60
-_NO_LOG_FILE = ".log: no log:"
+_NO_LOG_FILE = ".log: no log:"  # appears in the reason when a service has no log file
 
 
 @fleet_fact("log_messages")
 def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
-    """Warnings and errors of the last hour by message; an entry for the rest of each log."""
+    """List the past hour's warnings and errors by message, with an entry for the rest of each log."""
     entries = list(_all_entries(fleet))
     _mark_lost_metadata(fleet, entries)
     return entries, about(evidence=_EVIDENCE)
 
 
 def _mark_lost_metadata(fleet: Fleet, entries: list[LogMessage]) -> None:
-    """Set the weight of fresh metadata failures to "lost", unless another host got metadata requests without such a failure.
+    """Rate recent metadata failures as an outage ("lost"), unless another host handled metadata requests without one.
 
-    VMs ask for metadata only now and then, so these failures count even if they don't repeat.
+    VMs request metadata only occasionally, so these failures count even if they do not repeat. The entries are changed in place.
     """
-    refusals = [entry for entry in entries if _is_fresh_refusal(fleet, entry)]
-    refusing = {refusal.host for refusal in refusals}
-    works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in refusing)
+    failures = [entry for entry in entries if _is_fresh_metadata_failure(fleet, entry)]
+    failing_hosts = {failure.host for failure in failures}
+    works_elsewhere = any(metadata.new_packets(host) for host in fleet.agents if host.name not in failing_hosts)
     if not works_elsewhere:
-        for refusal in refusals:
-            refusal.weight = "lost"
-            refusal.remedy = t("message.until_stale", fix=refusal.remedy, seconds=_FRESH_S)
+        for failure in failures:
+            failure.weight = "lost"
+            failure.remedy = t("message.until_stale", fix=failure.remedy, seconds=_FRESH_S)
 
 
-def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
+def _is_fresh_metadata_failure(fleet: Fleet, entry: LogMessage) -> bool:
+    """Return whether the entry reports a metadata request that failed in the last minute, and no measurement refutes it."""
     if not entry.signature or entry.age_s is None or entry.age_s > _FRESH_S:
         return False
     known_message = lookup_signature(entry.signature)
@@ -101,36 +104,44 @@ def _is_fresh_refusal(fleet: Fleet, entry: LogMessage) -> bool:
 
 
 def _all_entries(fleet: Fleet) -> Iterator[LogMessage]:
+    """Yield the entries of every log that each host should have, given its inventory groups."""
     for host in fleet.hosts:
         for service, source in _SOURCES.items():
             if host.is_in(*source.groups) and _has_service(host, service):
-                yield from _entries(fleet, host, service)
+                yield from _log_entries(fleet, host, service)
 
 
 def _has_service(host: Host, service: str) -> bool:
-    """False for a gateway that is known to speak no BGP."""
+    """Return whether to expect the service's log on a host of its group: always, except on a gateway known not to run BGP."""
     if service != "bgp":
         return True
     bgp = host.facts["bgp"]
     return bool(bgp["routers"]) if bgp else host.state("bgp") == "unknown"
 
 
-def _entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
-    """One entry for each message in a log, and one that says that it has no others, or why that is unknown."""
-    groups, gap = _read(host, service)
-    entries = [_entry(fleet, host, service, group) for group in groups if _is_of_running_process(host, service, group)]
+def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
+    """Return an entry for each message that a service's current process has logged on the host.
+
+    One more entry may represent the rest of the log. For an incomplete log it gives the reason, unless a serious message was found anyway.
+    For a complete log it is a harmless placeholder.
+    """
+    groups, why_incomplete = _read_log(host, service)
+    entries = [_message_entry(fleet, host, service, group) for group in groups if _is_from_running_process(host, service, group)]
     weights = {entry.weight for entry in entries}
-    is_flooded = not weights.isdisjoint(("lost", "unexplained"))
-    if gap and not is_flooded:
-        entries.append(LogMessage(host=host.name, service=service, kept=_NO_LOG_FILE not in gap, reason=gap))
+    has_serious_message = not weights.isdisjoint(("lost", "unexplained"))
+    if why_incomplete and not has_serious_message:
+        entries.append(LogMessage(host=host.name, service=service, kept=_NO_LOG_FILE not in why_incomplete, reason=why_incomplete))
     # The run after a fix needs an entry that passes, to see that a message is gone.
-    if not gap and weights.isdisjoint(("none", None)):
+    if not why_incomplete and weights.isdisjoint(("none", None)):
         entries.append(LogMessage(host=host.name, service=service, signature="", age_s=0.0, weight="none"))
     return entries
 
 
-def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
-    """A log's messages, and why recent ones may be missing."""
+def _read_log(host: Host, service: str) -> tuple[list[MessageGroup], str]:
+    """Return a log's messages, and the reason why recent ones may be missing ("" if the log is complete).
+
+    The sources "datapath" and "kernel" are not programs. Both come from the kernel log.
+    """
     if service not in PROGRAMS:
         kernel_log = host.facts["kernel_log"]
         if kernel_log is None:
@@ -145,7 +156,11 @@ def _read(host: Host, service: str) -> tuple[list[MessageGroup], str]:
     return subsystem["log"]["messages"], _why_incomplete(subsystem["log"])
 
 
-def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
+def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMessage:
+    """Build the entry for all occurrences (`group`) of one log message, with its severity, summary and remedy.
+
+    The remedy is omitted if this run's measurements show that the problem does not exist now.
+    """
     if group["age_s"] is None:
         return LogMessage(host=host.name, service=service, name=group["name"], reason="the log has no usable timestamps")
     known_message = _known_message_on(fleet, host, service, group)
@@ -159,13 +174,16 @@ def _entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> LogMe
         exception=group["exception"],
         age_s=group["age_s"],
         weight=_weight(group, known_message),
-        account=_summarize(host, service, group, known_message),
+        account=_summarise(host, service, group, known_message),
         remedy=None if is_refuted(fleet, host, known_message) else _remedy(group, known_message),
     )
 
 
-def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> bool:
-    """Whether the message may come from the process that is running now. last_errors.py handles those of ended processes."""
+def _is_from_running_process(host: Host, service: str, group: MessageGroup) -> bool:
+    """Return whether a log message may come from the service's current process, as kernel messages always do.
+
+    last_errors.py handles the messages of processes that have ended.
+    """
     if service not in PROGRAMS:
         return True
     if cast(Facts, host.facts)[service].get("running") is False:
@@ -175,7 +193,12 @@ def _is_of_running_process(host: Host, service: str, group: MessageGroup) -> boo
 
 
 def _known_message_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> KnownMessage:
-    """What a message means on this host, given its release and what was measured there."""
+    """Look up a log message in log_messages.yml, and adjust the result to this host.
+
+    A kernel message is routine unless it concerns the network. A lasting effect ends when the agent's helper process (minions) that logged
+    it restarts. A lost function becomes a mere risk if a measurement shows it working. Otherwise, a known bug is dropped if the installed
+    release does not have it.
+    """
     if service == "kernel":
         return KnownMessage(routine=not concerns_network(host, group["message"]))
     known_message = lookup_signature(group["signature"])
@@ -189,12 +212,18 @@ def _known_message_on(fleet: Fleet, host: Host, service: str, group: MessageGrou
 
 
 def _have_minions_restarted(host: Host, group: MessageGroup) -> bool:
-    """Tell whether the agent's second process began after the message, and has stayed up."""
+    """Return whether the agent's helper process (minions) started after the message and has been up for over a minute."""
     return _FRESH_S < (host.process_age_s("agent_minions") or 0) < (group["age_s"] or 0)
 
 
 def _weight(group: MessageGroup, known_message: KnownMessage) -> Weight:
-    """How seriously to take a message; LogMessage.weight explains the values."""
+    """Rate how serious a log message is, from whether it still recurs and what log_messages.yml records about it.
+
+    Returns:
+        "lost" if it recurs and means that a function is broken. "unexplained" if it recurs and is not routine, has a lasting effect, or is
+        harmful and too recent to be considered over. "none" for a harmless remark that has stopped. Otherwise "context", which matters only
+        alongside a failure on the host.
+    """
     if group["ongoing"] and known_message.routine:
         return "context"
     if group["ongoing"]:
@@ -207,7 +236,8 @@ def _weight(group: MessageGroup, known_message: KnownMessage) -> Weight:
     return "none" if is_remark else "context"
 
 
-def _summarize(host: Host, service: str, group: MessageGroup, known_message: KnownMessage) -> str:
+def _summarise(host: Host, service: str, group: MessageGroup, known_message: KnownMessage) -> str:
+    """Describe a log message's known consequence and MidoNet bug, if any, and which service logged it how often."""
     values = {"writer": _SOURCES[service].writer, "n": group["count"], "age": duration(group["age_s"] or 0)}
     consequence = known_message.lost or known_message.risk
     if defect := known_message.defect:
@@ -219,6 +249,10 @@ def _summarize(host: Host, service: str, group: MessageGroup, known_message: Kno
 
 
 def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:
+    """Return the advice for a log message, or None if there is none.
+
+    Prefer an upgrade that fixes the bug, then a remedy that matches the error's text, then the known message's own remedy.
+    """
     if known_message.defect and known_message.defect.fixed_in:
         return t("message.upgrade", release=known_message.defect.fixed_in)
     remedy = remedy_for(f"{group['message']} {group['exception']}") or known_message.remedy
@@ -226,7 +260,7 @@ def _remedy(group: MessageGroup, known_message: KnownMessage) -> str | None:
 
 
 def _why_incomplete(log: Log) -> str:
-    """Why recent messages may be missing from the log; empty if it is complete."""
+    """Return why recent messages may be missing from the log, or "" if it is complete."""
     covered_s = log["reaches_back_s"]
     if covered_s is not None and covered_s < _MIN_COVERED_S:
         return f"the log covers only the last {covered_s:.0f} s"

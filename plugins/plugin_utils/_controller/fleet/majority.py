@@ -17,6 +17,9 @@ def lower(word: Any) -> str | None:
 
 
 def most_common(values: Iterable[T], preferred: object = None) -> T | None:
-    """The most frequent value. The preferred one wins a tie, or else the greatest, so that the result does not depend on order."""
+    """Return the most frequent value, or None if there are no values.
+
+    A tie goes to `preferred`, or else to the greatest value, so that the result does not depend on the order.
+    """
     counts = Counter(values)
     return max(counts, key=lambda value: (counts[value], value == preferred, str(type(value)), value), default=None)

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell a failure of our own probe from an outage of the server.
+"""Distinguish a failure of our own probe from an outage of the server.
 
-A running server that does not answer on its own host is probed again from a client in round 2. It then counts as:
+A running server that does not respond on its own host is probed again from a client in round 2. It then counts as:
 
 - serving, if it has served a client during this run. An open socket does not show that;
 - not serving, if its peers or clients have lost it too, or the client's probe has failed although it works on another server;
@@ -40,34 +40,53 @@ _URL_HOST = re.compile(r"//(?:[^/@]*@)?\[?([^/\]]*?)\]?(?::[0-9]+)?(?:/|$)")
 
 
 class _Service(Struct, frozen=True):
-    """A service with a probe. Its functions return evidence as a clause, or an empty string if there is none."""
+    """A service that we probe, and the ways to cross-check a failed probe.
+
+    Attributes:
+        state_field: The fact that records whether the server is serving.
+        probed_fields: Other facts that are meaningless after a failed probe.
+        port: Returns the server's client port.
+        indication: Returns indirect evidence that the server works as a clause, or "" if there is none.
+        proof: Returns direct evidence that it served a client in this run as a clause, or "" if there is none.
+        is_missed: Returns whether its peers or clients have lost contact with it too.
+    """
 
     name: Literal["zookeeper", "cassandra", "api"]
-    state_field: str  # the fact that says whether it serves
-    probed_fields: tuple[str, ...]  # other facts that a failed probe has made up
+    state_field: str
+    probed_fields: tuple[str, ...]
     port: Callable[[Host], int]
     indication: Callable[[Fleet, Host], str]
     proof: Callable[[Fleet, Host], str] = lambda _fleet, _host: ""
-    is_missed: Callable[[Fleet, Host], bool] = lambda _fleet, _host: False  # its peers or clients have lost it too
+    is_missed: Callable[[Fleet, Host], bool] = lambda _fleet, _host: False
 
     def facts(self, host: Host) -> dict[str, Any]:
+        """Return the host's facts about this service, or an empty dict if they are unknown."""
         return cast(dict[str, Any], host.facts[self.name] or {})
 
     def has_responded(self, host: Host) -> bool:
+        """Return whether the probe on the server's own host succeeded and found it serving."""
         return bool(self.facts(host).get(self.state_field)) and not self.failure(host)
 
     def failure(self, host: Host) -> str:
+        """Return why the probe on the server's own host failed, or "" if it did not fail."""
         return self.facts(host).get("probe_failure") or ""
 
 
 def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
-    """Return the hosts, with copies of those whose facts rest on a failed probe. The topology is only loaded if there are any."""
+    """Correct the facts of servers that look down only because our own probe failed.
+
+    Args:
+        topology: Loads the virtual topology. It is called only if a probe has failed.
+
+    Returns:
+        All hosts. A corrected host is a copy in which the service is marked as serving or unknown, with the reason.
+    """
     if not any(map(_has_failed_probe, hosts)):
         return hosts
     fleet = index_hosts(hosts, topology())
     corrected = {host.name: _correct_bgp(fleet, host) for host in hosts}
     for service in _SERVICES:
-        for host, serves, evidence in _assess(fleet, service):
+        for host, serves, evidence in _find_false_outages(fleet, service):
             reason = t("probe.failed", service=t(f"probe.{service.name}"), why=service.failure(host), evidence=evidence)
             changes = {**dict.fromkeys(service.probed_fields), service.state_field: serves}
             corrected[host.name] = _with_facts(corrected[host.name], service.name, changes, reason)
@@ -75,7 +94,13 @@ def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
 
 
 def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
-    """Return the targets, as service@address:port, by the agent that probes them in round 2."""
+    """Assign each server whose local probe failed to an agent, which probes it again in the second round.
+
+    The agents are used in rotation. They must have a ZooKeeper session and no failed server probe of their own.
+
+    Returns:
+        The targets as "service@address:port", by the agent's inventory name.
+    """
     failed = [(service, host) for service in _SERVICES for host in fleet.in_group(service.name) if service.failure(host)]
     servers = {host.name for _service, host in failed}
     clients = [host for host in fleet.agents if host.nsdb["sessions"] and host.name not in servers]
@@ -88,14 +113,21 @@ def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def keep_remote_probes(host: Host, earlier: Host) -> Host:
-    """Add the results of a host's earlier remote probes to its newer facts. A confirmation does not repeat them."""
+    """Return the host with the remote probe results from its earlier facts, unless it has newer results.
+
+    A confirmation round collects the host again but does not repeat these probes.
+    """
     if not earlier.nsdb["remote_probes"] or host.nsdb["remote_probes"]:
         return host
     return Host({**host.facts, "nsdb": {**host.nsdb, "remote_probes": earlier.nsdb["remote_probes"]}}, host.is_collected_again)
 
 
 def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
-    """Return address:port as the client is configured, or else the server's address on the network of NSDB."""
+    """Return the "address:port" at which `client` should probe the server on `host`, or "" if none is known.
+
+    Prefer the endpoint in the client's configuration. Otherwise use the server's address on the NSDB network, which is its source address
+    towards the client's ZooKeeper server.
+    """
     configured = [] if service.name == "api" else client.servers(service.name)
     for endpoint in configured:
         if fleet.whose(ip.host_of(endpoint)) == host.name:
@@ -107,11 +139,20 @@ def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
 
 
 def _has_failed_probe(host: Host) -> bool:
+    """Return whether a local probe of ZooKeeper, Cassandra or the API failed, or vtysh may have reached the wrong bgpd."""
     return any(service.failure(host) for service in _SERVICES) or bool(_daemons_without_router(host))
 
 
-def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
-    """Yield each server whose failed probe does not show an outage, with True if it serves or None if unknown, and the evidence."""
+def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
+    """Find the servers of a service that may be working although their local probe failed.
+
+    Proof that a server served a client outweighs everything else. Without proof, the outage is real if the connection was refused, if peers
+    or clients have lost the server too, or if a client's probe also failed while the probe works on another server. A server with no
+    evidence either way is unknown only if the probe also failed on a peer that seems to work.
+
+    Yields:
+        (host, True if it is serving or None if that is unknown, the evidence as a clause).
+    """
     servers = fleet.in_group(service.name)
     remote_results = _remote_results(fleet, service)
     probe_works = any(map(service.has_responded, servers)) or any(remote_results.values())
@@ -124,7 +165,7 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
         if proof:
             yield host, True, proof
         elif fails_for_client or is_refused or service.is_missed(fleet, host):
-            continue
+            continue  # a real outage
         elif indication := service.indication(fleet, host):
             yield host, None, indication
         else:
@@ -136,6 +177,7 @@ def _assess(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None
 
 
 def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
+    """Return whether each server responded to an agent's probe in the second round, by the server's inventory name."""
     results = {}
     for client in fleet.agents:
         for probe in client.nsdb["remote_probes"] or ():
@@ -146,6 +188,7 @@ def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
 
 
 def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str) -> Host:
+    """Return a copy of the host with changes to one subsystem's facts, marking that subsystem as partial for this reason."""
     facts: dict[str, Any] = dict(host.facts)
     facts[subsystem] = {**facts[subsystem], **changes}
     facts["about"] = {**host.about, subsystem: {**host.about[subsystem], "state": "partial", "reason": reason}}
@@ -156,31 +199,44 @@ def _with_facts(host: Host, subsystem: str, changes: dict[str, Any], reason: str
 
 
 def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
+    """Return a clause that proves the ZooKeeper server served a request in this run, or "" if there is no proof.
+
+    Either it responded at the second sample, or the topology snapshot was read from it.
+    """
     if host.zookeeper["later_mode"] in ("leader", "follower", "observer") or host.zookeeper["current_latency_ms"] is not None:
         return t("probe.later")
     origin = fleet.topology.origin
     if origin.reading is None or not fleet.topology.hosts.was_read:
         return ""
-    source = fleet.whose(ip.host_of(origin.reading.server or ""), says=origin.host)
+    source = fleet.whose(ip.host_of(origin.reading.server or ""), seen_from=origin.host)
     return t("probe.topology") if source == host.name else ""
 
 
 def _zookeeper_indication(fleet: Fleet, host: Host) -> str:
-    return _live_session(fleet, host) or _place_in_quorum(fleet, host)
+    """Return a clause with indirect evidence that the ZooKeeper server works, or "" if there is none."""
+    return _session_evidence(fleet, host) or _quorum_evidence(fleet, host)
 
 
-def _live_session(fleet: Fleet, host: Host) -> str:
-    """Find a live agent that is connected to no other server. That is no proof, because a session outlives the last reply."""
+def _session_evidence(fleet: Fleet, host: Host) -> str:
+    """Return a clause naming a live agent that is connected only to this ZooKeeper server, or "" if there is none.
+
+    This is not proof that the server works, because a session outlives the server's last reply.
+    """
     for agent in fleet.agents:
         registered = fleet.topology.hosts.get(agent.host_id or "")
-        used_servers = {fleet.whose(ip.host_of(session["server"]), says=agent.name) for session in agent.nsdb["sessions"] or ()}
+        used_servers = {fleet.whose(ip.host_of(session["server"]), seen_from=agent.name) for session in agent.nsdb["sessions"] or ()}
         if registered and registered.alive and used_servers == {host.name}:
             return t("probe.session", host=agent.name)
     return ""
 
 
-def _place_in_quorum(fleet: Fleet, host: Host) -> str:
-    """Accept a place in the quorum only if no client has run round 2. A server whose client threads have died keeps its place."""
+def _quorum_evidence(fleet: Fleet, host: Host) -> str:
+    """Return a clause if the other ZooKeeper servers suggest that this one is in the quorum, otherwise "".
+
+    Either the leader counts it as a synced follower, or the others follow a leader that did not respond to us. This is weak evidence,
+    because a server whose client threads have died stays in the quorum. It is therefore used only if no agent tested its ZooKeeper
+    connections in the second round.
+    """
     if is_observer(fleet, host) or any(agent.nsdb["zookeeper"] for agent in fleet.agents):
         return ""
     if _leader_counts_unresponsive_followers(fleet):
@@ -192,16 +248,21 @@ def _place_in_quorum(fleet: Fleet, host: Host) -> str:
 
 
 def _is_missed_by_leader(fleet: Fleet, host: Host) -> bool:
+    """Return whether this ZooKeeper server is a voter and the leader reports fewer synced followers than expected."""
     return not is_observer(fleet, host) and _leader_counts_unresponsive_followers(fleet) is False
 
 
 def _leader_counts_unresponsive_followers(fleet: Fleet) -> bool | None:
-    """Tell whether the leader has all voters in sync, except those that are known not to serve. Return None without its count."""
+    """Return whether the ZooKeeper leader's count of synced followers includes the servers whose probe failed.
+
+    It does if it covers all voters except those known to be down. The result is None if no leader reported a count.
+    """
     servers = [server for server in fleet.in_group("zookeeper") if not is_observer(fleet, server)]
     down = sum(server.zookeeper["serving"] is False and not server.zookeeper["probe_failure"] for server in servers)
     for server in servers:
         if server.zookeeper["followers_synced"] is not None:
-            return server.zookeeper["followers_synced"] >= count_voters(fleet, servers) - 1 - down
+            expected_followers = count_voters(fleet, servers) - 1 - down  # the leader is a voter too
+            return server.zookeeper["followers_synced"] >= expected_followers
     return None
 
 
@@ -209,14 +270,20 @@ def _leader_counts_unresponsive_followers(fleet: Fleet) -> bool | None:
 
 
 def _is_missed_by_clients(fleet: Fleet, host: Host) -> bool:
+    """Return whether agents tried to connect to this Cassandra node and every attempt timed out."""
     attempts = (attempt for agent in fleet.agents for attempt in agent.nsdb["cassandra"] or ())
     return {attempt["result"] for attempt in attempts if fleet.whose(attempt["address"]) == host.name} == {"timeout"}
 
 
 def _cassandra_indication(fleet: Fleet, host: Host) -> str:
+    """Return a clause with indirect evidence that the Cassandra node works, or "" if there is none.
+
+    Use nodetool's report on the native transport (CQL) if there is one. Otherwise all other nodes that list this node must see it as up.
+    """
     if host.cassandra["native_transport"] is not None:
         return t("probe.nodetool") if host.cassandra["native_transport"] else ""
-    members = (member for other in fleet.in_group("cassandra") if other is not host for member in other.cassandra["ring"] or ())
+    other_nodes = [node for node in fleet.in_group("cassandra") if node is not host]
+    members = (member for node in other_nodes for member in node.cassandra["ring"] or ())
     views = {member["up"] for member in members if fleet.named(member["address"]) == host.name}
     return t("probe.ring") if views == {True} else ""
 
@@ -225,14 +292,18 @@ def _cassandra_indication(fleet: Fleet, host: Host) -> str:
 
 
 def _api_proof(fleet: Fleet, host: Host) -> str:
-    """Accept the requests with a login, unless they may have gone through a load balancer to another server."""
+    """Return a clause if authenticated requests prove that this host's API server works, otherwise "".
+
+    The client URL must point to the host itself, because a load balancer could have sent the requests to another server.
+    """
     config = host.api["config"]
     url_host = _URL_HOST.search(config["client_api_url"] or "") if config else None
-    is_own_url = url_host is not None and fleet.whose(url_host[1], says=host.name) == host.name
+    is_own_url = url_host is not None and fleet.whose(url_host[1], seen_from=host.name) == host.name
     return _api_indication(fleet, host) if is_own_url else ""
 
 
 def _api_indication(_fleet: Fleet, host: Host) -> str:
+    """Return a clause if authenticated API requests from this host could read NSDB, otherwise ""."""
     return t("probe.login") if host.api["reads_database"] else ""
 
 
@@ -247,11 +318,16 @@ _SERVICES = (
 
 
 def _daemons_without_router(host: Host) -> list[Router]:
+    """Return the host's running BGP daemons for which vtysh showed no configured router."""
     bgp = host.facts["bgp"]
     return [daemon for daemon in bgp["routers"] if daemon["daemon_pids"] and daemon["has_router"] is False] if bgp else []
 
 
 def _correct_bgp(fleet: Fleet, host: Host) -> Host:
+    """Return the host with vtysh's results discarded for each bgpd that appears unconfigured but evidently works.
+
+    vtysh can reach the host's own, unconfigured daemon instead of the one that MidoNet runs.
+    """
     bgp = host.facts["bgp"]
     working = [daemon for daemon in _daemons_without_router(host) if _speaks_bgp(fleet, host, daemon)]
     if bgp is None or not working:
@@ -264,5 +340,8 @@ def _correct_bgp(fleet: Fleet, host: Host) -> Host:
 
 
 def _speaks_bgp(fleet: Fleet, host: Host, daemon: Router) -> bool:
-    """Tell whether NSDB shows the daemon at work. Its routes can outlast it, so it must also listen, which it only does with a router."""
+    """Return whether NSDB shows the BGP daemon working and the daemon listens on the BGP port.
+
+    NSDB alone is not enough, because learned routes can outlast the daemon. bgpd listens only once a router is configured.
+    """
     return bool(works_in_nsdb(fleet, daemon) and host.is_listening(_BGP_PORT, daemon["namespace"]))
