@@ -54,7 +54,7 @@ ANSIBLE_OPTIONS = {
 }
 
 
-def as_given(command_line: Mapping[str, Any], thresholds: Collection[str] = ()) -> tuple[str, str]:
+def format_run_options(command_line: Mapping[str, Any], thresholds: Collection[str] = ()) -> tuple[str, str]:
     """Rebuild the shell-quoted options with which a run was started.
 
     Records are untrusted, so only known options are used, and values that contain Jinja templates are dropped.
@@ -126,8 +126,8 @@ def with_login(text: str, command_line: Mapping[str, Any]) -> str:
     if _PLAYBOOK.search(text) is None:
         return text
     usable = {name: value for name, value in command_line.items() if "`" not in str(value)}
-    login, _all_options = as_given(usable)
-    _no_login, options = as_given({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
+    login, _all_options = format_run_options(usable)
+    _no_login, options = format_run_options({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
     return _PLAYBOOK.sub(lambda playbook: f"{playbook[1]} {login} {options}".rstrip(), text)
 
 
@@ -144,7 +144,7 @@ def trace_options(command_line: Mapping[str, Any]) -> str:
 
     Any --limit is dropped. Reading a record needs no connection options.
     """
-    login, options = as_given({**command_line, "subset": None})
+    login, options = format_run_options({**command_line, "subset": None})
     return options if command_line.get("midonet_record") else f"{login} {options}".rstrip()
 
 

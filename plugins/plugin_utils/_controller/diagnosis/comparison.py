@@ -250,12 +250,12 @@ class _Successors:
     def of(self, vanished: Finding) -> Finding | None:
         """Return the healthy later finding that replaced a problem whose subject has disappeared, or None."""
         for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
-            if vanished.check in self._merging_healthy or is_same_thing(vanished.subject, candidate.subject):
+            if vanished.check in self._merging_healthy or is_same_subject(vanished.subject, candidate.subject):
                 return candidate
         return None
 
 
-def is_same_thing(earlier: Subject, later: Subject) -> bool:
+def is_same_subject(earlier: Subject, later: Subject) -> bool:
     """Return whether two subjects on one host, from different runs, are the same object.
 
     They are compared by key (such as a port's UUID), or else by name. An earlier subject with neither was the host's only one, so it

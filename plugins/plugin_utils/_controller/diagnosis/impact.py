@@ -124,7 +124,7 @@ class Impact(Struct, frozen=True, dict=True):
                 return True
         return False
 
-    def what_is_left(self, hosts: Collection[str]) -> list[str]:
+    def describe_redundancy(self, hosts: Collection[str]) -> list[str]:
         """Describe the remaining redundancy of each service that one of these hosts no longer provides.
 
         Returns:
@@ -148,7 +148,7 @@ class Impact(Struct, frozen=True, dict=True):
         """For each cloud function, the hosts on which it fails host-wide, even if no VM there depends on it."""
         subjects = defaultdict(list)
         for failure in filter(self._breaks_anything, self.failures):
-            if self.named_by(failure) is None:  # about a whole host, not particular VMs
+            if self.vms_named_by(failure) is None:  # about a whole host, not particular VMs
                 for function in self.functions_of(failure):
                     subjects[function].append(failure.subject)
         return {function: blamed_hosts(subjects[function]) for function in FUNCTIONS}
@@ -169,7 +169,7 @@ class Impact(Struct, frozen=True, dict=True):
         breaks = self.details[finding.check].broken_functions if finding.status == "fail" else {}
         return [function for function, allowed in breaks.items() if _has_values(finding, allowed)]
 
-    def named_by(self, finding: Finding) -> list[Vm] | None:
+    def vms_named_by(self, finding: Finding) -> list[Vm] | None:
         """Return the VMs that a finding points to directly, rather than through their host.
 
         Returns:
@@ -206,7 +206,7 @@ class Impact(Struct, frozen=True, dict=True):
             scope = self.details[failure.check].impact
             if scope == "server":  # a server affects VMs only through agents, which have failures of their own
                 losses += [FunctionLoss(function, failure.subject.host) for function in self.functions_of(failure)]
-            elif (named_vms := self.named_by(failure)) is not None:
+            elif (named_vms := self.vms_named_by(failure)) is not None:
                 losses += self._losses_of_named_vms(failure, named_vms)
             elif _is_pair(failure.subject) and scope != "sender":
                 pairs.append(failure)
@@ -340,7 +340,7 @@ class Impact(Struct, frozen=True, dict=True):
             "vms": list(map(_vm_entry, vms[:_MAX_LISTED_VMS])),
             "more_ports": [vm.port for vm in vms[_MAX_LISTED_VMS:]],
             "only_capacity": not losses and self._only_costs_capacity(cause),
-            "left": self.what_is_left(blamed_hosts(root.subject for root in cause.findings)),
+            "left": self.describe_redundancy(blamed_hosts(root.subject for root in cause.findings)),
         }
 
     def _only_costs_capacity(self, cause: Cause) -> bool:
@@ -351,7 +351,7 @@ class Impact(Struct, frozen=True, dict=True):
         """
         hosts = blamed_hosts(root.subject for root in cause.findings)
         is_still_serving = any(host in group.serving for host in hosts for group in self.groups_of(host))
-        has_lost_member = bool(self.what_is_left(hosts))
+        has_lost_member = bool(self.describe_redundancy(hosts))
         if not hosts or (is_still_serving and not has_lost_member):
             return False
         return all(self.can_do_without(root) for root in cause.findings if root.subject.host in hosts)

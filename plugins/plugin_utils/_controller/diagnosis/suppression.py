@@ -159,7 +159,7 @@ class Suppression(Struct, frozen=True, dict=True):
         for host in self._hosts_accounting_for(finding):
             rule = self._host_waivers.get(host)
             # The VMs of a host outside the inventory are known only from the finding about it.
-            vms = self.impact.on_host(host) if host in self.hosts else self.impact.named_by(finding) or ()
+            vms = self.impact.on_host(host) if host in self.hosts else self.impact.vms_named_by(finding) or ()
             yield _SuppressionScope(rule, host, {vm.port for vm in vms} if rule else ())
         for rule in self._unexpired_waivers:
             if rule.covers(finding) and not rule.is_for_whole_hosts:
@@ -247,7 +247,7 @@ class Suppression(Struct, frozen=True, dict=True):
         edge_failures = [failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host]
         if self.impact.losses(zookeeper_failures + edge_failures):
             return True
-        host_failures = (failure for failure in failures if self.impact.named_by(failure) is None)
+        host_failures = (failure for failure in failures if self.impact.vms_named_by(failure) is None)
         return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(host_failures, at_fault))
 
     def _stops_service(self, finding: Finding) -> bool:
@@ -318,7 +318,7 @@ class Suppression(Struct, frozen=True, dict=True):
                 continue
             absent = hosts & self._absent_hosts
             hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.on_host(host))
-            parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.what_is_left(absent)]
+            parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.describe_redundancy(absent)]
             dispensable = absent - last_members
             text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - dispensable))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))

@@ -153,10 +153,10 @@ def unknown_functions(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
 def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
     """Return a coverage gap for each cloud function that midonet_require names and that was not seen working."""
     unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
-    return [{"text": t("gap.required", function=described(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
+    return [{"text": t("gap.required", function=describe_function(function)), "hosts": [], "fix": function["fix"]} for function in unmet]
 
 
-def described(function: FunctionStatus) -> str:
+def describe_function(function: FunctionStatus) -> str:
     """Format a cloud function's status, such as "DHCP: seen working (by test packets, on 3 of 3 hosts)"."""
     return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
 
@@ -185,7 +185,7 @@ def times(started: str | None, finished: str | None) -> Times:
     return {"started": started or None, "finished": finished or None, "seconds": seconds}
 
 
-def extent(diagnosis: Diagnosis) -> str:
+def summarise_functions(diagnosis: Diagnosis) -> str:
     """Summarise in one line the cloud functions by state, and what the run left out on purpose.
 
     If the run found faults or is incomplete, only the broken and unknown functions are listed.

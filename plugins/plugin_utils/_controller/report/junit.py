@@ -18,7 +18,7 @@ from ..diagnosis.check_descriptions import perhaps_from
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
-from ..diagnosis.verdict import described
+from ..diagnosis.verdict import describe_function
 from ..model import LAYERS, Finding, Subject, UnreportedCount
 from ..texts import t
 from ..texts.plain import plain
@@ -101,7 +101,7 @@ def _suites(
         else:
             case.add(*_outcome(finding, causes, doubts))
     for function in diagnosis["functions"]:
-        suites["functions"][function["name"], "fleet"].add(_function_outcome(function), described(function))
+        suites["functions"][function["name"], "fleet"].add(_function_outcome(function), describe_function(function))
     for error in diagnosis["tool_errors"]:
         suites["tool"]["internal_errors", "tool"].add("broke", error)
     return suites

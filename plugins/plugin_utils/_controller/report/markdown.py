@@ -14,7 +14,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, context_lines, impact_of
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, NumberedCause
-from ..diagnosis.verdict import described
+from ..diagnosis.verdict import describe_function
 from ..texts import count, t
 from ..texts.plain import hosts, moment, plain, with_commands
 from .evidence_quotes import Quote, key_lines
@@ -48,7 +48,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
         yield "\n" + t("markdown.more_causes", n=len(causes) - _CAUSES)
     if causes:
         yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
-    yield from _section(t("page.functions"), list(map(described, diagnosis["functions"])))
+    yield from _section(t("page.functions"), list(map(describe_function, diagnosis["functions"])))
     yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
         yield f"\n### {t('page.not_checked')}\n"

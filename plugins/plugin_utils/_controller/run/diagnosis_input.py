@@ -13,7 +13,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from .. import causes
-from ..diagnosis.commands import as_given
+from ..diagnosis.commands import format_run_options
 from ..diagnosis.impact import Impact
 from ..diagnosis.inputs import DiagnosisInput
 from ..diagnosis.suppression import Suppression
@@ -140,7 +140,7 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
     run = record.run
     suppression = _suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
-    login, options = as_given(command_line(record), collection_checks()[-1].thresholds)
+    login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
         run=run,
         hosts=hosts,

@@ -12,7 +12,7 @@ import msgspec
 
 from ....module_utils._host.facts import SUBSYSTEMS
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.comparison import is_same_thing
+from ..diagnosis.comparison import is_same_subject
 from ..diagnosis.entries import absent_hosts, cause_titles, entry_key, finding_key, subject_of, unresponsive_hosts
 from ..diagnosis.intermittent import is_intermittent, minutes_to_watch, seconds_to_watch
 from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry, FixOutcome
@@ -192,7 +192,7 @@ class PreviousCauses:
 
 def _renamed(subject: Subject, on_host: Sequence[Finding]) -> list[Finding]:
     """Return the findings about a subject that its fix has changed, as when a port is bound to another interface."""
-    same = [finding for finding in on_host if is_same_thing(subject, finding.subject)]
+    same = [finding for finding in on_host if is_same_subject(subject, finding.subject)]
     if same or subject.kind not in _IDENTIFIED_BY_NAME:
         return same
     return [finding for finding in on_host if finding.subject.name == subject.name]

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.evaluate import evaluate
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.commands import as_given, prove
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.commands import format_run_options, prove
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import hosts_at_fault
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
@@ -210,8 +210,8 @@ def test_commands_are_as_the_run_was_started_and_nothing_else() -> None:
         "ansible_ssh_executable": "/tmp/evil", "midonet_x -e y": "z",
     }  # fmt: skip
     options = """--limit 'rack1:!a' -e '{midonet_layers: [bgp]}' -e midonet_compute_group=nova"""
-    assert as_given(given) == ("-i 'prod; reboot' --become", options)
-    assert as_given({"remote_user": "{{ 6 * 7 }}", "midonet_layers": ["{% x %}"]}) == ("-i INVENTORY", "")
+    assert format_run_options(given) == ("-i 'prod; reboot' --become", options)
+    assert format_run_options({"remote_user": "{{ 6 * 7 }}", "midonet_layers": ["{% x %}"]}) == ("-i INVENTORY", "")
 
 
 def test_a_ping_is_not_a_tested_tunnel():

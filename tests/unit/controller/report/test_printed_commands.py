@@ -112,11 +112,11 @@ def test_an_icmp_rule_has_a_type_under_any_of_its_names():
 
 @pytest.mark.parametrize("value", [True, "my waivers.yml", ["bgp", "agent"]])
 def test_a_repeated_option_nests_no_quotes(value):
-    _login, options = commands.as_given({"midonet_x": value})
+    _login, options = commands.format_run_options({"midonet_x": value})
     assert not nests_quotes(options)
     assert yaml.safe_load(shlex.split(options)[1]) == {"midonet_x": value}
 
 
 def test_a_pipeline_does_not_hide_the_proof_for_the_other_generation():
-    command = commands._for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
+    command = commands._command_for_generation(Proof(run="false | tail", run_legacy="echo shown"), None)
     assert subprocess.check_output(["sh", "-c", command], text=True) == "shown\n"

@@ -9,7 +9,7 @@ from typing import Any
 
 from ...diagnosis.impact import hosts_at_fault
 from ...diagnosis.types import Diagnosis
-from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, extent, unmet_requirements
+from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, summarise_functions, unmet_requirements
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
@@ -108,7 +108,7 @@ def _last_line(diagnosis: Diagnosis) -> str:
 def summary(diagnosis: Diagnosis) -> str:
     """The verdict of a run in one line."""
     verdict = diagnosis["verdict"]
-    scope = f" ({extent(diagnosis)})" if extent(diagnosis) else ""
+    scope = f" ({summarise_functions(diagnosis)})" if summarise_functions(diagnosis) else ""
     if verdict["outcome"] == "faults":
         return t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"])) + scope
     if verdict["outcome"] == "incomplete":
