@@ -138,10 +138,8 @@ class WitnessSimulator:
         passed = [trip for trip in _simulate(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
         failed = [trip for trip in _simulate(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
         if passed and sender.passing is None and not self.failing.topology.uplinks:
-            # Without an uplink, a packet from outside has nowhere to start. Look at the uplink that it used in the other snapshot.
-            uplink_id = str(passed[0].outcomes[0].steps[0].port)
-            edit = next(presence_edits(self.versions, uplink_id), None)
-            return LocatedEdit(edit) if edit else None
+            # Without an uplink, a packet from outside has nowhere to start, so there is no failing path to compare.
+            return self._uplink_edit(passed[0])
         if not passed or not failed:
             return None
         # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
@@ -150,6 +148,12 @@ class WitnessSimulator:
         failed_on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
         return located or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+
+    def _uplink_edit(self, trip: RoundTrip) -> LocatedEdit | None:
+        """Return an edit if the uplink by which a request entered the cloud exists or is active in only one snapshot, otherwise None."""
+        uplink_id = str(trip.outcomes[0].steps[0].port)
+        edit = next(presence_edits(self.versions, uplink_id), None)
+        return LocatedEdit(edit) if edit else None
 
     def _receiver_edit(self, witness: Witness) -> LocatedEdit | None:
         """Return an edit if the receiving port exists, is linked or is active in only one snapshot, otherwise None.
