@@ -115,10 +115,7 @@ class HistoryWindow:
         """
         candidates = self._candidates_for(edit)
         if question and len(candidates) != 1:
-            if candidates:
-                decisive = self._last_decisive_transaction(candidates, question)
-            else:
-                decisive = self._bisect_transactions(question)
+            decisive = self._last_decisive_transaction(candidates, question) if candidates else self._bisect_transactions(question)
             candidates = decisive or candidates
         events = list(map(self._describer.event, candidates[-_MAX_NAMED:]))
         if len(events) <= 1:
