@@ -22,7 +22,7 @@ _PROTOCOLS = range(1, 256)
 _ICMP_VALUES = range(256)
 
 
-class Addresses(Struct, frozen=True):
+class Addresses(Struct, frozen=True, order=True):
     """The addresses in `prefixes` that are not in `excepted`. A prefix is in CIDR notation, or one address, or "all"."""
 
     prefixes: tuple[str, ...]
