@@ -76,7 +76,11 @@ def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropEx
 
 def _simulate_vm_prerequisites(part: Topology, endpoints: Iterable[ResolvedEndpoint], service: Service, explainer: DropExplainer) -> list[Answer]:
     """Simulate DHCP, metadata, egress and ingress for each endpoint that is a VM, and return all the results."""
-    return [answer for endpoint in endpoints if endpoint["kind"] == "vm" for answer in simulate_prerequisites(part, endpoint, service, explainer).answers]
+    answers: list[Answer] = []
+    for endpoint in endpoints:
+        if endpoint["kind"] == "vm":
+            answers += simulate_prerequisites(part, endpoint, service, explainer).answers
+    return answers
 
 
 def _may_be_secondary_address(part: Topology, name: str) -> bool:

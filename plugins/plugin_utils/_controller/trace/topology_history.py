@@ -62,7 +62,8 @@ def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint]
 
 def _describe_new_ports(window: HistoryWindow, endpoints: Iterable[ResolvedEndpoint]) -> list[str]:
     """Return a clause for each VM port among the endpoints that did not exist in the earlier topology."""
-    new_ports = (endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm" and endpoint["port"] and endpoint["port"] not in window.then.ports)
+    vm_ports = (endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")
+    new_ports = (port for port in vm_ports if port and port not in window.then.ports)
     return [t("past.absent", port=names.port(window.now, port)) for port in new_ports]
 
 
