@@ -365,9 +365,9 @@ FILTERS = {
 
 
 def arguments():
-    """The options of the module."""
+    """Return the module's argument spec."""
     spec = {name: {"type": kind} for name, kind in FILTERS.items()}
-    spec["tunnel_key"]["no_log"] = False  # no secret
+    spec["tunnel_key"]["no_log"] = False  # not a secret, despite "key" in its name
     spec.update(
         datapath={"type": "str", "default": "midonet"},
         no_sort={"type": "bool", "default": False},
@@ -378,13 +378,23 @@ def arguments():
         wildcards={"type": "bool", "default": True},
         top={"type": "int", "default": 10},
         entries={"type": "int", "default": 500},
-        query={"type": "str"},  # the action plugin's
+        query={"type": "str"},  # evaluated by the action plugin
     )
     return spec
 
 
 def command_for(params, find_program):
-    """The command that dumps the flows. Raises SourceError if none works, or if there are too many flows."""
+    """Return the argv of the mm-dpctl command that dumps the datapath's flows.
+
+    The syntax differs between versions, so the show command of each is tried until one prints the flow count.
+
+    Args:
+        params: The module's arguments.
+        find_program: Returns the path of an executable, or None.
+
+    Raises:
+        SourceError: mm-dpctl or the kernel module is missing, no syntax works, or there are too many flows.
+    """
     program = find_program(source.TOOL)
     if not program:
         raise source.SourceError("%s is not on this host" % source.TOOL)
@@ -392,26 +402,37 @@ def command_for(params, find_program):
         # mm-dpctl would load the module, and connection tracking with it.
         raise source.SourceError("the openvswitch kernel module is not loaded, so there are no flows")
     failures = []
-    for show, dump in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
-        show[0] = dump[0] = program
-        code, stdout, error = source.show(show, params["timeout"])
-        flows = source.number_of_flows(stdout)
-        if code == 0 and flows is not None:
-            if flows > params["limit_flows"] and not params["force"]:
+    for show_argv, dump_argv in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
+        show_argv[0] = dump_argv[0] = program
+        code, stdout, error = source.show(show_argv, params["timeout"])
+        flow_count = source.number_of_flows(stdout)
+        if code == 0 and flow_count is not None:
+            if flow_count > params["limit_flows"] and not params["force"]:
                 raise source.SourceError(
                     "datapath %s has %d flows, more than limit_flows=%d; force=true dumps them all the same"
-                    % (params["datapath"], flows, params["limit_flows"])
+                    % (params["datapath"], flow_count, params["limit_flows"])
                 )
-            return dump
-        failures.append("%s: %s" % (" ".join(show), error))
+            return dump_argv
+        failures.append("%s: %s" % (" ".join(show_argv), error))
     raise source.SourceError("; ".join(failures))
 
 
-def from_command(params, find_program, matching):
-    """Run the tool and reduce what it dumps."""
+def from_command(params, find_program, flow_filter):
+    """Dump the flows with mm-dpctl, and return their summary (`dump` in RETURN).
+
+    If the tool times out, or fails after printing some flows, the summary is marked as incomplete.
+
+    Args:
+        params: The module's arguments.
+        find_program: Returns the path of an executable, or None.
+        flow_filter: A FlowFilter, or None to count all flows.
+
+    Raises:
+        SourceError: The dump could not be started, or failed before the first flow.
+    """
     command = source.Command(command_for(params, find_program), params["timeout"])
     try:
-        result = summary.reduce(command, top=params["top"], match=matching, keep=params["entries"])
+        result = summary.reduce(command, top=params["top"], match=flow_filter, keep=params["entries"])
     finally:
         code = command.close()
     result["source"] = " ".join(command.argv)
@@ -427,11 +448,18 @@ def from_command(params, find_program, matching):
     return result
 
 
-def from_file(params, matching):
-    """Reduce a saved dump."""
+def from_file(params, flow_filter):
+    """Read the saved dump at params["path"], and return its summary (`dump` in RETURN).
+
+    Args:
+        flow_filter: A FlowFilter, or None to count all flows.
+
+    Raises:
+        SourceError: The file cannot be opened.
+    """
     stream = source.File(params["path"])
     try:
-        result = summary.reduce(stream, top=params["top"], match=matching, keep=params["entries"])
+        result = summary.reduce(stream, top=params["top"], match=flow_filter, keep=params["entries"])
     finally:
         stream.close()
     result["source"] = params["path"]
@@ -441,6 +469,7 @@ def from_file(params, matching):
 
 
 def _mark_incomplete(result, reason):
+    """Mark a dump's summary as incomplete, and put the reason before any existing note."""
     notes = [note for note in (reason, result["note"]) if note]
     result.update(complete=False, note="; ".join(notes))
 
@@ -453,8 +482,8 @@ def main():
         if params[name] < minimum:
             module.fail_json(msg="%s is too small: %d" % (name, params[name]))
     try:
-        matching = FlowFilter(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
-        result = from_file(params, matching) if params["path"] else from_command(params, module.get_bin_path, matching)
+        flow_filter = FlowFilter(params["wildcards"], **{name: params[name] for name in FILTERS}) or None
+        result = from_file(params, flow_filter) if params["path"] else from_command(params, module.get_bin_path, flow_filter)
     except (source.SourceError, ValueError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(changed=False, dump=result)

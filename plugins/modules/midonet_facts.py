@@ -1169,7 +1169,10 @@ from ..module_utils._host.collector import on_host
 
 
 def main() -> None:
-    """Used by gather_facts, on a host with Python; a task runs the action plugin of the same name instead."""
+    """Collect the facts on the host itself.
+
+    Only gather_facts runs this code, on a host with Python. An ordinary task runs the action plugin of the same name instead.
+    """
     module = AnsibleModule(argument_spec=subsets.ARGUMENTS, supports_check_mode=True)
     try:
         facts = on_host.facts(module.params["gather_subset"], module.params["gather_timeout"])

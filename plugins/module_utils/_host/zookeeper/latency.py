@@ -11,12 +11,12 @@ from ..parsing.lines import Scan, nonblank
 from ..parsing.parsed import Parsed
 from .four_letter_words import Connection, Status
 
-# Four-letter words are counted as received, but are not part of the average.
+# Four-letter words count as received but are not part of the average, so a few new requests prove nothing.
 _MIN_NEW_REQUESTS = 30
 
 
 def parse_timed_request(text: str) -> Parsed[int | None]:
-    """Parse the duration of our own request, such as "12 ms"."""
+    """Parse the duration of the collector's test request, such as "12 ms", into milliseconds; None if it is missing."""
     scan = Scan(text)
     milliseconds = None
     for line, stripped in nonblank(text):
@@ -28,24 +28,44 @@ def parse_timed_request(text: str) -> Parsed[int | None]:
 
 
 def estimate(timed_ms: int | None, connections: list[Connection], first: Status | None, second: Status | None) -> int | None:
-    """Return the time of our own request, or else of the clients' latest ones, unless two samples of srvr show a longer one."""
-    latest = [connection["latency_last_ms"] for connection in connections if connection["latency_last_ms"] is not None]
-    measured = median_low(latest) if timed_ms is None and latest else timed_ms
-    between = _between_samples(first, second, must_rise=timed_ms is not None) if first and second else None
-    return max((value for value in (measured, between) if value is not None), default=None)
+    """Estimate a ZooKeeper server's current latency in milliseconds, or return None if there is no data.
 
+    The estimate is the duration of the collector's test request or, failing that, the median latency of the clients' latest requests. If
+    two samples of `srvr` prove a higher mean latency, that is returned instead.
 
-def _between_samples(first: Status, second: Status, must_rise: bool) -> int | None:
-    """Return a lower bound on the mean latency between two samples; None if they prove no delay.
-
-    must_rise  ignore an average that has not risen, as on an idle server that only monitoring talks to
+    Args:
+        timed_ms: The duration of the test request; None if it was not measured.
+        connections: The server's client connections.
+        first: The earlier sample of `srvr`, if any.
+        second: The later sample, if any.
     """
-    old_mean, new_mean = (status["latency_ms"]["avg"] if status["latency_ms"] else None for status in (first, second))
+    latest_ms = [connection["latency_last_ms"] for connection in connections if connection["latency_last_ms"] is not None]
+    measured_ms = timed_ms
+    if timed_ms is None and latest_ms:
+        measured_ms = median_low(latest_ms)
+    lower_bound_ms = _min_latency_between(first, second, must_rise=timed_ms is not None) if first and second else None
+    return max((value for value in (measured_ms, lower_bound_ms) if value is not None), default=None)
+
+
+def _min_latency_between(first: Status, second: Status, must_rise: bool) -> int | None:
+    """Return a lower bound on the mean latency between two samples of `srvr`, in ms; None if they prove no delay.
+
+    Each sample has the request count and the average latency since the server started. Their product is the total time spent on requests,
+    and its increase is due to the new requests.
+
+    Args:
+        must_rise: Return None unless the average has risen. It stays the same on an idle server that only monitoring talks to.
+    """
+    old_mean = first["latency_ms"]["avg"] if first["latency_ms"] else None
+    new_mean = second["latency_ms"]["avg"] if second["latency_ms"] else None
     old_count, new_count = first["received"], second["received"]
     if old_mean is None or new_mean is None or old_count is None or new_count is None:
         return None
-    if new_count - old_count < _MIN_NEW_REQUESTS or (must_rise and new_mean <= old_mean):
+    new_requests = new_count - old_count
+    if new_requests < _MIN_NEW_REQUESTS:
+        return None
+    if must_rise and new_mean <= old_mean:
         return None
     # ZooKeeper 3.4 truncates the average, so each earlier request may have taken up to 1 ms more.
     added_ms = new_mean * new_count - (old_mean + 1) * old_count
-    return int(added_ms / (new_count - old_count)) if added_ms > 0 else None
+    return int(added_ms / new_requests) if added_ms > 0 else None

@@ -10,12 +10,21 @@ from typing import Literal
 Purge = Literal["unset", "on", "off", "overflows", "overflows_after_upgrade"]
 
 _UNITS_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
-# This release added the units, and keeps the milliseconds in a signed integer of 32 bits.
+# This release added the units, and stores the interval as milliseconds in a signed 32-bit integer.
 _OVERFLOWS_SINCE = (3, 10)
 
 
 def effect_of(interval: str | None, version: str | None) -> Purge | None:
-    """Return the effect of an interval, or None if it is malformed. A server of unknown version counts as a new one."""
+    """Return the effect that a value of autopurge.purgeInterval has on a ZooKeeper server.
+
+    Args:
+        interval: The setting, such as "12" (hours) or "30m"; None if it is not set.
+        version: The server's version. An unknown version is treated as 3.10 or newer.
+
+    Returns:
+        "unset", "on" or "off"; "overflows" if the server's 32-bit integer wraps to zero or less; "overflows_after_upgrade" if that will
+        happen once the server runs 3.10; or None if the value is malformed.
+    """
     if interval is None:
         return "unset"
     match = re.fullmatch(r"([+-]?[0-9]{1,10})(ms|[smhd])?", interval.lower())
@@ -24,7 +33,8 @@ def effect_of(interval: str | None, version: str | None) -> Purge | None:
     interval_ms = int(match[1]) * _UNITS_MS[match[2] or "h"]
     if interval_ms <= 0:
         return "off"
-    if 0 < interval_ms % 2**32 < 2**31:
+    is_positive_as_int32 = 0 < interval_ms % 2**32 < 2**31
+    if is_positive_as_int32:
         return "on"
     release = tuple(int(number) for number in re.findall(r"[0-9]{1,9}", version or ""))
     return "overflows_after_upgrade" if release and release < _OVERFLOWS_SINCE else "overflows"

@@ -14,6 +14,8 @@ from ..parsing.parsed import Parsed
 
 
 class Server(TypedDict):
+    """A member of the ensemble, from a server.N line of zoo.cfg."""
+
     id: Annotated[int, "The server's number."]
     host: Annotated[str, "Its address or name."]
     peer_port: Annotated[int | None, "TCP port on which followers reach the leader."]
@@ -35,23 +37,29 @@ class Config(TypedDict):
 
 
 _SERVER = re.compile(r"server\.([0-9]{1,9})")
-_KNOWN = frozenset(
+_KNOWN_SETTINGS = frozenset(
     "clientPort secureClientPort dataDir dataLogDir tickTime initLimit syncLimit maxClientCnxns minSessionTimeout maxSessionTimeout"
     " serverId dataDirSize dataLogSize dynamicConfigFile autopurge.purgeInterval autopurge.snapRetainCount 4lw.commands.whitelist"
     " electionAlg".split()
 )
-# Each is also a Java property, with "zookeeper." before it.
+# Settings that make clients authenticate. Each can also be set as a Java system property, with the prefix "zookeeper.".
 AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
-_PLAIN, _TLS = 1, 2  # the positions of the client ports in a server line
+_PLAIN, _TLS = 1, 2  # indexes of the client ports among the semicolon-separated fields of a server.N line
 _SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
 
 
 def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
-    """Parse the zoo.cfg of the server with this ID. Unset values are None, because the defaults depend on the version."""
+    """Parse a zoo.cfg file.
+
+    Settings that the file omits are None, because ZooKeeper's defaults depend on its version.
+
+    Args:
+        my_id: The ID in this server's myid file, if known. It selects the server.N line that may hold the client ports.
+    """
     scan = Scan(text)
     settings = read_settings(scan)
     config = Config(
-        servers=_servers(settings),
+        servers=_parse_servers(settings),
         my_id=my_id,
         client_port=maybe_integer(settings.get("clientPort", "")) or _client_port(settings, _PLAIN, my_id),
         secure_client_port=maybe_integer(settings.get("secureClientPort", "")) or _client_port(settings, _TLS, my_id),
@@ -64,7 +72,7 @@ def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
 
 
 def parse_my_id(text: str) -> Parsed[int | None]:
-    """The file myid: this server's own number."""
+    """Parse the myid file, which holds the server's ID in the ensemble; the value is None unless it is an integer."""
     number = maybe_integer(strip_ansi(text).strip())
     if number is None:
         return outcome(text, None, False, [unparsed_line(line) for line, _stripped in nonblank(text)])
@@ -72,7 +80,13 @@ def parse_my_id(text: str) -> Parsed[int | None]:
 
 
 def read_settings(scan: Scan) -> dict[str, str]:
-    """Settings by name. Continuation lines (a backslash at the end) are joined, comments left out."""
+    """Parse ZooKeeper's settings from text in the Java properties format.
+
+    Lines that end in a backslash are joined with the next, and comments are skipped. Invalid lines are recorded in `scan`.
+
+    Returns:
+        The values by setting name; empty if the text does not look like a ZooKeeper configuration.
+    """
     settings: dict[str, str] = {}
     continued: list[str] = []
     for line in lines(scan.text):
@@ -88,30 +102,30 @@ def read_settings(scan: Scan) -> dict[str, str]:
         continued = []
     scan.truncated = bool(continued)
     # Any two words look like a setting, so at least one must be recognisably ZooKeeper's.
-    if not any(name in _KNOWN or _SERVER.fullmatch(name) for name in settings):
+    if not any(name in _KNOWN_SETTINGS or _SERVER.fullmatch(name) for name in settings):
         scan.reject_all()
         return {}
     return settings
 
 
 def _add_setting(settings: dict[str, str], line: str) -> bool:
-    """Store the setting on a line. Returns False if the line is not a setting, or names a server with an invalid address."""
+    """Add a "name=value" line to `settings`, and return False if the line or its server address is malformed."""
     setting = _SETTING.fullmatch(line)
     if setting is None:
         return False
     name, value = setting.groups()
-    if _SERVER.fullmatch(name) and _server(0, value) is None:
+    if _SERVER.fullmatch(name) and _parse_server(0, value) is None:
         return False
     settings[name] = value
     return True
 
 
-def _servers(settings: dict[str, str]) -> list[Server] | None:
-    """The servers in order of their IDs; None if they are in a dynamic configuration file."""
+def _parse_servers(settings: dict[str, str]) -> list[Server] | None:
+    """Return the ensemble's servers sorted by ID, or None if they are listed in a dynamic configuration file instead."""
     servers = []
     for name, value in settings.items():
         server_name = _SERVER.fullmatch(name)
-        server = _server(int(server_name.group(1)), value) if server_name else None
+        server = _parse_server(int(server_name.group(1)), value) if server_name else None
         if server is not None:
             servers.append(server)
     if not servers and "dynamicConfigFile" in settings:
@@ -119,8 +133,12 @@ def _servers(settings: dict[str, str]) -> list[Server] | None:
     return sorted(servers, key=lambda server: server["id"])
 
 
-def _server(number: int, value: str) -> Server | None:
-    """``zk1:2888:3888[:observer][;[address:]2181]``, also with an IPv6 address in brackets; only the first of several addresses (3.6)."""
+def _parse_server(number: int, value: str) -> Server | None:
+    """Parse the value of the setting `server.<number>`, or return None if it is malformed.
+
+    The format is ``zk1:2888:3888[:observer][;[address:]2181]``, and the host may be an IPv6 address in brackets. Since 3.6, a server can
+    have several addresses separated by "|"; only the first is used here.
+    """
     value = value.split(";", 1)[0].split("|", 1)[0].strip()
     match = re.fullmatch(r"(\[[0-9a-fA-F:.%]+\]|[^\s:\[\]]+)(?::([0-9]{1,5}))?(?::([0-9]{1,5}))?(?::(participant|observer))?", value)
     if match is None:
@@ -136,9 +154,13 @@ def _server(number: int, value: str) -> Server | None:
 
 
 def _client_port(settings: dict[str, str], position: int, my_id: int | None) -> int | None:
-    """Return a client port from the server's own line, or else the one that all lines agree on.
+    """Return the plain or TLS client port from the server.N lines, or None if it is missing or ambiguous.
 
-    A line can end with ``;[address:]plain``, and since 3.10 with ``;[[address:]plain];[address:]tls``.
+    A line can end with ``;[address:]plain``, and since 3.10 with ``;[[address:]plain];[address:]tls``. The line of server `my_id` is used
+    if it exists. Otherwise all lines that have the port must agree.
+
+    Args:
+        position: _PLAIN or _TLS.
     """
     own_line = settings.get(f"server.{my_id}")
     server_lines = [own_line] if own_line else [value for name, value in settings.items() if _SERVER.fullmatch(name)]

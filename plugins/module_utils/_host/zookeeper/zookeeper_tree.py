@@ -1,12 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Children of nodes, as a ZooKeeper server answers by its own protocol, in hexadecimal. PRIVATE: may change without notice.
+"""Parse a hex dump of a ZooKeeper server's replies to getChildren requests.
+
+The first line lists the requested paths, and the rest is ZooKeeper's binary protocol:
 
     asked / /midonet
      00 00 00 24 00 00 00 00 00 00 0f a0 …      the session: protocol version, time-out, session id, password
      00 00 00 28 00 00 00 01 …                  a reply: number of the request, transaction number, error, children
 
-Each message has its length before it (zookeeper.jute of ZooKeeper: ConnectResponse, ReplyHeader, GetChildrenResponse).
+Each message is prefixed with its length (see ZooKeeper's zookeeper.jute: ConnectResponse, ReplyHeader, GetChildrenResponse).
 """
 
 from __future__ import annotations
@@ -20,6 +22,8 @@ from ..parsing.parsed import Parsed
 
 
 class Node(TypedDict):
+    """A ZooKeeper node and the names of its children."""
+
     path: Annotated[str, "The node's path."]
     exists: Annotated[bool | None, "The node exists; null if the server refused the request."]
     children: Annotated[list[str] | None, "Names of its children; null when there is no such node."]
@@ -38,20 +42,20 @@ _HEADER_BYTES = 16
 
 
 def parse(text: str) -> Parsed[list[Node]]:
-    """The requested nodes that got a reply. There are none if the session was refused."""
+    """Parse the hex dump into a Node for each requested path that got a reply; empty if the server refused the session."""
     scan = Scan(text)
     paths, stream = _read_dump(scan)
     messages, rest = _split_messages(stream)
-    # The first message grants the session.
+    # The first message grants the session. Each later one starts with the number of its request, counted from 1.
     replies = {_int_at(reply, 0): reply for reply in messages[1:]}
-    nodes = [_node(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
+    nodes = [_decode_reply(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
     if paths and not messages and not scan.unparsed:
         scan.note_error("the server granted no session")
     return scan.result(nodes, understood=bool(nodes), incomplete=bool(rest) or len(nodes) < len(paths))
 
 
 def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
-    """The paths that were asked for, and the bytes that the server sent."""
+    """Return the requested paths from the dump's first line, and the server's bytes from the hex lines after it."""
     paths: list[str] = []
     hex_bytes: list[str] = []
     for line, stripped in nonblank(scan.text):
@@ -67,7 +71,7 @@ def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
 
 
 def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
-    """Split bytes into complete messages, each preceded by its length, and the rest."""
+    """Split a stream of length-prefixed messages, and return the complete messages and the leftover bytes."""
     messages: list[bytes] = []
     offset = 0
     while offset + _INT_BYTES <= len(stream):
@@ -80,17 +84,18 @@ def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
     return messages, stream[offset:]
 
 
-def _node(path: str, reply: bytes) -> Node:
+def _decode_reply(path: str, reply: bytes) -> Node:
+    """Decode the getChildren reply for a path. After any error but "no node", it is unknown whether the node exists."""
     error = _int_at(reply, _ERROR_OFFSET) if len(reply) >= _HEADER_BYTES else None
     if error == _OK:
-        return Node(path=path, exists=True, children=_children(reply[_HEADER_BYTES:]), error=None)
+        return Node(path=path, exists=True, children=_decode_children(reply[_HEADER_BYTES:]), error=None)
     if error == _NO_NODE:
         return Node(path=path, exists=False, children=None, error=None)
     return Node(path=path, exists=None, children=None, error=error)
 
 
-def _children(vector: bytes) -> list[str] | None:
-    """The sorted names in a vector of strings; None if it is truncated."""
+def _decode_children(vector: bytes) -> list[str] | None:
+    """Decode a serialised vector of strings (a count, then the strings) into sorted names; None if it is truncated."""
     if len(vector) < _INT_BYTES:
         return None
     count = max(_int_at(vector, 0), 0)
