@@ -16,15 +16,16 @@ AccessProblem = Literal[
     "ssh_client", "host_key", "login", "sudo_rs", "become", "become_timeout", "slow", "unresponsive", "no_shell", "silent"
 ]
 
-# The host is up, and another attempt could lock the account.
+# With these problems the host is up but access is denied. They are not retried, as that could lock the account.
 REFUSALS = ("host_key", "login", "sudo_rs", "become")
 
+# Phrases that the actions put into a reason, and that access_problem() recognises.
 SUDO_RS_PROMPT = "Ansible does not recognise the password prompt of sudo-rs"
 BECOME_TIMEOUT = "timed out before starting or asking for a password"
 TOO_SLOW = "too slow for midonet_host_deadline"
 NO_OUTPUT = "no response within"
 
-# The first match wins. The words are those of OpenSSH, paramiko, sudo-rs, Ansible and actions/transport.py.
+# The first match wins. The messages come from OpenSSH, paramiko, sudo-rs, Ansible and actions/transport.py.
 _PATTERNS: dict[AccessProblem, str] = {
     "ssh_client": "Unable to negotiate|install the sshpass|Unable to execute ssh|Bad configuration option",
     "host_key": r"(?i)host key|authenticity of host",
@@ -35,11 +36,21 @@ _PATTERNS: dict[AccessProblem, str] = {
     "unresponsive": f"^{NO_OUTPUT}|^no answer within|during banner exchange",  # older records say "answer"
     "no_shell": "did not run the collector",
 }
+# The reason for a failed privilege escalation starts with the method, as in "sudo: the password is wrong".
 _BECOME_METHOD = re.compile(r"[\w.]+: ")
 
 
 def access_problem(state: str | None, reason: str) -> AccessProblem | None:
-    """Return the problem of a host with this collection state and reason, or None if at most single commands have failed."""
+    """Classify why output could not be collected from a host.
+
+    Args:
+        state: The host's collection state: "complete", "partial", "not_reached" or "failed".
+        reason: The error message that was recorded with the state.
+
+    Returns:
+        The kind of problem, which is "silent" if the message is not recognised. None if the host responded in time, even if individual
+        commands failed.
+    """
     if state not in ("not_reached", "failed"):
         return "slow" if TOO_SLOW in reason else None
     for problem, pattern in _PATTERNS.items():
@@ -49,6 +60,9 @@ def access_problem(state: str | None, reason: str) -> AccessProblem | None:
 
 
 def access_fix(state: str | None, reason: str) -> str:
-    """Return the advice for the host's problem as a clause, or an empty string if it has none."""
+    """Return advice on regaining access to a host with this collection state and reason; empty if access works.
+
+    The advice is a clause, for use inside a sentence.
+    """
     problem = access_problem(state, reason)
     return t(f"gap.{problem}_fix") if problem else ""

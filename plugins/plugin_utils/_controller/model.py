@@ -28,33 +28,34 @@ UNREPORTED: tuple[Status, ...] = ("pass", "skipped")
 # Statuses of a check that was carried out.
 EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
-# Among the values of a failure that is one only because it is true of all subjects: what the cloud therefore lacks.
+# Key in Finding.values of a warning that became a failure because it applies to all subjects. It says what the cloud lacks as a result.
 CONSEQUENCE = "true_of_all"
 
-# Among the values of a finding from a log: the other host that the message names (fleet/log_messages.py).
+# Key in Finding.values for the other host that a log message mentions (fleet/log_messages.py).
 OTHER_HOST = "other_host"
 
-# Among the values of a service's failure: the last error in its log, and the stage at which it fails (fleet/service_blockers.py).
+# Keys in Finding.values for the last error in a failed service's log, and the stage at which it fails (fleet/service_blockers.py).
 LAST_ERROR = "log"
 BLOCKER = "obstacle"
 
-# Among the values of a finding: what its server is doing, such as "migrating" (fleet/agent/transitional_states.py).
+# Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
 
-# Among the values of an unconfirmed finding (run/confirmation): "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
+# Key in Finding.values that marks an unconfirmed finding (run/confirmation).
+# Its value is "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
 CONFIRMATION = "second_look"
-# Among the values of a finding about traffic: the hosts and addresses whose flows a confirmation samples if the evidence is too thin.
+# Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.
 SAMPLE_HOSTS = "sample_hosts"
 SAMPLE_ADDRESSES = "sample_addresses"
 
-# Names a value of a finding in the command or the patterns of its proof. Other braces belong to those, as in awk.
+# A {name} in a check's proof command or patterns, to be replaced with a value of the finding. Other braces, such as awk's, do not match.
 PLACEHOLDER = re.compile(r"{([a-z_][\w.]*)}")
 UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 
 # Generation names used by older records and checks.
 EARLIER_GENERATIONS = {"A": "legacy", "B": "v5"}
 
-# The groups that a sliced run asks together, before its slices.
+# The inventory groups of the central servers. A sliced run collects from them first, before any slice.
 SERVERS = frozenset({"zookeeper", "cassandra", "api"})
 
 Layer = Literal["underlay", "overlay", "simulation", "topology"]
@@ -70,7 +71,7 @@ _TIME_UNITS = {"days": 86400, "h": 3600, "min": 60}
 
 
 def duration(seconds: float) -> str:
-    """Format a duration in the largest unit that gives at least 2."""
+    """Format a duration in the largest unit that gives at least 2, such as "90 s", "5 min" or "3 days"."""
     for unit, size in _TIME_UNITS.items():
         if seconds >= 2 * size:
             return f"{seconds / size:.0f} {unit}"
@@ -78,7 +79,7 @@ def duration(seconds: float) -> str:
 
 
 def crash_text(error: Exception) -> str:
-    """What failed and where, in one line."""
+    """Describe an exception and where it was raised in one line, such as "KeyError: 'mtu' (links.py line 12)"."""
     text = " ".join(f"{type(error).__name__}: {error}".split())[:300]
     frames = traceback.extract_tb(error.__traceback__)
     if not frames:
@@ -88,13 +89,14 @@ def crash_text(error: Exception) -> str:
 
 
 class Subject(Struct, frozen=True, order=True, array_like=True):
-    """The one thing that a finding is about.
+    """The object that a finding is about.
 
-    kind   host, link, filesystem, pair, port, peer, server, zone, ensemble, fleet, …
-    host   the inventory name of the host on which it was observed; empty for a subject of the whole fleet
-    name   what it is called on that host ("eth1", "203.0.113.1"); empty for the host itself
-    peer   the inventory name of the other host: the far end of a pair, the server that a client names
-    key    what two findings on the same object share whatever the host: a port's UUID, a peer's address, a zone's id
+    Attributes:
+        kind: host, link, filesystem, pair, port, peer, server, zone, ensemble, fleet, …
+        host: The inventory name of the host on which it was observed; empty for a fleet-wide subject.
+        name: Its name on that host, such as "eth1" or "203.0.113.1"; empty for the host itself.
+        peer: The inventory name of a second host, such as the far end of a pair or the server that a client uses.
+        key: An identifier that is the same on every host, such as a port's UUID, a peer's address or a zone's ID.
     """
 
     kind: str
@@ -111,7 +113,7 @@ class Subject(Struct, frozen=True, order=True, array_like=True):
 
 
 class Evidence(Struct, frozen=True, array_like=True):
-    """Where a value was read: enough to find it in the record with grep."""
+    """A reference to the command output that a value came from, which is enough to find it in the record with grep."""
 
     host: str
     command_id: str
@@ -121,7 +123,7 @@ class Waiver(Struct, frozen=True):
     """An operator's decision not to act on a finding."""
 
     reason: str
-    until: str  # the last day it holds, YYYY-MM-DD
+    until: str  # the last day on which it applies, YYYY-MM-DD
 
 
 class Finding(Struct):
@@ -134,33 +136,38 @@ class Finding(Struct):
     message: str
     remedy: str = ""
     reason: str = ""  # why it is unknown, skipped or error
-    values: dict[str, Any] = field(default_factory=dict)  # every value that the verdict used, by its name in the check
+    values: dict[str, Any] = field(default_factory=dict)  # every value that the check read, by its name in the check
     evidence: tuple[Evidence, ...] = ()
     waiver: Waiver | None = None
 
     @property
     def is_doubt(self) -> bool:
-        """Whether it is unknown by its check's own condition, and not for lack of evidence."""
+        """Whether the status is unknown because a condition in the check says so, rather than because data is missing.
+
+        In that case the check's message doubles as the reason.
+        """
         return self.status == "unknown" and self.message == self.reason
 
     @property
     def is_inconclusive(self) -> bool:
-        """Whether traffic points at a loss, but there is too little of it to be sure."""
+        """Whether the observed traffic suggests packet loss, but the sample is too small to be sure."""
         return self.is_doubt and SAMPLE_HOSTS in self.values
 
     @property
     def is_provisional(self) -> bool:
-        """Whether it is about a VM in transit (migrating, say), or is a suspected fault that a second look did not confirm."""
+        """Whether the finding is about a VM in a transitional state, such as migrating, or was rechecked and not confirmed."""
         return TRANSITIONAL_STATE in self.values or CONFIRMATION in self.values
 
     @property
     def is_unsettled(self) -> bool:
-        """Whether it may be a fault that no second look could confirm or rule out. That makes a run incomplete."""
-        return self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive or (self.subject.kind == "flow" and self.is_doubt)
+        """Whether the finding may be a fault that rechecking could neither confirm nor rule out, which makes the run incomplete."""
+        if self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive:
+            return True
+        return self.subject.kind == "flow" and self.is_doubt
 
 
 class UnreportedCount(Struct, frozen=True, array_like=True):
-    """How many subjects of a check passed, or were skipped for one reason, on the hosts of one role."""
+    """The number of a check's subjects that passed, or were skipped for the same reason, on the hosts of one role."""
 
     check: str
     layer: Layer
@@ -174,15 +181,15 @@ class Symptom(Struct, frozen=True):
     """A finding that another finding explains."""
 
     finding: Finding
-    explained_by: str  # the check id of the direct explainer
-    because: str  # the edge's reason
+    explained_by: str  # the check ID of the finding that directly explains it
+    because: str  # why one explains the other, from the edge in the cause graph
 
 
 class PossibleCause(Struct, frozen=True):
-    """An unevaluated finding that could explain a root."""
+    """A finding that could not be evaluated, and that might explain what appears to be a root cause."""
 
     finding: Finding
-    because: str  # the edge's reason
+    because: str  # why one explains the other, from the edge in the cause graph
 
 
 class Difference(Struct, frozen=True):
@@ -192,24 +199,35 @@ class Difference(Struct, frozen=True):
     text: str
 
 
-# One log message: its finding on each host that logs it.
+# The findings about one log message, one for each host that logged it.
 Message = tuple[Finding, ...]
 
 
 Certainty = Literal["direct evidence", "inferred", "possible"]
 
 
-# The value by which a finding names the ports of the VMs that it hurts. Unlike other lists, it is kept whole.
+# Key in Finding.values for the ports of the affected VMs. Unlike other lists there, it is never truncated.
 AFFECTED_PORTS = "vm_ports"
 
 
-# plugged: bound where it runs, to a live agent, active and in the datapath; unproven: it may run, and one of these is not shown;
-# stopped, in_transition: libvirt or Nova shows that; left_out: it is on no host of the run
+# How a VM's port is attached to the network:
+# - plugged: it is bound on the host where the VM runs, the agent there is alive, and the port is active and in the datapath.
+# - unproven: the VM may be running, but at least one of those conditions could not be shown.
+# - stopped, in_transition: libvirt or Nova reports the VM in that state.
+# - left_out: the VM is not on any host of this run.
 Attachment = Literal["plugged", "unproven", "stopped", "in_transition", "left_out"]
 
 
 class Vm(Struct, frozen=True, array_like=True):
-    """A port of a VM. host: its inventory name, or empty. interface: empty if the port is not bound."""
+    """One port of a VM.
+
+    Attributes:
+        port: The port's UUID.
+        host: The inventory name of its host, or empty.
+        interface: The interface that the port is bound to; empty if it is unbound.
+        server: The VM's UUID in Nova, if known.
+        server_name: The VM's name in Nova, if known.
+    """
 
     port: str
     name: str
@@ -218,7 +236,7 @@ class Vm(Struct, frozen=True, array_like=True):
     network_id: str
     network: str
     floating_ips: Sequence[str]
-    has_external_connectivity: bool = False  # it can exchange packets with the outside while the gateways work
+    has_external_connectivity: bool = False  # provided that the gateways work
     server: str | None = None
     server_name: str | None = None
     project: str | None = None
@@ -227,49 +245,61 @@ class Vm(Struct, frozen=True, array_like=True):
 
 
 class RedundancyGroup(Struct, frozen=True, array_like=True):
-    """Hosts of a run that stand in for each other. The state of a member that neither serves nor is down is unknown."""
+    """Hosts that can take over from each other. A member that is in neither `serving` nor `down` has an unknown state."""
 
     kind: str  # their inventory group
     members: Sequence[str]
     serving: Sequence[str]
     down: Sequence[str]
-    needed: int = 1  # how many must serve
+    needed: int = 1  # the minimum number of serving members
 
     @property
     def is_down(self) -> bool:
         return len(self.down) == len(self.members)
 
     def works_without(self, *hosts: str) -> bool:
-        """Tell whether enough other members are known to serve."""
+        """Return whether enough members other than these hosts are known to be serving."""
         return len(set(self.serving).difference(hosts)) >= self.needed
 
     def can_spare(self, host: str) -> bool:
-        """Tell whether a member's failure harms nobody. Clients avoid a failed server, but routes lead to a gateway until it withdraws."""
+        """Return whether a fault on this member leaves the group's service unaffected.
+
+        Clients avoid a failed server by themselves. A faulty gateway attracts traffic until it withdraws its routes, so it is harmless only
+        once it is down.
+        """
         return self.works_without(host) and (self.kind != "gateway" or host in self.down)
 
 
 class Cause(Struct, frozen=True):
     """A root cause: one or more grouped findings, and their symptoms.
 
-    certainty  direct evidence: it was seen; inferred: it was concluded from several findings;
-               possible: it may itself follow from what could not be checked (suspects)
+    Attributes:
+        description: The text from which diagnosis/title.py builds the title.
+        certainty: "direct evidence" if the fault was observed, "inferred" if it was concluded from several findings, or "possible" if it
+            may itself be an effect of one of the `suspects`.
+        suspects: Findings that could not be evaluated, and might explain this cause.
+        folded: The rule that grouped several findings into this cause; empty for a single finding.
+        group: What the grouped findings have in common, such as a rack, a server or a configuration value.
+        unproven: The cause is predicted to break traffic, but no measurement confirms that.
+        differences: How the suspected hosts differ from their peers, if the cause may only be an effect.
+        quotes: Log messages that appear only on the failing hosts, the most informative first.
     """
 
-    description: str  # diagnosis/title.py makes the title of it
+    description: str
     findings: tuple[Finding, ...]
     symptoms: tuple[Symptom, ...] = ()
     certainty: Certainty = "direct evidence"
     suspects: tuple[PossibleCause, ...] = ()
     remedy: str = ""
-    folded: str = ""  # the rule that made one cause of several findings, empty when there is one
-    group: str = ""  # what the grouped findings share: a rack, a server, a configuration value
-    unproven: bool = False  # it is predicted to break traffic, and no measurement confirms that
-    differences: tuple[Difference, ...] = ()  # what sets the suspected hosts apart, where the cause may only be an effect
-    quotes: tuple[Message, ...] = ()  # what only the failing hosts log, the most telling first
+    folded: str = ""
+    group: str = ""
+    unproven: bool = False
+    differences: tuple[Difference, ...] = ()
+    quotes: tuple[Message, ...] = ()
 
     @property
     def fails(self) -> bool:
-        """Whether the cause, or any symptom of a cause that is only a warning, is a failure."""
+        """Whether any of the cause's findings or symptoms is a failure, rather than only a warning."""
         if any(finding.status == "fail" for finding in self.findings):
             return True
         return any(symptom.finding.status == "fail" for symptom in self.symptoms)

@@ -24,7 +24,7 @@ class FileError(ValueError):
 
 
 class Strict(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
-    """A mapping in a file that people write. An unknown key is an error, so that a misspelt one cannot become a silent default."""
+    """The base class for mappings in hand-written files. Unknown keys are rejected, so that a typo cannot go unnoticed."""
 
 
 # The default of a field that is assigned after construction, and before anything reads it.
@@ -34,8 +34,8 @@ NOT_EMPTY = msgspec.Meta(min_length=1)
 Text = Annotated[str, NOT_EMPTY]
 OneOrMore = Annotated[list[T], NOT_EMPTY]
 
-_TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
-_FEW_WORDS = 12
+_JSON_TYPES = {str: "string", bool: "boolean", int: "integer", float: "number", NoneType: "null"}
+_MAX_WORDS_LISTED = 12
 
 _MSGSPEC_TYPES_IN_WORDS = {
     "null": "nothing",
@@ -46,7 +46,7 @@ _MSGSPEC_TYPES_IN_WORDS = {
     "array": "a list",
     "object": "a mapping",
 }
-# msgspec's messages, and ours. {0} is the pattern's group.
+# Patterns for msgspec's error messages, and their replacements. {0} is the pattern's group, and {value} the invalid value.
 _REWORDINGS = {
     r"Object missing required field `(.*)`": '"{0}" is missing',
     r"Expected `\w+` of length >= 1": "is empty",
@@ -60,9 +60,12 @@ _REWORDINGS = {
 
 @cache
 def schema_of(kind: Any) -> dict[str, Any]:
-    """The JSON Schema of a TypedDict or Struct, a list, Iterable or dict of a type, a Literal, a plain type, Any, or one of these or None.
+    """Return the JSON Schema for a Python type.
 
-    The description of a value is the text of its Annotated, else the docstring of its TypedDict.
+    A value's description comes from its Annotated text, or else from the docstring of its class.
+
+    Args:
+        kind: A TypedDict, Struct, list, Iterable, dict, Literal or scalar type, optionally in a union with None; or Any.
     """
     if is_typeddict(kind) or (isinstance(kind, type) and issubclass(kind, msgspec.Struct)):
         return _schema_of_record(kind)
@@ -84,17 +87,23 @@ def schema_of(kind: Any) -> dict[str, Any]:
         return {"type": "object", "additionalProperties": schema_of(value)}
     if kind is Any:
         return {}
-    return {"type": _TYPES[kind]}
+    return {"type": _JSON_TYPES[kind]}
 
 
 def _schema_of_record(kind: Any) -> dict[str, Any]:
+    """Return the JSON Schema for a TypedDict or Struct class. All fields of a Struct count as required."""
     hints = get_type_hints(kind, include_extras=True)
     description = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
     return {**description, **schema_of_fields(hints, getattr(kind, "__required_keys__", hints))}
 
 
 def schema_of_fields(types: Mapping[str, Any], required: Collection[str]) -> dict[str, Any]:
-    """The JSON Schema of an object that has fields of these types, and no others."""
+    """Return the JSON Schema for an object that allows only the given fields.
+
+    Args:
+        types: The Python type of each field, by name.
+        required: The names of the fields that must be present.
+    """
     return {
         "type": "object",
         "additionalProperties": False,
@@ -104,6 +113,7 @@ def schema_of_fields(types: Mapping[str, Any], required: Collection[str]) -> dic
 
 
 def _or_null(schema: Schema) -> dict[str, Any]:
+    """Return a copy of a JSON Schema that also allows null."""
     nullable = {**schema, "type": [schema["type"], "null"]}
     if "enum" in schema:
         nullable["enum"] = [*schema["enum"], None]
@@ -111,61 +121,86 @@ def _or_null(schema: Schema) -> dict[str, Any]:
 
 
 def did_you_mean(word: str, known: Iterable[str], lists_known: bool = True) -> str:
-    """' (did you mean "x"?)' for the nearest known word. Without one: the known words if `lists_known` and there are few, or nothing."""
+    """Return a hint to append to an error message about an unknown word.
+
+    Returns:
+        ' (did you mean "x"?)' if a known word is similar. Otherwise ' (known: a, b)' if `lists_known` is set and there are only a few known
+        words, or else an empty string.
+    """
     words = sorted(set(known))
     near = difflib.get_close_matches(word, words, n=1, cutoff=0.6)
     if near:
         return f' (did you mean "{near[0]}"?)'
-    if lists_known and 0 < len(words) <= _FEW_WORDS:
+    if lists_known and 0 < len(words) <= _MAX_WORDS_LISTED:
         return f" (known: {', '.join(words)})"
     return ""
 
 
 def types_of(schema: Schema) -> set[str]:
-    """The JSON types that a schema names itself."""
+    """Return a JSON Schema's top-level "type" as a set, which is empty if it declares none."""
     declared = schema.get("type", ())
     return {declared} if isinstance(declared, str) else set(declared)
 
 
 def convert(value: Any, kind: type[T], place: str, error_type: type[Exception] = FileError) -> T:
-    """Validate plain data from YAML or JSON, and return it as this type. Keys must be plain `str`, not Ansible's subclasses of it.
+    """Validate plain data from YAML or JSON, and convert it to the type `kind`.
 
-    Raises error_type with one line that starts with `place`, if that is not empty. Positions in lists count from 1:
+    An error is reported in one line, with list positions counted from 1:
 
         own.yml:12: site.quota: causes.explains[1]: unknown key "wen" (did you mean "when"?)
 
-    A text that does not match `Meta(pattern=…, description="one word")` "does not look like one word". To reject a combination of
-    fields, raise ValueError in the Struct's `__post_init__`.
+    For a string that does not match `Meta(pattern=…, description="one word")`, the error says "does not look like one word". To reject a
+    combination of fields, raise ValueError in the Struct's `__post_init__`.
+
+    Args:
+        value: The data. Its keys must be plain `str`, not Ansible's subclasses of it.
+        place: The prefix for an error message, such as the file and line; may be empty.
+        error_type: The exception to raise if the data is invalid.
     """
     try:
         return msgspec.convert(value, kind)
     except (msgspec.ValidationError, UnicodeError) as error:
-        path, mistake = _locate(value, kind, str(error))
+        path, mistake = _locate_error(value, kind, str(error))
     message = ": ".join(filter(None, (place, path.removeprefix("."), mistake)))
     raise error_type(" ".join(message.splitlines()).encode(errors="backslashreplace").decode())
 
 
-def _locate(value: Any, kind: Any, message: str) -> tuple[str, str]:
-    """The path to the innermost invalid part of an invalid value, and what is wrong there. msgspec's own path omits a mapping's keys."""
-    for step, part, part_kind in _parts(value, kind):
+def _locate_error(value: Any, kind: Any, message: str) -> tuple[str, str]:
+    """Find the innermost part of a value that does not match the type `kind`.
+
+    The path in msgspec's own error omits the keys of mappings, so the parts are validated again one by one.
+
+    Args:
+        message: msgspec's error message for the whole value.
+
+    Returns:
+        The path to the invalid part, such as ".causes.explains[1]", and a description of the mistake.
+    """
+    for step, part, part_kind in _typed_parts(value, kind):
         try:
             msgspec.convert(part, part_kind)
         except (msgspec.ValidationError, UnicodeError) as error:
-            path, mistake = _locate(part, part_kind, str(error))
+            path, mistake = _locate_error(part, part_kind, str(error))
             return step + path, mistake
-    return "", _reword(message, value, kind)
+    return "", _reword_error(message, value, kind)
 
 
-def _parts(value: Any, kind: Any) -> Iterator[tuple[str, Any, Any]]:
-    """(step in a path, part, its declared type) for each element of a list, and each key and value of a mapping."""
+def _typed_parts(value: Any, kind: Any) -> Iterator[tuple[str, Any, Any]]:
+    """Yield (path segment, part, declared type) for each element, key or value directly inside a value of type `kind`.
+
+    The segment is "[1]" for a list's first element, ".name" for a mapping's value, and empty for a mapping's key.
+    """
     if isinstance(value, Mapping):
-        yield from ((f".{key}", value[key], field) for key, field in _fields(kind).items() if key in value)
+        for key, field_type in _field_types(kind).items():
+            if key in value:
+                yield f".{key}", value[key], field_type
     for alternative in _unwrap(kind):
         origin = get_origin(alternative)
         arguments = get_args(alternative)
-        is_list_type = origin in (list, Sequence, set, frozenset) or Ellipsis in arguments
+        is_list_type = origin in (list, Sequence, set, frozenset) or Ellipsis in arguments  # as in tuple[str, ...]
         if is_list_type and isinstance(value, list | tuple):
-            yield from ((f"[{number}]", element, arguments[0]) for number, element in enumerate(value, 1))
+            for number, element in enumerate(value, 1):
+                yield f"[{number}]", element, arguments[0]
         elif origin in (dict, Mapping) and isinstance(value, Mapping):
             for key, element in value.items():
                 yield "", key, arguments[0]
@@ -173,14 +208,14 @@ def _parts(value: Any, kind: Any) -> Iterator[tuple[str, Any, Any]]:
 
 
 def _unwrap(kind: Any) -> list[Any]:
-    """The alternatives of a type, and their annotations: `Annotated[str, meta] | None` gives str, meta and NoneType."""
+    """Flatten a type into its union members and annotations: `Annotated[str, meta] | None` gives [str, meta, NoneType]."""
     if get_origin(kind) not in (Annotated, Union, UnionType):
         return [kind]
     return [inner for argument in get_args(kind) for inner in _unwrap(argument)]
 
 
-def _fields(kind: Any) -> dict[str, Any]:
-    """The types of a record's fields, by their keys in a file. Empty for any other type."""
+def _field_types(kind: Any) -> dict[str, Any]:
+    """Return the field types of a Struct or TypedDict by the keys used in files; empty for any other type."""
     for alternative in _unwrap(kind):
         if isinstance(alternative, type(msgspec.Struct)):
             return {field.encode_name: field.type for field in msgspec.structs.fields(alternative)}
@@ -189,15 +224,22 @@ def _fields(kind: Any) -> dict[str, Any]:
     return {}
 
 
-def _reword(message: str, value: Any, kind: Any) -> str:
-    """msgspec's message about the value itself, in words for the author of a file."""
+def _reword_error(message: str, value: Any, kind: Any) -> str:
+    """Rewrite msgspec's error message in terms that the author of a YAML file understands.
+
+    A message that is not recognised is returned unchanged.
+
+    Args:
+        value: The invalid value that the message is about.
+        kind: The type that it should have.
+    """
     if message.startswith(("Object contains unknown field", "Expected `str` - at `key`")):
-        known = _fields(kind)
+        known = _field_types(kind)
         for key in value:
             if key not in known:
                 return f'unknown key "{key}"{did_you_mean(str(key), known)}'
     if message.startswith("Invalid enum value"):
-        return _not_one_of(value, kind)
+        return _invalid_choice_message(value, kind)
     if message.startswith("Expected `str` matching regex"):
         meta = next(meta for meta in _unwrap(kind) if isinstance(meta, msgspec.Meta) and meta.pattern)
         return f'"{value}" does not look like {meta.description or meta.pattern}'
@@ -209,7 +251,8 @@ def _reword(message: str, value: Any, kind: Any) -> str:
     return message
 
 
-def _not_one_of(value: Any, kind: Any) -> str:
+def _invalid_choice_message(value: Any, kind: Any) -> str:
+    """Return the error message for a value that is not among the choices of the Literal type `kind`."""
     literals = [alternative for alternative in _unwrap(kind) if get_origin(alternative) is Literal]
     words = [str(word) for literal in literals for word in get_args(literal)]
     message = f'"{value}" is not one of {", ".join(words)}'
@@ -217,11 +260,11 @@ def _not_one_of(value: Any, kind: Any) -> str:
 
 
 def _types_in_words(union: str) -> str:
-    """For example "a number or text" for "int | float | str"."""
+    """Translate msgspec's type names into plain words: "int | float | str" becomes "a number or text"."""
     words = (_MSGSPEC_TYPES_IN_WORDS.get(name, f"a {name}") for name in union.split(" | "))
     return " or ".join(dict.fromkeys(words))
 
 
 def name_of_entry(entry: Any, fallback: str) -> str:
-    """What an error calls an entry of a list that is not validated yet: its ID, if it has one."""
+    """Return a name for an unvalidated list entry in error messages: its "id" if it has one, or else `fallback`."""
     return str(entry.get("id", fallback)) if isinstance(entry, dict) else fallback

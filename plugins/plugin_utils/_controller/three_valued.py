@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Logic for conditions that cannot always be decided. None means undecidable."""
+"""Three-valued logic for conditions that cannot always be decided. None means unknown."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ T = TypeVar("T")
 
 
 def all_of(conditions: Iterable[bool | None]) -> bool | None:
+    """Return False if any condition is false, otherwise None if any is unknown (None), otherwise True."""
     values = set(conditions)
     if False in values:
         return False
@@ -18,6 +19,7 @@ def all_of(conditions: Iterable[bool | None]) -> bool | None:
 
 
 def any_of(conditions: Iterable[bool | None]) -> bool | None:
+    """Return True if any condition is true, otherwise None if any is unknown (None), otherwise False."""
     values = set(conditions)
     if True in values:
         return True
@@ -25,9 +27,15 @@ def any_of(conditions: Iterable[bool | None]) -> bool | None:
 
 
 def negate(condition: bool | None) -> bool | None:
+    """Return the opposite of a condition, or None if it is unknown."""
     return None if condition is None else not condition
 
 
 def certain(found: T, is_complete: bool) -> T | None:
-    """What a search has found. If that is nothing (False, 0 or empty) and the evidence is incomplete, the result is None."""
+    """Return the result of a search, or None (unknown) if it found nothing in incomplete data.
+
+    Args:
+        found: The result. False, 0 or an empty collection means that nothing was found.
+        is_complete: Whether all the data was available, so that finding nothing proves absence.
+    """
     return found if found or is_complete else None
