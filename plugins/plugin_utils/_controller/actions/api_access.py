@@ -20,34 +20,48 @@ from .current_run import chosen_cloud
 
 GetOption = Callable[[str], Any]
 
-# By option, its name in .midonetrc.
+# Maps options of the inventory plugin to their names in .midonetrc.
 _RC_NAMES = {"api_url": "api_url", "username": "username", "password": "password", "project": "project_id"}
 
 
 def open_api(get_option: GetOption) -> tuple[Client, Settings]:
-    """A client that has not logged in yet, and what it can log in with. Raises ApiError."""
-    settings = _with_midonetrc(get_option)
+    """Return a MidoNet API client that has not logged in yet, and the settings to log in with.
+
+    Args:
+        get_option: Returns the value of an option of the inventory plugin.
+
+    Raises:
+        ApiError: No API URL is configured, or .midonetrc is invalid.
+    """
+    settings = _read_api_settings(get_option)
     if not settings["api_url"]:
         raise ApiError(f"set MIDO_API_URL (http://controller:8181/midonet-api): {get_option('midonetrc')} has no URL")
-    logins = Settings(
+    login_settings = Settings(
         token=str(get_option("token") or ""),
         credentials=Credentials(settings["username"], settings["password"], settings["project"]),
         cloud=str(get_option("cloud") or ""),
         timeout_s=get_option("timeout"),
     )
-    return Client(settings["api_url"], partial(_send, get_option)), logins
+    return Client(settings["api_url"], partial(_send, get_option)), login_settings
 
 
 def log_in() -> Client:
-    """A client with the controller's login. Raises ApiError."""
+    """Return a MidoNet API client that is logged in as an administrator, with the credentials on the controller.
+
+    The tunnel zones are listed only to test the login.
+
+    Raises:
+        ApiError: The API is not configured, cannot be reached, or rejects the credentials.
+    """
     plugin = inventory_loader.get("midonet.diagnostics.midonet")
     plugin.set_options(direct={"plugin": plugin.NAME})
-    client, logins = open_api(plugin.get_option)
-    read_as_administrator(client, replace(logins, cloud=chosen_cloud()), lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
+    client, login_settings = open_api(plugin.get_option)
+    read_as_administrator(client, replace(login_settings, cloud=chosen_cloud()), lambda: client.objects("/tunnel_zones", "TunnelZone-v1"))
     return client
 
 
-def _with_midonetrc(get_option: GetOption) -> dict[str, str]:
+def _read_api_settings(get_option: GetOption) -> dict[str, str]:
+    """Return api_url, username, password and project from the plugin's options, falling back to .midonetrc and then to ""."""
     path = get_option("midonetrc")
     rc = configparser.ConfigParser(interpolation=None)
     try:
@@ -59,6 +73,7 @@ def _with_midonetrc(get_option: GetOption) -> dict[str, str]:
 
 
 def _send(get_option: GetOption, method: str, url: str, headers: Mapping[str, str], body: bytes | None) -> bytes:
+    """Send one HTTP request with the inventory plugin's timeout and TLS options, and return the response body."""
     try:
         # A redirect would take the token to another server.
         response = open_url(

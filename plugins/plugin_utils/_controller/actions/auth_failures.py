@@ -13,18 +13,19 @@ from .current_run import private_file
 
 
 def save(run_id: str, host: str, state: CollectionState, reason: str) -> None:
-    """Remember that a host has refused the login or become."""
-    _refusal_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
+    """Record that login or privilege escalation failed on a host, so that later tasks of this run do not retry it."""
+    _failure_file(run_id, host).write_text(json.dumps([state, reason]), encoding="utf-8")
 
 
 def load(run_id: str, host: str) -> tuple[CollectionState, str] | None:
-    """Return the state and the reason of a host's refusal in this run, or None."""
+    """Return the collection state and error message of a host's earlier authentication failure in this run, or None."""
     try:
-        state, reason = json.loads(_refusal_file(run_id, host).read_text(encoding="utf-8"))
+        state, reason = json.loads(_failure_file(run_id, host).read_text(encoding="utf-8"))
     except FileNotFoundError:
         return None
     return state, reason
 
 
-def _refusal_file(run_id: str, host: str) -> Path:
+def _failure_file(run_id: str, host: str) -> Path:
+    """Return the path of the file that records a host's authentication failure in this run."""
     return private_file("refusal-" + hashlib.sha256(json.dumps([run_id, host]).encode()).hexdigest())

@@ -29,7 +29,7 @@ from .bytecode import cached_bytecode
 from .current_run import load_outcome, save_outcome
 from .requirements import missing_packages
 
-_HERE = __name__.rpartition(".")[0]
+_PACKAGE = __name__.rpartition(".")[0]
 
 display = Display()
 
@@ -39,7 +39,7 @@ terminal.ignore_broken_pipes()
 class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     """An action that never raises: any error ends the run with exit code 4."""
 
-    _templar: Any  # Ansible's
+    _templar: Any  # set by ActionBase
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
@@ -47,7 +47,11 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Called by Ansible."""
+        """Run the task, and turn any exception into a task result.
+
+        This is Ansible's entry point; subclasses implement act(). An uncaught exception would give exit code 2, which is reserved for
+        faults in the cloud.
+        """
         if missing_packages():
             return self.on_error(errors.lacks_packages(missing_packages()))
         variables = task_vars or {}
@@ -56,7 +60,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
                 raise errors.UserError("ANSIBLE_DEBUG prints host output before secrets are removed: unset it and use -vvv")
             try:
                 result: dict[str, Any] = super().run(tmp, task_vars)
-            except AnsibleError as error:  # asynchronous use
+            except AnsibleError as error:  # the task uses `async`, which is not supported
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
             self.validate(variables)
@@ -71,26 +75,34 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             return self.on_crash(error, variables)
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Do the work and return the result of the task."""
+        """Perform the action with the task's arguments, and return the task result. Subclasses must implement this."""
         raise NotImplementedError
 
     def validate(self, task_vars: Mapping[str, Any]) -> None:
-        """Raise UserError if the action must not run."""
+        """Raise UserError if the action must not run. This hook is called before act(), and does nothing by default."""
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Result of the task when our own code failed."""
+        """Return the task result for an unexpected exception in the collection's own code."""
         return self.on_error(errors.crashed(error))
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Adapt the result of an error, which gives exit code 4, to the task."""
+        """Return the task result for an error. Subclasses override this to report errors differently.
+
+        Args:
+            result: The default result, with `msg` and `unreachable`, which makes ansible-playbook exit with 4.
+        """
         return result
 
     def template(self, value: Any) -> Any:
-        """Evaluate the expressions in a variable's value."""
+        """Evaluate the Jinja expressions in a variable's value."""
         return self._templar.template(value)
 
     def switch_to_delegate(self, host: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """The variables of the host that the task is delegated to. Templates are evaluated with them from now on."""
+        """Return the variables of the task's delegate_to host, and use them for all further templating.
+
+        Raises:
+            UserError: The task is not delegated to `host`.
+        """
         delegates = task_vars.get("ansible_delegated_vars") or {}
         if host not in delegates:
             raise errors.UserError(f"host={host} needs delegate_to: {host}")
@@ -103,7 +115,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         display.display(text)
 
     def note(self, text: str, label: str = "note") -> None:
-        """Print one labelled line."""
+        """Print a line with a label in front. `label` is a key under `word` in texts/en.yml."""
         self.say(f"{t(f'word.{label}'):<7} {text}")
 
     @property
@@ -113,16 +125,24 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
 
 
 class PlanAction(BaseAction):
-    """An action whose errors end the run. A task that runs once for all hosts cannot exit with 4, so it leaves that to the verdict."""
+    """An action whose errors end the run.
+
+    A run_once task cannot make Ansible exit with 4, so errors are also saved for the verdict task to report.
+    """
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Save the error as the run's final outcome, and return the task result that ends the run."""
         outcome = Outcome(is_final=True, error=result)
-        with contextlib.suppress(OSError):  # the verdict then finds no final outcome
+        with contextlib.suppress(OSError):  # the verdict task will notice that there is no final outcome
             save_outcome(outcome)
         return self.end_of_run(outcome)
 
     def end_of_run(self, outcome: Outcome) -> dict[str, Any]:
-        """Return the task's result when there is no further step."""
+        """Return the task result for a run that has no further step.
+
+        The result sets midonet_step to a step without hosts, so that the remaining plays do nothing. If the run ended in an error, that is
+        returned instead, except in a run_once task: such a task cannot cause exit code 4, so the verdict task reports the error.
+        """
         if outcome.error and not self._task.run_once:
             return outcome.error
         result = self.with_step(affected_host=outcome.affected_host)
@@ -132,15 +152,19 @@ class PlanAction(BaseAction):
 
     @staticmethod
     def with_step(**step: Any) -> dict[str, Any]:
-        """Return a result that sets the fact midonet_step. It has all keys, because Ansible may be set to merge dictionaries."""
-        nothing = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear", "affected_host": ""}
-        return {"changed": False, "ansible_facts": {"midonet_step": nothing | step}}
+        """Return a task result that sets the fact midonet_step, which gives the next play its title, hosts and strategy.
+
+        Omitted keys get defaults. Otherwise, with hash_behaviour=merge, they would keep their values from the previous step.
+        """
+        defaults = {"title": "", "hosts": [], "fleet": [], "delegates": [], "strategy": "linear", "affected_host": ""}
+        return {"changed": False, "ansible_facts": {"midonet_step": defaults | step}}
 
 
 class FleetAction(BaseAction):
     """An action in the middle of a run. A crash is logged to the record and reported at the end, and the run continues."""
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Log the exception to the run's record, if it has one, and return a result that lets the playbook continue."""
         action = str(self._task.action).rpartition(".")[2]
         with contextlib.suppress(errors.UserError):
             if record := load_outcome().record:
@@ -149,35 +173,41 @@ class FleetAction(BaseAction):
 
 
 class InfoAction(BaseAction):
-    """Behaves like an ordinary module: invalid arguments and crashes fail the task, and only connection errors are unreachable."""
+    """An action that behaves like an ordinary module.
+
+    Invalid arguments and crashes fail the task. Only connection errors mark the host as unreachable.
+    """
 
     def validate(self, task_vars: Mapping[str, Any]) -> None:
+        """Raise UserError if midonet_dry_run is set, because the info modules do not support it."""
         if dry_run.is_set(task_vars, self.template):
             raise errors.UserError(dry_run.UNSUPPORTED)
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Report the error as an ordinary failed task."""
         return errors.as_failure(result)
 
 
 def load_action(name: str, base: type[BaseAction] = FleetAction, **attributes: Any) -> type[BaseAction]:
-    """The class ActionModule of actions/NAME.py.
+    """Import actions/<name>.py, and return its ActionModule class for a plugin in plugins/action.
 
-    If the import fails, returns a class that raises that error when the task runs, so that the run exits with 4. Ansible itself would
-    exit with 2, which means that faults were found.
+    If the import fails, the returned class raises that error when the task runs, so that the run exits with 4. Ansible itself would exit
+    with 2, which means that faults were found.
 
-    base        the base class that handles the import error
-    attributes  set on the class
+    Args:
+        base: The base class whose error handling reports a failed import.
+        attributes: Class attributes to set on the returned class.
     """
     if missing_packages():
-        return type("ActionModule", (BaseAction,), attributes)  # its run() names them
+        return type("ActionModule", (BaseAction,), attributes)  # BaseAction.run() reports the missing packages
     try:
         with cached_bytecode(), without_garbage_collection():
-            action_class: type[BaseAction] = importlib.import_module(f"{_HERE}.{name}").ActionModule
+            action_class: type[BaseAction] = importlib.import_module(f"{_PACKAGE}.{name}").ActionModule
     except (Exception, SystemExit) as error:
-        failure = error
+        import_error = error  # Python unbinds `error` at the end of this block
 
         def act(_self: BaseAction, _arguments: dict[str, Any], _task_vars: Mapping[str, Any]) -> dict[str, Any]:
-            raise failure
+            raise import_error
 
         action_class = type("ActionModule", (base,), {"act": act})
     return type("ActionModule", (action_class,), attributes)

@@ -14,7 +14,10 @@ _PACKAGES = (f"{_PLUGINS}.module_utils._host.", f"{_PLUGINS}.plugin_utils._contr
 
 
 class _BytecodeFinder:
+    """An import hook that takes precedence over Ansible's collection loader for the packages _host and _controller."""
+
     def find_spec(self, name: str, path: Sequence[str] | None, _target: object = None) -> ModuleSpec | None:
+        """Return a spec that uses Python's bytecode-caching loader for our own modules, or None for any other module."""
         if path and name.startswith(_PACKAGES):
             return FileFinder(path[0], (SourceFileLoader, [".py"])).find_spec(name)
         return None
@@ -22,7 +25,7 @@ class _BytecodeFinder:
 
 @contextmanager
 def cached_bytecode() -> Iterator[None]:
-    """Imports in this block read and write __pycache__."""
+    """Make imports of our packages use __pycache__ within the `with` block, which Ansible's collection loader does not do."""
     finder = _BytecodeFinder()
     sys.meta_path.insert(0, finder)
     try:

@@ -12,13 +12,17 @@ from .current_run import load_outcome
 
 
 class ActionModule(FleetAction):
-    """Runs once for all hosts of the layer."""
+    """The `check` action, which runs once for all hosts of a layer."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Print the line that counts the findings of the role in arguments["role"], if the run has produced one."""
         if line := load_outcome().layers.get(arguments["role"]):
             self.say(line)
         return {}
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Leave it to the next task to end the playbook, because this one could only do so with exit code 2."""
+        """Return the error message without failing the task.
+
+        This run_once task could only fail with exit code 2, which means that faults were found. The next task ends the playbook instead.
+        """
         return {"changed": False, "problem": result["msg"]}

@@ -46,7 +46,7 @@ from .host import HostOutput, TaskHost
 from .read_topology import TopologyReader
 from .shared_directory import SharedDirectory
 
-# Loaded in the parent process. Errors surface when the record is opened.
+# Fill the caches in Ansible's parent process, so that every forked worker inherits them. Errors are reported when the record is opened.
 with contextlib.suppress(UserError):
     for _command in loaders.commands():
         for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
@@ -54,43 +54,53 @@ with contextlib.suppress(UserError):
 sources.sections()
 convert([None, {}], tuple[Assignment | None, HostFile])  # msgspec evaluates the annotations of a Struct at its first use
 
-gc.freeze()  # or a collection in a worker would copy the pages that it shares with its parent
+gc.freeze()  # otherwise garbage collection in a worker would copy the pages that it shares with its parent
 
-# With the second that our pings take, a VM's ping sends the three packets that test a tunnel.
+# The minimum time between the two datapath samples. Our own pings add another second, so a ping that runs in a VM sends the three
+# packets that are needed to test a tunnel.
 _SAMPLE_GAP_S = 2
 
 _AGENT_WATCH_STEP_S = 10
-# Ansible hands over a call's output only when the call ends. Short calls let Ctrl-C or a broken connection lose little of a watch.
+# Ansible returns output only when a remote call ends. A watch uses short calls, so that Ctrl-C or a broken connection loses little data.
 _WATCH_CALL_S = 20
 _FIRST_WATCH_ROUND = 3  # each call is kept as a round of its own
 
 
 class ActionModule(FleetAction):
-    """Runs the host's own job, or with `position` one of the jobs that are delegated to their hosts."""
+    """The `collect` action, which runs one job that the `plan` action has assigned to a host."""
 
     _run: RunInfo
     _record: Record
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Run the job that is assigned to the task's host, and save its result for the planner.
+
+        With the argument `position`, the delegated job with that index runs on its own host instead. The task is skipped if there is no
+        such job, or if it has already run.
+        """
         position = int(arguments["position"]) if "position" in arguments else None
         assignment = Assignment.load(str(task_vars["inventory_hostname"]), position)
         if assignment is None or assignment.result is not None:
             return {"skipped": True}
         if position is not None:
             task_vars = self.switch_to_delegate(assignment.host, task_vars)
-        job, status = assignment.job, {}
+        job = assignment.job
+        task_result = {}
         if isinstance(job, jobs.Fetch | jobs.Store):
-            assignment.result = self._hand_over(job)
+            assignment.result = self._transfer_files(job)
         elif isinstance(job, jobs.ListVms):
-            assignment.result = _list_vms(self._open(assignment, task_vars), job)
+            assignment.result = _list_vms(self._prepare_job(assignment, task_vars), job)
         else:
-            status = self._collect(self._open(assignment, task_vars), job)
+            task_result = self._collect(self._prepare_job(assignment, task_vars), job)
             assignment.result = jobs.Result()
         assignment.save()
-        return status
+        return task_result
 
-    def _open(self, assignment: Assignment, task_vars: Mapping[str, Any]) -> TaskHost:
-        """Open the record of the run or of its confirmation pass, and return the host."""
+    def _prepare_job(self, assignment: Assignment, task_vars: Mapping[str, Any]) -> TaskHost:
+        """Open the record that the job writes to, and return the host to run the job on.
+
+        A confirmation round, which collects again to recheck findings, has a record of its own inside the run's record.
+        """
         self._run = assignment.run
         self._record = Record.for_writing(self._run.record)
         host = replace(TaskHost.of(self, task_vars, self._run.default_groups), run_id=self._run.record)
@@ -114,37 +124,49 @@ class ActionModule(FleetAction):
                 TopologyReader(self._record, playbook_named(self._run.playbook)).read(host, job.source)
         return {}
 
-    def _hand_over(self, job: jobs.Fetch | jobs.Store) -> jobs.Result:
-        handover = SharedDirectory(self, job.place)
+    def _transfer_files(self, job: jobs.Fetch | jobs.Store) -> jobs.Result:
+        """Copy files between the controller and the shared directory midonet_handover, and return any error in the result."""
+        directory = SharedDirectory(self, job.place)
         try:
             if isinstance(job, jobs.Fetch):
-                handover.fetch(re.compile(job.pattern), Path(job.directory))
+                directory.fetch(re.compile(job.pattern), Path(job.directory))
             else:
                 for file in job.files:
-                    handover.store(Path(file))
+                    directory.store(Path(file))
         except (AnsibleError, OSError) as error:
             return jobs.Result(error=one_line(error))
         return jobs.Result()
 
     def _run_test_command(self, host: TaskHost, job: jobs.RunTestCommand) -> dict[str, Any]:
+        """Run one command of the connectivity test, save its output in the record, and return the task result.
+
+        If the job has an expiry time, the command is given the remaining seconds, after which the resources that it creates must remove
+        themselves. A command that could not start is saved as "not_run", with the reason.
+        """
         commands = [dataclasses.replace(command, timeout_s=job.timeout_s) for command in loaders.commands() if command.id == job.command]
         params = dict(job.params)
         if job.expires_s:
             params["test_lifetime"] = max(1, int(job.expires_s - time.time()))
         try:
             collected = host.with_options(host_deadline=job.timeout_s + 5).run(commands, params=params)
-            output = (
-                collected.outputs[0]
-                if collected.outputs
-                else Output(job.command, state="not_run", reason=collected.reason or "no response")
-            )
-        except TooLong:
+            if collected.outputs:
+                output = collected.outputs[0]
+            else:
+                output = Output(job.command, state="not_run", reason=collected.reason or "no response")
+        except TooLong:  # the script does not fit into a command line
             output = Output(job.command, state="not_run", exit_code=os.EX_UNAVAILABLE, reason=t("connectivity.too_long"))
         self._record.add_evidence(host.name, [output])
         return {"changed": output.state != "not_run"}
 
     def _watch_agent(self, host: TaskHost, job: jobs.Round) -> dict[str, Any]:
-        """Repeat round 2, with the latest metrics, until the agent shows a result or a failure, or the time is up."""
+        """Collect from a host repeatedly until it is clear whether its MidoNet agent is processing packets.
+
+        Every ten seconds, round 2 is repeated and the agent's metrics are refreshed. This also ends when no command finishes, or after
+        WATCH_LIMIT_S. A replay runs the round only once.
+
+        Returns:
+            The task result of the last repetition.
+        """
         if host.options.replay:
             return self._run_round(host, job)
         began_s = self._record.collected_at(host.name)
@@ -159,7 +181,11 @@ class ActionModule(FleetAction):
                 return result
 
     def _run_round(self, host: TaskHost, job: jobs.Round) -> dict[str, Any]:
-        """Run the commands of one round, and save their output."""
+        """Run the commands of one collection round on a host, save their output in the record, and return the task result.
+
+        Round 2 takes the second sample of the counters, so it may first wait for them to advance. The task reports a change only if an
+        opt-in tool, such as a packet capture, has run.
+        """
         commands = self._choose_commands(host, job)
         if not commands:
             return _task_result("complete", "")
@@ -167,7 +193,7 @@ class ActionModule(FleetAction):
         commands = [command for command in commands if command.id not in skipped]
         if job.number == 2 and not host.options.replay:
             time.sleep(sample_pause_s(commands, time.time() - self._record.collected_at(host.name)))
-        run = host.run if job.tools else host.collect
+        run = host.run if job.tools else host.collect  # only collect() retries commands that missed the deadline
         collected = run(commands, job.number, job.params)
         collected = replace(collected, skipped=(*collected.skipped, *skipped))
         try:
@@ -180,15 +206,20 @@ class ActionModule(FleetAction):
         return {**result, "changed": bool(job.tools and collected.count_finished())}
 
     def _watch(self, host: TaskHost, job: jobs.Watch) -> dict[str, Any]:
-        """Watch the host for the planned time, and save each call's answer as soon as it is in."""
+        """Sample the host's paths, links and sessions for job.seconds, and return the task result.
+
+        The time is split into short remote calls. After each, its output is saved as a separate round and new outages are printed, so an
+        interruption loses little data.
+        """
         commands = host.commands(WATCH_COMMAND)
         if not commands:
             return _task_result("complete", "")
-        commands += _tunnel_watch(job.params)
+        commands += _tunnel_watch_commands(job.params)
         host = host.with_options(host_deadline=host.options.host_deadline + _WATCH_CALL_S)
         end = time.monotonic() + job.seconds
         shown: set[str] = set()
-        for round_number in range(_FIRST_WATCH_ROUND, _FIRST_WATCH_ROUND + math.ceil(job.seconds / _WATCH_CALL_S)):
+        call_count = math.ceil(job.seconds / _WATCH_CALL_S)
+        for round_number in range(_FIRST_WATCH_ROUND, _FIRST_WATCH_ROUND + call_count):
             started = time.monotonic()
             seconds = min(_WATCH_CALL_S, math.ceil(end - started))
             if seconds < 1:
@@ -214,29 +245,42 @@ class ActionModule(FleetAction):
                     self.say(f"{display.erase_line()}{t('word.watch'):<7} {plain(outage)}")
 
     def _choose_commands(self, host: TaskHost, job: jobs.Round) -> list[Command]:
-        """Return the job's opt-in tools, or else the commands of its round."""
+        """Return the commands to run on a host: the job's opt-in tools if it has any, or else the regular commands of its round."""
         commands = loaders.commands_of_run(host.options)
         if job.tools:
             return [command for command in commands if command.id in job.tools and loaders.runs_on(command, host.groups)]
         commands = select(commands, host.groups, job.number, params=job.params)
-        if not host.options.replay:  # a replay keeps the details: they cost the API nothing, and older records have them on each API host
+        # The expensive API requests wait until NSDB has been tried. A replay keeps them, because it puts no load on the API, and older
+        # records have their output on every API host.
+        if not host.options.replay:
             commands = topology_readers.without_api_details(commands)
         return adapt_to_playbook(commands, playbook_named(self._run.playbook))
 
 
 def _replayed_confirmation_round(source: str, number: int) -> str:
-    """The path to replay look `number` from: that look of the record `source`, else its last look, else `source` itself."""
-    round_records = loaders.open_record(source).confirmation_rounds()[:number] if source else []
+    """Return the path of the record from which to replay confirmation round `number`, counted from 1.
+
+    If the replayed record has fewer rounds, its last round is used, and if it has none, the record itself.
+
+    Args:
+        source: The path in midonet_replay. In a live run it is empty, and so is the result.
+    """
+    if not source:
+        return source
+    round_records = loaders.open_record(source).confirmation_rounds()[:number]
     return str(round_records[-1].path) if round_records else source
 
 
-def _tunnel_watch(params: Mapping[str, Any]) -> list[Command]:
-    """The command that watches tunnels, if a connectivity test has given the host peers."""
+def _tunnel_watch_commands(params: Mapping[str, Any]) -> list[Command]:
+    """Return a list with the command that watches tunnels, or an empty list if no connectivity test gave the host peers to watch."""
     return [command for command in loaders.commands() if command.id == TUNNEL_COMMAND and params.get("test_watched")]
 
 
 def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> float:
-    """How long to wait before the datapath's second sample. In a large fleet, the other hosts' turns have taken longer already."""
+    """Return the seconds to wait before running these commands, so that the two datapath samples are far enough apart.
+
+    In a large fleet this is 0, because collecting from the other hosts has already taken long enough.
+    """
     command_ids = {command.id for command in commands}
     # A trace waits between two samples of its own, which all hosts take at the same time.
     if "overlay.datapath" not in command_ids or "overlay.path" in command_ids:
@@ -245,27 +289,34 @@ def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> fl
 
 
 def _task_result(state: str, reason: str, requested: int = 0, finished: int = 0) -> dict[str, Any]:
+    """Build the task result from a host's collection state and the numbers of requested and finished commands."""
     return {"state": state, "reason": reason, "asked": requested, "answered": finished}
 
 
 def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
-    """Return the host's VMs that may match the names. Nothing is saved, because most hosts are not involved."""
+    """List the host's libvirt VMs whose UUID, name or project occurs in the names that the user is looking for.
+
+    Nothing is saved in the record, because most hosts have no such VM. `has_all_vms` is set only if libvirt's list was complete.
+    """
     commands = host.commands(LIBVIRT_COMMAND)
     collected = host.collect(commands)
     vms, is_complete = vms_on(host.name, {(output.command_id, output.round): output for output in collected.outputs})
     queried = " ".join(job.names)
 
-    def may_fit(vm: NovaVm) -> bool:
+    def may_match(vm: NovaVm) -> bool:
         return any(word.lower() in queried for word in (vm["id"], vm["name"], vm["project"]) if word)
 
-    return jobs.Result(vms=list(filter(may_fit, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
+    return jobs.Result(vms=list(filter(may_match, vms)), has_all_vms=is_complete and bool(commands) and collected.state in COLLECTED)
 
 
 def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Command]:
-    """The commands as this kind of run needs them. A trace's flows come first, so that all hosts sample them at the same time."""
+    """Drop the commands that a playbook skips, and apply its overrides, such as timeouts, to the rest.
+
+    The command that samples a trace's flows is moved to the front, so that all hosts run it at the same time.
+    """
     kept = [command for command in commands if not command.id.startswith(playbook.skipped_commands)]
     changes = playbook.changed_commands
     adapted = [dataclasses.replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
-    if playbook.question:
+    if playbook.question:  # it is about particular VMs, as locate and trace are
         adapted.sort(key=lambda command: command.id != "overlay.path")
     return adapted

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The outcome of the current run, and the cloud that its inventory names.
+"""Share the run's outcome, and the name of its OpenStack cloud, between tasks.
 
-Both are in Ansible's private directory, because each task runs in a process of its own.
+Each task runs in a separate process, so both are stored in files in Ansible's local temporary directory.
 """
 
 from __future__ import annotations
@@ -18,14 +18,18 @@ from ..run.outcome import Outcome
 
 
 def save_outcome(outcome: Outcome) -> None:
-    """Replace the outcome atomically."""
+    """Save the run's outcome for later tasks, replacing the previous file atomically."""
     draft = private_file(f"outcome-{os.getpid()}")
     draft.write_text(json.dumps(vars(outcome)), encoding="utf-8")
     draft.replace(private_file("outcome.json"))
 
 
 def load_outcome() -> Outcome:
-    """Return the outcome so far of the run that was begun last. Raises UserError if there is none."""
+    """Load the outcome so far of the most recently started run.
+
+    Raises:
+        UserError: No run has been started.
+    """
     try:
         return Outcome(**json.loads(private_file("outcome.json").read_text(encoding="utf-8")))
     except FileNotFoundError:
@@ -38,7 +42,7 @@ def choose_cloud(name: str) -> None:
 
 
 def chosen_cloud() -> str:
-    """The inventory's entry of clouds.yaml, or else OS_CLOUD; empty if there is neither."""
+    """Return the name of the clouds.yaml entry that the inventory selected, or else OS_CLOUD; empty if neither is set."""
     try:
         return private_file("cloud").read_text(encoding="utf-8")
     except FileNotFoundError:
@@ -46,5 +50,5 @@ def chosen_cloud() -> str:
 
 
 def private_file(name: str) -> Path:
-    """A file that all processes of the run share, and that Ansible removes when it ends."""
+    """Return the path of a temporary file that all processes of the run share, and that Ansible removes when it exits."""
     return Path(constants.DEFAULT_LOCAL_TMP) / f"midonet-{name}"

@@ -16,7 +16,7 @@ from ansible.utils import color
 
 
 def is_terminal(descriptor: int) -> bool:
-    """Whether a line can be redrawn there."""
+    """Return whether a file descriptor is a terminal on which a line can be redrawn."""
     return os.isatty(descriptor) and os.environ.get("TERM") != "dumb"
 
 
@@ -27,22 +27,26 @@ _IS_TERMINAL = is_terminal(1)
 _COLOURED = bool(color.ANSIBLE_COLOR)
 
 # The range of readable widths.
-_NARROWEST = 60
-_WIDEST = 160
+_MIN_WIDTH = 60
+_MAX_WIDTH = 160
 
 
 def width() -> int:
-    """Columns to print on."""
-    return max(_NARROWEST, min(_WIDTH, _WIDEST))
+    """Return the terminal's width in columns, limited to a readable range."""
+    return max(_MIN_WIDTH, min(_WIDTH, _MAX_WIDTH))
 
 
 def erase_line() -> str:
-    """What a worker prints first, so that its line replaces the progress counter."""
+    """Return the escape sequence that erases the progress counter's line, or an empty string if stdout is not a terminal."""
     return ERASE_LINE if _IS_TERMINAL else ""
 
 
 def coloured(setting: str) -> bool:
-    """Whether to print colours: always, never, or as Ansible does (auto). NO_COLOR counts for auto."""
+    """Return whether to print in colour.
+
+    Args:
+        setting: "always", "never", or "auto", which follows Ansible unless NO_COLOR is set.
+    """
     if setting == "auto":
         return _COLOURED and not os.environ.get("NO_COLOR")
     return setting == "always"
@@ -61,7 +65,7 @@ class _BrokenPipeSafe:
         """Write `text`, ignoring I/O errors."""
         try:
             self._stream.write(text)
-            self._stream.flush()  # or a pipe would get an early cause only when Ansible forks for its next task
+            self._stream.flush()  # otherwise early results would reach a pipe only when Ansible forks for its next task
         except OSError:
             self._redirect_to_devnull()
         return len(text)
@@ -74,6 +78,7 @@ class _BrokenPipeSafe:
             self._redirect_to_devnull()
 
     def _redirect_to_devnull(self) -> None:
+        """Point the stream's file descriptor at /dev/null, so that further writes cannot fail."""
         devnull = os.open(os.devnull, os.O_WRONLY)
         os.dup2(devnull, self._stream.fileno())
         os.close(devnull)

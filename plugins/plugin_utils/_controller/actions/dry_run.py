@@ -15,6 +15,12 @@ _OFF = ("false", "no", "never", "none")
 
 
 def is_set(variables: Mapping[str, Any], template: Callable[[Any], Any]) -> bool:
-    """Tell whether the option is set for a task's host or its delegate. To be safe, an invalid value counts as true."""
-    scopes = [variables, *(variables.get("ansible_delegated_vars") or {}).values()]
-    return any(str(template(scope[OPTION])).strip().lower() not in _OFF for scope in scopes if OPTION in scope)
+    """Return whether midonet_dry_run is on for a task's host or its delegate. To be safe, an invalid value counts as on.
+
+    Args:
+        template: Evaluates the Jinja expressions in a variable's value.
+    """
+    delegates = variables.get("ansible_delegated_vars") or {}
+    scopes = [variables, *delegates.values()]
+    values = (template(scope[OPTION]) for scope in scopes if OPTION in scope)
+    return any(str(value).strip().lower() not in _OFF for value in values)

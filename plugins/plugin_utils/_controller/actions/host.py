@@ -35,80 +35,111 @@ from .transport import HostSlow, NotReached, Transport
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)
 
-_SECOND_DEADLINE_FACTOR = 3  # overloaded hosts have needed up to 100 s for the commands that get 30 s
-_COMMANDS_NAMED = 3  # in the reason for a partial answer
+_RETRY_DEADLINE_FACTOR = 3  # overloaded hosts have needed up to 100 s for the commands that get 30 s
+_COMMANDS_NAMED = 3  # how many unfinished commands a reason lists by ID
 
 
 class HostOutput(Struct, frozen=True):
-    """One host's answer in one collection round."""
+    """The output of one host's commands in one collection round.
+
+    Attributes:
+        reason: Why the output is incomplete; empty if it is complete.
+        clock: The offset of the host's clock from the controller's (`skew_s`) and its margin (`skew_error_s`); None if not measured.
+    """
 
     state: CollectionState
     reason: str = ""
     outputs: tuple[Output, ...] = ()
     clock: Mapping[str, Any] | None = None
-    generation: str | None = None  # as the collector saw it; "legacy" or "v5"
+    generation: str | None = None  # the MidoNet generation that the collector detected: "legacy" or "v5"
     skipped: tuple[str, ...] = ()  # IDs of the commands that the run's layers do not need
 
     def count_finished(self) -> int:
-        """How many commands ran to their end."""
+        """Count the commands that ran to completion."""
         return sum(output.state in FINISHED for output in self.outputs)
 
 
 class TaskHost(Struct, frozen=True):
-    """The host that a task runs on. groups: which of the five it is in."""
+    """The host that a task runs on, with methods to run commands there.
+
+    Attributes:
+        groups: Its MidoNet groups, out of compute, gateway, api, zookeeper and cassandra.
+        run_id: The path of the run's record; empty for a module that is used outside a run.
+    """
 
     action: BaseAction
     variables: Mapping[str, Any]
     options: HostOptions
     name: str
     groups: list[str]
-    run_id: str = ""  # empty for a module that is used alone
+    run_id: str = ""
 
     @classmethod
     def of(cls, action: BaseAction, task_vars: Mapping[str, Any], default_groups: Sequence[str] = ()) -> TaskHost:
-        """Raises UserError for an invalid option."""
+        """Build the host from a task's variables.
+
+        Args:
+            default_groups: The groups to assume if the host is in none of the MidoNet inventory groups.
+
+        Raises:
+            UserError: A midonet_* variable is invalid.
+        """
         options = public.read(HostOptions, task_vars, action.template)
         groups = [group for group, name in options.group_names.items() if name in task_vars.get("group_names", ())]
-        # Before 2.19, a templated name is of a subclass that str() keeps, and that msgspec cannot encode.
+        # Before ansible-core 2.19, a templated name is a str subclass that msgspec cannot encode. str() keeps it; join() does not.
         name = "".join(str(task_vars["inventory_hostname"]))
         return cls(action, task_vars, options, name, groups or list(default_groups))
 
     def with_options(self, **changes: Any) -> TaskHost:
+        """Return a copy of the host with the given HostOptions fields changed."""
         return replace(self, options=structs.replace(self.options, **changes))
 
     def as_reader(self) -> TaskHost:
-        """With twice the deadline, because reading NSDB or Neutron is one call for the whole cloud."""
+        """Return a copy of the host with twice the deadline, for reading the whole cloud from NSDB or Neutron in one call."""
         return self.with_options(host_deadline=2 * self.options.host_deadline)
 
     def commands(self, *command_ids: str) -> list[Command]:
-        """These commands with the host's limits, unless midonet_skip_evidence names them."""
+        """Return the commands with these IDs, with the host's limits applied, except any that midonet_skip_evidence excludes."""
         return [command for command in loaders.commands_of_run(self.options) if command.id in command_ids]
 
     def run(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
-        """The host's redacted answer. Without commands, it is not contacted."""
+        """Run commands on the host, and return their redacted output.
+
+        A connection failure is reported in the result's state, not raised. Without commands, the host is not contacted.
+
+        Args:
+            params: Values that the commands need, such as the peers to ping, by parameter name.
+        """
         if not commands:
             return HostOutput("complete")
         return redact(self._call(commands, round_number, params or {}), commands, self.options)
 
     def collect(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
-        """Run the commands like run(), and then once more, with a longer deadline, those that the host had no time for."""
+        """Run commands like run(), and retry any read-only commands that missed the deadline once, with a longer deadline.
+
+        Nothing is retried in a replay, or after Ansible has been killed.
+        """
         if not commands or self.options.replay:
             return self.run(commands, round_number, params)
         collected = self._call(commands, round_number, params or {})
         remaining = _commands_to_repeat(commands, collected)
         if remaining and not _has_outlived_ansible():
             deadline_s = self.options.host_deadline
-            longer_s = _SECOND_DEADLINE_FACTOR * deadline_s
+            longer_s = _RETRY_DEADLINE_FACTOR * deadline_s
             self.action.say(
                 display.erase_line()
                 + t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining))
             )
             second = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
-            collected = _merge(collected, second, remaining)
+            collected = _merge_retry(collected, second, remaining)
         return redact(collected, commands, self.options)
 
     def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
-        """Return the raw output. A host that has refused a login or become in this run is not contacted again."""
+        """Run commands on the host, and return their unredacted output.
+
+        After login or privilege escalation has failed once in a run, that failure is returned without contacting the host again, because
+        further attempts could lock the account.
+        """
         if refusal := auth_failures.load(self.run_id, self.name):
             return HostOutput(*refusal)
         collected = collect_or_replay(self.action, self.variables, self.name, commands, round_number, params, self.options)
@@ -117,11 +148,19 @@ class TaskHost(Struct, frozen=True):
         return collected
 
     def save(self, record: Record, round_number: int, collected: HostOutput) -> None:
-        """Write the host's answer of one round. Raises RecordError."""
+        """Write the host's output and collection state for one round to the record.
+
+        Raises:
+            RecordError: The output could not be written.
+        """
         record.write_host_output(self.name, self.groups, round_number, **asdict(collected))
 
     def add_to_round_1(self, record: Record, collected: HostOutput) -> tuple[Output, ...]:
-        """Save and return further outputs. A host that has answered before keeps its state, because another may stand in for it."""
+        """Save extra command outputs with the host's first collection round, and return them.
+
+        They replace earlier outputs of the same commands. A host that already has a round in the record keeps its collection state even if
+        these commands failed, because another host may run them instead.
+        """
         if record.host(self.name).rounds:
             record.forget_outputs(self.name, [output.command_id for output in collected.outputs])
             record.add_evidence(self.name, collected.outputs)
@@ -131,7 +170,10 @@ class TaskHost(Struct, frozen=True):
 
 
 def _has_outlived_ansible() -> bool:
-    """Tell whether Ansible was killed. Its workers can have process groups of their own, and then keep running."""
+    """Return whether this worker's parent, the main Ansible process, has died.
+
+    Workers can have their own process groups, and then keep running when Ansible is killed.
+    """
     parent = multiprocessing.parent_process()
     return parent is not None and parent.pid != os.getppid()
 
@@ -141,7 +183,7 @@ def _missed_deadline(output: Output) -> bool:
 
 
 def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[Command]:
-    """Return the commands that missed the deadline, change nothing, and do not depend on one that has failed."""
+    """Return the read-only commands that missed the deadline, except any whose prerequisite (`after`) has failed."""
     missed = {output.command_id for output in collected.outputs if _missed_deadline(output)}
     failed = {output.command_id for output in collected.outputs if output.state != "ok"} - missed
     # The collector leaves out a command whose prerequisite did not finish.
@@ -149,8 +191,12 @@ def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[
     return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
 
 
-def _merge(first: HostOutput, second: HostOutput, repeated: list[Command]) -> HostOutput:
-    """Combine two calls. If a command has finished in neither, its longer output is kept."""
+def _merge_retry(first: HostOutput, second: HostOutput, repeated: list[Command]) -> HostOutput:
+    """Merge the output of a first attempt with the output of a second, which retried the commands in `repeated`.
+
+    The retry's output of a command wins, unless it is unfinished and shorter than before. A command that the collector left out of the
+    retry is dropped. The more precise of the two clock measurements is kept.
+    """
     if not second.outputs:
         return replace(first, reason=f"{first.reason}; then {second.reason}")
     left_out = {command.id for command in repeated} - {output.command_id for output in second.outputs}
@@ -160,12 +206,13 @@ def _merge(first: HostOutput, second: HostOutput, repeated: list[Command]) -> Ho
         if earlier is None or output.state in FINISHED or len(output.stdout) >= len(earlier.stdout):
             outputs[output.command_id] = output
     reason = describe_unfinished(outputs.values())
-    clock = min(filter(None, (first.clock, second.clock)), key=itemgetter("skew_error_s"), default=None)
+    clocks = [clock for clock in (first.clock, second.clock) if clock]
+    clock = min(clocks, key=itemgetter("skew_error_s"), default=None)
     return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
 
 
 def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
-    """The redacted output of the command that lists Neutron, with the controller's login."""
+    """List Neutron's objects with the controller's credentials, and return the result as the redacted output of `command`."""
     output = neutron.list_on_controller(command)
     if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
         return output
@@ -173,7 +220,10 @@ def list_neutron_on_controller(command: Command, options: HostOptions) -> Output
 
 
 def redact(collected: HostOutput, commands: list[Command], options: HostOptions) -> HostOutput:
-    """The answer without secrets. It becomes partial if there was too much output to redact."""
+    """Return a host's output with its secrets replaced by pseudonyms.
+
+    The state becomes "partial" if there was too much output to redact in time.
+    """
     pseudonymiser = Pseudonymiser(key_of(options.pseudonym_key))
     reason = pseudonymiser.scrub_text(collected.reason)
     allowed_s = nsdb_call.time_to_redact_s(collected.outputs, options.host_deadline)
@@ -184,7 +234,7 @@ def redact(collected: HostOutput, commands: list[Command], options: HostOptions)
 
 
 def key_of(user_key: str) -> bytes:
-    """The pseudonym key: the user's, or a random one for this run."""
+    """Return the key from which pseudonyms for secrets are derived: the user's key if set, or else a random one for this run."""
     return user_key.encode() if user_key else _RUN_KEY
 
 
@@ -197,7 +247,12 @@ def collect_or_replay(
     params: Mapping[str, Any],
     options: HostOptions,
 ) -> HostOutput:
-    """The host's answer, over its connection or from the record that midonet_replay names."""
+    """Run commands over the task's connection, or read their output from the record that midonet_replay names.
+
+    Returns:
+        The output, not yet redacted. Its state is "not_reached" if the connection failed, "failed" if the host returned nothing usable,
+        "partial" if the output was cut off or some commands did not finish, and otherwise "complete".
+    """
     if options.replay:
         return replay(options.replay, host, commands, round_number)
     optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name, None) is not None}
@@ -205,6 +260,7 @@ def collect_or_replay(
     transport = Transport(action, task_vars)
 
     def call(chosen: Sequence[Command], deadline_s: float) -> CollectorOutput:
+        """Run the chosen commands on the host within the deadline."""
         return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
 
     try:
@@ -225,7 +281,7 @@ def describe_unfinished(outputs: Iterable[Output]) -> str:
     unfinished = [output for output in outputs if output.state not in FINISHED]
     if not unfinished:
         return ""
-    unfinished.sort(key=lambda output: (output.state == "not_run", output.command_id))  # those that started come first
+    unfinished.sort(key=lambda output: (output.state == "not_run", output.command_id))  # commands that started come first
     names = ", ".join(output.command_id for output in unfinished[:_COMMANDS_NAMED])
     if len(unfinished) > _COMMANDS_NAMED:
         names += f" and {len(unfinished) - _COMMANDS_NAMED} more"
@@ -234,7 +290,10 @@ def describe_unfinished(outputs: Iterable[Output]) -> str:
 
 
 def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostOutput:
-    """Read the host's answer from an earlier record, with its original status and clock."""
+    """Read a host's output for one round from the record at the path `source`, with its original state and clock offset.
+
+    The record has one state for all of a host's rounds, so "partial" becomes "complete" if this round had no problem.
+    """
     record = loaders.open_record(source)
     if host not in record.hosts():
         return HostOutput("not_reached", f"{source} does not contain this host")
@@ -250,13 +309,25 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
 
 
 def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
-    """An older record has Neutron's lists in round 2."""
-    late = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
-    return {(late.command_id, 1): dataclasses.replace(late, round=1), **recorded} if late else recorded
+    """Copy the Neutron listing from round 2, where older records have it, to round 1, where a replay looks for it.
+
+    Args:
+        recorded: A host's outputs by (command ID, round).
+    """
+    listing = recorded.get((topology_readers.NEUTRON_COMMAND, 2))
+    if not listing:
+        return recorded
+    return {(listing.command_id, 1): dataclasses.replace(listing, round=1), **recorded}
 
 
 def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
-    """An older record of locate or trace has the rules under commands that no longer exist. Replay them as today's."""
+    """Add an output for the current command that lists chain rules, by joining the outputs of the commands that it replaced.
+
+    Older records of locate and trace have the rules under command IDs that no longer exist. Other records are returned unchanged.
+
+    Args:
+        recorded: A host's outputs by (command ID, round).
+    """
     retired = [output for output in recorded.values() if output.command_id in RETIRED]
     if not retired or (RULES, 1) in recorded:
         return recorded

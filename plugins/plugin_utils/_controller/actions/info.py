@@ -56,22 +56,24 @@ ALSO: dict[str, tuple[str, ...]] = {
 
 
 class QueryFacts(HostFacts):
-    """A host's own facts, and the topology as that host has read it. started: when its first command did, in ISO 8601; may be empty."""
+    """A host's facts, the topology as read from that host, and the start time of its first command (ISO 8601, or empty)."""
 
     topology: Topology | None
     started: str
 
 
 class InfoQuery(Struct, frozen=True):
-    """The facts that one module returns, and how it gets them.
+    """The definition of an info module: which facts it returns, and how it collects them.
 
-    subsystems    of the facts; each is a key of the result, unless there is a view
-    leaves_out    commands of these subsystems that the result does not need
-    view          makes the result, except `about`, from the facts
-    arguments     options of the module, as an Ansible argument spec
-    second_round  parameters for a second call, from the facts of the first and the arguments; see `needs` of a command
-    learns_from   commands that are run only for second_round
-    inquiries     if there are any, only their part of NSDB is read
+    Attributes:
+        subsystems: The sections of the host's facts to collect. Each is a key of the result, unless there is a `view`.
+        leaves_out: IDs of commands of these subsystems that the result does not need.
+        view: Builds the result, except `about`, from the facts.
+        arguments: The module's options, as an Ansible argument spec.
+        second_round: Computes the parameters of a second remote call (see Command.needs) from the first call's facts and the module's
+            arguments.
+        learns_from: IDs of commands that run only to provide facts for `second_round`.
+        user_queries: If not empty, only the part of NSDB around the endpoints of these queries is read.
     """
 
     subsystems: tuple[str, ...]
@@ -84,50 +86,63 @@ class InfoQuery(Struct, frozen=True):
 
 
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
-    """This host's bindings and the state of their interfaces; all bindings if it has no host ID."""
+    """Build the result of host_bindings_info: the host's ID, its port bindings, and the names of its datapath ports.
+
+    Each is None if it could not be read. A host without an ID gets the bindings of all hosts.
+    """
     host_id = facts["agent"]["host_id"] if facts["agent"] else None
     ports = facts["datapath"]["ports"] if facts["datapath"] else None
-    names = None if ports is None else sorted({port["name"] for port in ports})
-    return {"host_id": host_id, "bindings": _bindings_of(facts, host_id, names), "ports": names}
+    port_names = None if ports is None else sorted({port["name"] for port in ports})
+    return {"host_id": host_id, "bindings": _bindings_of(facts, host_id, port_names), "ports": port_names}
 
 
 def _bindings_of(facts: QueryFacts, host_id: str | None, datapath_ports: list[str] | None) -> list[dict[str, Any]] | None:
+    """List a host's port bindings in NSDB with the state of each interface, or return None if the bindings were not read.
+
+    Args:
+        host_id: The host's UUID. If None, the bindings of all hosts are listed, without interface state.
+        datapath_ports: The names of the ports in the host's datapath; None if unknown.
+    """
     topology = facts["topology"]
     if topology is None or not topology.bindings.was_read:
         return None
     admin_up = None if facts["links"] is None else {link["name"]: link["admin_up"] for link in facts["links"]}
     bindings: list[dict[str, Any]] = []
     for binding in topology.bindings.known:
-        is_own = binding.host_id == host_id  # this host's interfaces say nothing about another's binding
+        is_local = binding.host_id == host_id  # this host's interfaces say nothing about another's binding
         state: dict[str, bool | None] = {"link_exists": None, "link_up": None, "in_datapath": None}
-        if is_own and admin_up is not None:
+        if is_local and admin_up is not None:
             state["link_exists"] = binding.interface in admin_up
             state["link_up"] = admin_up.get(binding.interface or "")
-        if is_own and datapath_ports is not None:
+        if is_local and datapath_ports is not None:
             state["in_datapath"] = binding.interface in datapath_ports
-        if is_own or host_id is None:
+        if is_local or host_id is None:
             bindings.append({"host_id": binding.host_id, "interface": binding.interface, "port": binding.port_id, **state})
     return bindings
 
 
 def _zones_view(facts: QueryFacts) -> dict[str, Any]:
-    """Tunnel zones with member details."""
+    """Build the result of tunnel_zone_info: the tunnel zones and their members, with None for a list that was not read."""
     topology = facts["topology"]
     if topology is None or not topology.zones.was_read:
         return {"tunnel_zones": None}
     zones = []
     for zone in topology.zones.values():
-        members = [_member(member, topology.hosts.resolve(member.host_id)) for member in zone.members.known]
+        members = [_describe_zone_member(member, topology.hosts.resolve(member.host_id)) for member in zone.members.known]
         zones.append({**as_data(zone), "members": members if zone.members.was_read else None})
     return {"tunnel_zones": zones}
 
 
-def _member(member: ZoneMember, host: Host) -> dict[str, Any]:
+def _describe_zone_member(member: ZoneMember, host: Host) -> dict[str, Any]:
     return {"host_id": member.host_id, "host": host.name, "alive": host.alive, "address": member.address}
 
 
 def _prefix_params(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """The requested prefix, if any."""
+    """Convert the `prefix` option of bgp_info to the command parameter [address, prefix length]; empty if it is not set.
+
+    Raises:
+        UserError: The prefix is not an IPv4 network, or has host bits set.
+    """
     text = str(arguments.get("prefix") or "").strip()
     if not text:
         return {}
@@ -140,7 +155,11 @@ def _prefix_params(_facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str,
 
 
 def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """The servers in this host's configuration. Raises Missing if there are none."""
+    """Return the ZooKeeper and Cassandra servers in the agent's configuration, as parameters for the commands that test them.
+
+    Raises:
+        Missing: No servers are configured, or the configuration could not be read. In that case the message says why.
+    """
     config = facts["agent"]["config"] if facts["agent"] else None
     if config:
         servers = {"zookeeper_servers": config["zookeeper_servers"], "cassandra_servers": config["cassandra_servers"]}
@@ -154,7 +173,14 @@ def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str,
 
 
 def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """The peers, source address and payload size for pings. Raises Missing if they cannot be determined."""
+    """Convert the options of ping_info to parameters for the ping commands.
+
+    By default, the source address comes from the route to the first peer, and the payload fills the MTU of that address's interface.
+
+    Raises:
+        UserError: There are no peers, or an address is invalid.
+        Missing: No source address could be determined.
+    """
     peers = [_parse_address("peers", peer) for peer in arguments["peers"]]
     if not peers:
         raise UserError("ping_info: peers is empty")
@@ -169,6 +195,7 @@ def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, An
 
 
 def _parse_address(option: str, text: str) -> str:
+    """Return the IPv4 address given for an option of ping_info, or raise UserError if it is invalid."""
     address = str(text).strip()
     if not ip.is_ipv4_address(address):
         raise UserError(f"ping_info: {option}: {text!r} is not an IPv4 address")
@@ -176,17 +203,20 @@ def _parse_address(option: str, text: str) -> str:
 
 
 def _source_address(facts: HostFacts, peer: str) -> str | None:
-    """The source address of the route to the peer."""
+    """Return the preferred source address of the route to a peer, or else the first IPv4 address of its interface, or None."""
     usable = [route for route in facts["routes"] or () if route["type"] == "unicast" and not route["linkdown"]]
     route = PrefixTable(usable).lookup(peer)
     if route is None:
         return None
     on_link = [address["address"] for address in facts["addresses"] or () if address["link"] == route["link"]]
-    return next((address for address in (route["source"], *on_link) if ip.is_ipv4(address)), None)
+    for candidate in (route["source"], *on_link):
+        if ip.is_ipv4(candidate):
+            return candidate
+    return None
 
 
 def _full_size_payload(facts: HostFacts, source: str) -> int | None:
-    """The ping payload, in bytes, that fills the MTU of the interface with this address."""
+    """Return the ping payload size in bytes that fills the MTU of the interface with address `source`; None if unknown."""
     link_names = {address["link"] for address in facts["addresses"] or () if address["address"] == source}
     mtus = [link["mtu"] for link in facts["links"] or () if link["name"] in link_names and link["mtu"]]
     payload_bytes = min(mtus, default=0) - PING_HEADERS
@@ -248,11 +278,15 @@ QUERIES: dict[str, InfoQuery] = {
 
 
 class ActionModule(InfoAction):
-    """All modules *_info. Each has an action plugin of its own, because module_defaults would be shared otherwise."""
+    """The shared implementation of the *_info modules.
+
+    Each module has its own action plugin, which sets `module`. With a single plugin, they would share their module_defaults.
+    """
 
     module = ""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Run the info module, and apply the JMESPath expression in its `query` option, if any, to the result."""
         arguments = validated(self, self.module, arguments, QUERIES[self.module].arguments)
         query = Query(arguments["query"], documented(self.module)) if arguments["query"] else None
         result = run_module(self, self.module, arguments, task_vars)
@@ -262,10 +296,18 @@ class ActionModule(InfoAction):
 
 
 def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """The result of module `name`. With several subsystems, `about` has one entry for each."""
-    query = _for_one_object(QUERIES[name], arguments)
+    """Collect the facts for the info module `name`, and return its task result.
+
+    Returns:
+        The facts, and under `about` how complete they are. With several subsystems, `about` has an entry for each. If the host could not be
+        queried, the result marks it as unreachable.
+
+    Raises:
+        UserError: An argument is invalid.
+    """
+    query = _narrow_to_object(QUERIES[name], arguments)
     facts = host_facts_of(action, task_vars, query, arguments)
-    if isinstance(facts, str):
+    if isinstance(facts, str):  # why the host could not be queried
         return internal_error_result(facts)
     result = query.view(facts) if query.view else {subsystem: as_data(facts.get(subsystem)) for subsystem in query.subsystems}
     if result.get("port"):  # `about` would only say that the rest of NSDB was not read
@@ -275,8 +317,14 @@ def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task
     return {**result, "about": {subsystem: facts["about"][subsystem] for subsystem in query.subsystems}}
 
 
-def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery:
-    """Narrow the query to the option `id` or `port`, if one is given. Raises UserError."""
+def _narrow_to_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery:
+    """Adapt the query of topology_info to return only the object in the option `id` or `port`, if either is set.
+
+    For `port`, Neutron is skipped and only the part of NSDB around that port is read.
+
+    Raises:
+        UserError: The options conflict, or the value is neither a UUID nor an IPv4 address.
+    """
     port = arguments.get("port")
     uuid = str(port or arguments.get("id") or "").strip().lower()
     if not uuid:
@@ -292,7 +340,14 @@ def _for_one_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery
 
 
 def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
-    """Validate the arguments, including `query`, and apply defaults. Raises UserError."""
+    """Validate the arguments of the module `name`, and return them with defaults applied.
+
+    Args:
+        spec: An Ansible argument spec. The common option `query` is added to it.
+
+    Raises:
+        UserError: An argument is unknown or invalid.
+    """
     spec = {**spec, "query": {"type": "str"}}
     unknown = sorted(set(arguments) - set(spec))
     if unknown:
@@ -305,13 +360,24 @@ def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec:
 
 
 def host_facts_of(
-    action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], named: bool = True
+    action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], is_explicit: bool = True
 ) -> QueryFacts | str:
-    """Run the query's commands and return the facts, or the reason why the host could not be queried.
+    """Run an info module's commands on the task's host, and build facts from their output.
 
-    named  the user named the subsystems: run all of their commands, whatever the host's groups and the cost
+    Commands that depend on the first results run in a second round. If their parameters cannot be determined, the reason is put into
+    facts["about"], which holds the collection status of each subsystem.
+
+    Args:
+        is_explicit: The user requested these subsystems by name, so all their commands run, whatever their cost and the host's groups.
+
+    Returns:
+        The facts, or an error message if the host could not be queried.
+
+    Raises:
+        UserError: An option is invalid.
+        RuntimeError: The code that builds a requested subsystem's facts crashed.
     """
-    run = QueryRun(action, task_vars, query, named)
+    run = QueryRun(action, task_vars, query, is_explicit)
     collected = run.collect_first_round()
     if collected.state in ("not_reached", "failed"):
         return collected.reason
@@ -337,15 +403,21 @@ def host_facts_of(
 
 
 class QueryRun:
-    """Runs a query's commands on the task's host, and keeps their redacted output."""
+    """One execution of an InfoQuery on the task's host, with the redacted output collected so far."""
 
-    def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, named: bool) -> None:
+    def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, is_explicit: bool) -> None:
+        """Select the commands to run for the query.
+
+        Args:
+            is_explicit: The user requested the subsystems by name, so all their commands run. Otherwise only the cheap commands for the
+                host's groups do.
+        """
         self._host = TaskHost.of(action, task_vars)
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
-        self._instead_of_nsdb = _commands_instead_of_nsdb(query)
+        self._fallback_ids = _api_fallback_command_ids(query)
         commands = [nsdb_partial_read.narrowed(command, query.user_queries) for command in _read_only_commands(query, self._host.options)]
-        if named:
+        if is_explicit:
             self._groups = _groups_to_collect(self._host.groups, commands)
             self._commands = commands
         else:
@@ -353,22 +425,34 @@ class QueryRun:
             self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
 
     def collect_first_round(self) -> HostOutput:
-        """Run the commands that need no parameters. The topology is fetched from the API only if NSDB could not be read."""
-        commands = [command for command in self._commands if not command.needs and not self._collect_on_controller(command)]
+        """Run the commands that need no parameters, and return the output of the first remote call.
+
+        The commands that fetch the topology from the API are held back, and run in another call only if NSDB could not be read.
+        """
+        commands = []
+        for command in self._commands:
+            if command.needs:
+                continue
+            ran_on_controller = self._collect_on_controller(command)
+            if not ran_on_controller:
+                commands.append(command)
         tries_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        fallback = [command for command in commands if tries_nsdb and command.id in self._instead_of_nsdb]
+        fallback = [command for command in commands if tries_nsdb and command.id in self._fallback_ids]
         collected = self._run([command for command in commands if command not in fallback], 1, {})
         if collected.state in COLLECTED and not topology_readers.has_read_nsdb(collected.outputs):
             self._run(fallback, 1, {})
         return collected
 
     def collect_second_round(self, params: Mapping[str, Any]) -> None:
-        """Run the commands that were waiting for these parameters."""
+        """Run the commands of round 2 that need parameters, if `params` has all that they need."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
         self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
 
     def _collect_on_controller(self, command: Command) -> bool:
-        """Run the command on the controller if it is the Neutron listing. Returns True if that worked, so the host need not run it."""
+        """Try to run a command on the controller, and return whether it succeeded, so that the host need not run it.
+
+        Only the command that lists Neutron's objects can run there, and not in a replay.
+        """
         if command.id != topology_readers.NEUTRON_COMMAND or self._host.options.replay:
             return False
         output = list_neutron_on_controller(command, self._host.options)
@@ -376,6 +460,10 @@ class QueryRun:
         return neutron.has_lists(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
+        """Run commands on the host, and keep their output for build_facts().
+
+        A call that reads NSDB gets twice the deadline. In any other call, commands that miss the deadline are retried.
+        """
         reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
         run = self._host.as_reader().run if reads_nsdb else self._host.collect
         collected = run(commands, round_number, params)
@@ -385,7 +473,11 @@ class QueryRun:
 
     @without_garbage_collection()
     def build_facts(self, first_round: HostOutput) -> QueryFacts:
-        """The facts from all output so far."""
+        """Build the host's facts and the topology from all output collected so far.
+
+        Args:
+            first_round: Provides the host's collection state, clock offset and MidoNet generation.
+        """
         host = {**asdict(first_round), "name": self._host.name, "groups": self._groups, "address": self._address}
         facts = host_facts.build(self._outputs, host)
         if facts["host"]:
@@ -397,20 +489,25 @@ class QueryRun:
 
 
 def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]:
+    """Return the query's commands that change nothing on the host, with the limits in `options` applied."""
     command_ids = commands_of(query)
     all_commands = loaders.commands()
     return [loaders.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
 
 
-def _commands_instead_of_nsdb(query: InfoQuery) -> set[str]:
-    """IDs of the query's commands that are needed only if NSDB cannot be read."""
+def _api_fallback_command_ids(query: InfoQuery) -> set[str]:
+    """Return the IDs of the query's commands that are needed only to get the topology from the API when NSDB cannot be read."""
     other_subsystems = tuple(name for name in query.subsystems if name != "topology")
     needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
     return commands_of(query) - needed_anyway - {topology_readers.NSDB_COMMAND, topology_readers.NEUTRON_COMMAND}
 
 
 def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
-    """Whether a command runs although the user did not name its subsystem. A host without groups counts as a member of all."""
+    """Return whether a command runs even if the user did not request its subsystem by name.
+
+    It must be cheap, belong to round 1 unless it waits for parameters, and apply to one of the host's groups. A host without groups counts
+    as a member of all.
+    """
     if command.cost != "light":
         return False
     if 1 not in command.rounds and not command.needs:
@@ -419,7 +516,10 @@ def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
 
 
 def _groups_to_collect(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
-    """The host's groups, plus any others that the commands require. Empty means all groups."""
+    """Return the groups that the host must be treated as a member of for all the commands to apply to it.
+
+    A host without groups already counts as a member of all, so its list stays empty.
+    """
     if not host_groups:
         return []
     groups = set(host_groups)
@@ -430,7 +530,7 @@ def _groups_to_collect(host_groups: list[str], commands: Iterable[Command]) -> l
 
 
 def commands_of(query: InfoQuery) -> set[str]:
-    """Ids of the commands that a query runs."""
+    """Return the IDs of the commands that an info module runs: all that its subsystems need, except `leaves_out`."""
     command_ids = set(query.learns_from)
     for name in query.subsystems:
         command_ids.update(DECLARED_SUBSYSTEMS[name].commands, ALSO.get(name, ()))
@@ -438,7 +538,13 @@ def commands_of(query: InfoQuery) -> set[str]:
 
 
 def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> CollectionStatus:
-    """`about` as if these commands did not exist: the module left them out on purpose."""
+    """Return a subsystem's collection status without any mention of the commands that the module skipped on purpose.
+
+    The state changes from "partial" to "known" if nothing else is missing and there are no unparsed lines (`unread`).
+
+    Args:
+        left_out: The IDs of the skipped commands.
+    """
     expected_reasons = {not_collected(command_id) for command_id in left_out}
     reasons = [reason for reason in about["reason"].split("; ") if reason not in expected_reasons]
     state = about["state"]

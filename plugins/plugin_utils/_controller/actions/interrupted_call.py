@@ -15,13 +15,20 @@ from collections.abc import Iterator
 
 
 def received_text(error: BaseException, marker: str) -> str:
-    """Return the longest buffer that contains the marker, or an empty string."""
+    """Recover the output that a connection plugin had received before `error` interrupted it.
+
+    Returns:
+        The longest byte buffer that contains `marker` among the traceback's local variables, decoded; empty if there is none.
+    """
     buffers = (buffer for buffer in map(_as_bytes, _local_values(error)) if marker.encode() in buffer)
     return max(buffers, key=len, default=b"").decode("utf-8", "surrogateescape")
 
 
 def standard_error(error: BaseException) -> str:
-    """Return the standard error of a command that had ended, or an empty string."""
+    """Recover a finished command's stderr from the traceback of a connection plugin's error; empty if it is not found.
+
+    Ansible hides it under no_log, but a local variable still holds the tuple (exit code, stdout, stderr).
+    """
     for value in _local_values(error):
         match value:
             case (int(), bytes(), bytes() as stderr):
@@ -30,7 +37,7 @@ def standard_error(error: BaseException) -> str:
 
 
 def kill_subprocesses(error: BaseException) -> None:
-    """End the subprocesses that the plugin has left running."""
+    """Terminate the subprocesses, such as ssh, that a connection plugin left running when `error` interrupted it."""
     for value in _local_values(error):
         if isinstance(value, subprocess.Popen) and value.poll() is None:
             with contextlib.suppress(OSError):
@@ -38,6 +45,7 @@ def kill_subprocesses(error: BaseException) -> None:
 
 
 def _local_values(error: BaseException) -> Iterator[object]:
+    """Yield the values of all local variables in an exception's traceback, and the members of any that are tuples."""
     for frame, _line in traceback.walk_tb(error.__traceback__):
         for value in list(frame.f_locals.values()):
             yield value
@@ -46,6 +54,7 @@ def _local_values(error: BaseException) -> Iterator[object]:
 
 
 def _as_bytes(value: object) -> bytes:
+    """Return the content of a byte buffer or a list of byte chunks, or b"" for any other value."""
     chunks = value if isinstance(value, list) else [value]  # Popen.communicate() keeps a list
     return b"".join(chunk for chunk in chunks if isinstance(chunk, bytes | bytearray))
 

@@ -21,8 +21,14 @@ from . import dry_run
 class Inventory:
     """The inventory as a task sees it.
 
-    members  the hosts in each of the five groups, regardless of --limit
-    batch    the hosts that run the task: those of the batch that have not failed
+    Attributes:
+        members: The hosts in each of the five MidoNet groups, regardless of --limit.
+        batch: The hosts of the current `serial` batch that have not failed.
+        available: All hosts of the play.
+        has_other_batches: Whether the play has active hosts outside this batch.
+        is_replay: Whether midonet_replay is set for the task or any host. It is complete only after hosts_of_play().
+        has_live_host: Whether any host is contacted rather than replayed. It is set by hosts_of_play().
+        limit: The pattern given with --limit, or None.
     """
 
     def __init__(self, task_vars: Mapping[str, Any], options: GroupOptions, template: Template) -> None:
@@ -34,13 +40,21 @@ class Inventory:
         self.batch = set(task_vars.get("ansible_play_batch") or ())
         self.available = set(task_vars.get("ansible_play_hosts_all") or ())
         self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
-        # It is not templated, because it may use variables that the implicit localhost lacks. A host's variables may set it too.
+        # The value is not templated, because it may use variables that the implicit localhost lacks. Host variables can also set it.
         self.is_replay = bool(task_vars.get("midonet_replay"))
         self.has_live_host = False
         self.limit = task_vars.get("ansible_limit")
 
     def hosts_of_run(self, extra_vars: Collection[str], fallback: Sequence[str] = ()) -> Hosts:
-        """As hosts_of_play(). Raises UserError if there are none, or if an option names a wrong group."""
+        """Validate the group options, and return the play's MidoNet hosts by inventory name.
+
+        Args:
+            extra_vars: The names of the variables that were passed with -e.
+            fallback: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
+
+        Raises:
+            UserError: There are no hosts, or a midonet_*_group option is invalid.
+        """
         self._validate_group_options(extra_vars)
         hosts = self.hosts_of_play(fallback)
         if hosts:
@@ -55,16 +69,27 @@ class Inventory:
         )
 
     def hosts_of_play(self, fallback: Sequence[str] = ()) -> Hosts:
-        """The play's hosts with their groups. A host in none of the five groups gets the groups in `fallback`, or is left out."""
+        """Return the play's hosts by inventory name, each with its MidoNet groups, address and labels.
+
+        Args:
+            fallback: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
+
+        Raises:
+            UserError: midonet_dry_run is set for only some hosts.
+        """
         hosts = {}
         for host in sorted(self.available):
             groups = [group for group, members in self.members.items() if host in members] or list(fallback)
             if groups:
-                hosts[host] = _planned_host(self._variables_of(host), groups)
+                hosts[host] = _planned_host(self._read_host_variables(host), groups)
         return hosts
 
-    def _variables_of(self, host: str) -> Mapping[str, Any]:
-        """Return a host's variables as written. Raises UserError if they ask for a dry run, and this is none."""
+    def _read_host_variables(self, host: str) -> Mapping[str, Any]:
+        """Return a host's untemplated variables, and note whether its output is replayed from a record or collected live.
+
+        Raises:
+            UserError: The host sets midonet_dry_run, but the run as a whole is not a dry run.
+        """
         variables: Mapping[str, Any] = {}
         with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
             variables = self._vars["hostvars"].raw_get(host)
@@ -75,9 +100,9 @@ class Inventory:
         return variables
 
     def hosts_of_batch(self, hosts: Hosts) -> Hosts:
-        """The hosts that a role asks under `serial`: those of the batch, and the play's servers and gateways.
+        """Return the hosts that a role collects from under `serial`: the current batch, and the play's servers and gateways.
 
-        Other computes are left out, because asking all of them in every batch would take quadratic time.
+        Other compute hosts are left out, because collecting from all of them in every batch would take quadratic time.
         """
         return {name: host for name, host in hosts.items() if name in self.batch or layers.REDUNDANT_GROUPS.intersection(host.groups)}
 
@@ -96,7 +121,7 @@ class Inventory:
 
 
 def _planned_host(variables: Mapping[str, Any], groups: list[str]) -> PlannedHost:
-    """A host's address and labels, such as its rack, from the inventory."""
+    """Build a host's manifest entry from its untemplated variables: its groups, address, and labels such as its rack."""
     address = variables.get("ansible_host")
     address_is_literal = isinstance(address, str) and "{{" not in address
     labels = {str(key): str(value) for key, value in as_dict(variables.get("midonet_labels")).items()}

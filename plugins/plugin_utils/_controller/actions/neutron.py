@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Neutron for its lists before the topology is read, and keep them for the host that reads it.
+"""List Neutron's objects before the topology is read, and hold the listing until it can be saved with the topology.
 
-The controller asks, with the inventory's login. If it cannot, the API host runs the same program with credentials of its own.
+The controller queries Neutron with the inventory's credentials. If that fails, an API host runs the same program with its own.
 """
 
 from __future__ import annotations
@@ -27,21 +27,24 @@ from .current_run import chosen_cloud, private_file
 
 
 class NeutronListCache:
-    """Neutron's lists until a topology has been read. They are in a file, because each attempt may run in a process of its own."""
+    """Temporary storage for the listing of Neutron's objects until the topology has been read.
+
+    It is a file, because each attempt to read the topology may run in a separate process.
+    """
 
     def __init__(self, record: Record) -> None:
         self._file = private_file(f"neutron-{hashlib.sha256(bytes(record.path)).hexdigest()}.json")
 
     def keep(self, output: Output) -> None:
-        """Store the redacted lists, or why there are none."""
+        """Store the redacted output of the Neutron listing, whether it succeeded or failed."""
         self._file.write_text(json.dumps(asdict(output)), encoding="utf-8")
 
     def has_succeeded(self) -> bool:
-        """Whether there are lists to compare a topology with."""
+        """Return whether a complete listing of Neutron's objects is stored."""
         return self._file.exists() and has_lists(self._read())
 
     def take(self) -> Output | None:
-        """The lists, or why there are none. None if they were not made, or have been taken."""
+        """Remove and return the stored output, which may be a failed listing; None if nothing is stored."""
         if not self._file.exists():
             return None
         output = self._read()
@@ -52,30 +55,39 @@ class NeutronListCache:
         return Output(**json.loads(self._file.read_text(encoding="utf-8")))
 
 
-def failure_of_both(of_controller: Output, of_host: Output) -> Output:
-    """An output without lists that gives both reasons."""
-    reasons = dict.fromkeys(filter(None, map(error_of, (of_controller, of_host))))
-    return _failure("; ".join(reasons))
+def failure_of_both(controller_output: Output, host_output: Output) -> Output:
+    """Combine the failed Neutron listings of the controller and an API host into one output that gives both reasons."""
+    reasons = (error_of(controller_output), error_of(host_output))
+    distinct_reasons = dict.fromkeys(reason for reason in reasons if reason)
+    return _failed_listing("; ".join(distinct_reasons))
 
 
 def list_on_controller(command: Command) -> Output:
-    """What the command would print on a host, within its limits. It is not yet redacted."""
+    """List Neutron's objects from the controller, and return the unredacted output that `command` would give on a host.
+
+    The command's timeout and size limit apply. If there are no credentials or the query fails, stdout is empty and stderr says why.
+    """
     cloud = chosen_cloud()
     if not has_openstack_settings(cloud):
-        return _failure(t("lookup.no_neutron_credentials"))
+        return _failed_listing(t("lookup.no_neutron_credentials"))
     began_s = time.monotonic()
     try:
         with warnings.catch_warnings():
-            warnings.simplefilter("ignore")  # openstacksdk's would reach the screen
-            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", _run_program)
+            warnings.simplefilter("ignore")  # keep openstacksdk's warnings off the screen
+            text = query_openstack(cloud, command.timeout_s, "listing Neutron's objects", _run_listing_script)
     except ApiError as error:
-        return _failure(str(error))
+        return _failed_listing(str(error))
     if len(text) > command.cap_bytes:
         return Output(command.id, exit_code=0, truncated=True)
     return Output(command.id, exit_code=0, stdout=text, duration_ms=round(1000 * (time.monotonic() - began_s)))
 
 
-def _run_program(connection: Any) -> str:
+def _run_listing_script(connection: Any) -> str:
+    """Run the topology role's neutron_lists.py in this process with an openstacksdk connection, and return its listing.
+
+    Raises:
+        ApiError: The script could not list Neutron's objects.
+    """
     program = runpy.run_path(str(layers.role_file("topology", "files", "neutron_lists.py")))
     try:
         return str(program["listing"](connection))
@@ -84,10 +96,10 @@ def _run_program(connection: Any) -> str:
 
 
 def has_lists(output: Output) -> bool:
-    """Whether a listing has succeeded."""
+    """Return whether a command's output holds a complete listing of Neutron's objects."""
     return output.state == "ok" and bool(output.stdout) and not output.truncated
 
 
-def _failure(reason: str) -> Output:
-    """An output without lists, in the form that the command uses on a host: exit code 0, and the reason on standard error."""
+def _failed_listing(reason: str) -> Output:
+    """Build the output of a failed Neutron listing as the command reports it on a host: exit code 0, and the reason on stderr."""
     return Output(NEUTRON_COMMAND, exit_code=0, stderr=f"{reason}\n")

@@ -24,14 +24,18 @@ from .base import PlanAction
 from .current_run import load_outcome, save_outcome
 from .settings import read_invocation
 
-# Ansible would take other names for patterns, so those hosts get their jobs by delegation.
+# Host names that are safe in a play's `hosts`. Ansible would parse any other name as a pattern, so such hosts get delegated jobs.
 _PLAIN_NAME = re.compile(r"[\w.@+-]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]+")
 
 
 class ActionModule(PlanAction):
-    """Sets the fact midonet_step, which playbooks/_steps.yml reads."""
+    """The `plan` action, which sets the fact midonet_step for playbooks/_steps.yml."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Send the last step's results to the planner process, and return a task result that sets up the next step or ends the run.
+
+        If the argument `playbook` is set, a new run of that playbook and its planner are started first.
+        """
         if arguments.get("playbook"):
             invocation = read_invocation(self, arguments, task_vars)
             save_outcome(Outcome())
@@ -45,11 +49,16 @@ class ActionModule(PlanAction):
         return self.end_of_run(load_outcome())
 
     def _assign(self, step: Step, reply: PlannerReply, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Write the jobs for the workers, and return the task's result."""
+        """Write a file for each of a step's jobs, and return the task result that configures the next play.
+
+        Hosts that can be members of that play run their jobs in parallel. All other jobs, and those in `step.then`, run afterwards through
+        delegate_to. The result's `counter` configures the progress counter.
+        """
         is_role = playbook_named(reply.run.playbook).is_role
         batch = set(task_vars["ansible_play_batch"])
 
         def is_in_play(host: str) -> bool:
+            """Return whether a host can be in the play: a role is limited to its batch, and a playbook to pattern-safe names."""
             return host in batch if is_role else bool(_PLAIN_NAME.fullmatch(host))
 
         parallel = list(filter(is_in_play, step.jobs))
@@ -62,24 +71,25 @@ class ActionModule(PlanAction):
             return self.with_step()
 
         # This task's host is in every play, so that the next step is planned even if no other host can run a task.
-        own_host = re.sub(r"[^\w.@+-]", "?", task_vars["inventory_hostname"])  # as a pattern; any other match has no job
+        # Special characters in its name become wildcards. Any extra host that this matches has no job, and skips the task.
+        planning_host = re.sub(r"[^\w.@+-]", "?", task_vars["inventory_hostname"])
         strategy = constants.DEFAULT_STRATEGY
         result = self.with_step(
             title=step.title,
-            hosts=[own_host, *parallel],
-            fleet=[own_host, *filter(_PLAIN_NAME.fullmatch, reply.fleet)],
+            hosts=[planning_host, *parallel],
+            fleet=[planning_host, *filter(_PLAIN_NAME.fullmatch, reply.fleet)],
             delegates=[host for host, _job in delegated],
             strategy=strategy if strategy.endswith("linear") else "linear",  # Mitogen has a linear strategy of its own
         )
         if step.counter:
-            counted = replace(step.counter, hosts=list(filter(is_in_play, step.counter.hosts)))
+            counter = replace(step.counter, hosts=list(filter(is_in_play, step.counter.hosts)))
             run = reply.run
-            result["counter"] = {**asdict(counted), "deadline_s": reply.deadline_s, "playbook": run.playbook, "record": run.record}
+            result["counter"] = {**asdict(counter), "deadline_s": reply.deadline_s, "playbook": run.playbook, "record": run.record}
         return result
 
 
 def _ansible_error(assignment: Assignment, task_vars: Mapping[str, Any]) -> Result:
-    """Return the result of a job whose task failed, with Ansible's message."""
+    """Build an error result for a job that saved no result, using the message that Ansible registered for its task."""
     registered = {}
     with contextlib.suppress(Exception):  # the host's variables are invalid, or the task has not run
         if assignment.position is None:

@@ -37,22 +37,25 @@ _WATCHDOG_S = 0.2
 
 
 class PlannerLost(Exception):
-    """The process has ended before its run."""
+    """The planner process exited before the run was finished."""
 
 
 def start(invocation: Invocation, ansible_pid: int) -> None:
-    """Fork the planner of a new run. It ends with its last stage, with Ansible, or when another run begins."""
+    """Fork the planner, the background process that holds a new run's state and decides its steps.
+
+    Later tasks reach it through a Unix socket. It exits after the last stage, when Ansible exits, or when another run begins.
+    """
     address = private_file(_SOCKET)
     address.unlink(missing_ok=True)
     with socket.socket(socket.AF_UNIX) as listener:
-        _at_address(listener.bind)
+        _call_with_socket_path(listener.bind)
         listener.listen()
-        inode = address.stat().st_ino
+        socket_inode = address.stat().st_ino
         if os.fork():
             return
         try:
             _detach(keep=listener.fileno())
-            threading.Thread(target=_exit_with_run, args=(ansible_pid, inode), daemon=True).start()
+            threading.Thread(target=_exit_with_run, args=(ansible_pid, socket_inode), daemon=True).start()
             gc.disable()  # facts and topology are millions of objects that live to the end; stages that make garbage collect it
             _Planner(invocation).serve(listener)
         finally:
@@ -60,9 +63,17 @@ def start(invocation: Invocation, ansible_pid: int) -> None:
 
 
 def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assignments.PlannerReply:
-    """Pass on the results of the last step, and print the planner's lines until it has the next step. Raises PlannerLost."""
+    """Send the last step's results to the planner process, and wait for its reply with the next step.
+
+    Args:
+        results: The result of each host's job, by inventory name.
+        say: Prints the lines of text that the planner sends before its reply.
+
+    Raises:
+        PlannerLost: The planner cannot be reached, or exited without replying.
+    """
     with contextlib.suppress(OSError, json.JSONDecodeError), socket.socket(socket.AF_UNIX) as connection:
-        _at_address(connection.connect)
+        _call_with_socket_path(connection.connect)
         connection.sendall(assignments.encode(results))
         for message in map(json.loads, connection.makefile("rb")):
             if not isinstance(message, str):
@@ -72,12 +83,18 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
 
 
 class _Planner:
+    """The server in the planner process. It accepts one connection from each `plan` task."""
+
     def __init__(self, invocation: Invocation) -> None:
         self._run = RunState(invocation, self._send)
         self._steps = steps_of(self._run)
         self._connection: socket.socket
 
     def serve(self, listener: socket.socket) -> None:
+        """Reply to each `plan` task with the next step, and finally with an empty reply that ends the run.
+
+        Every request but the first brings the results of the previous step.
+        """
         run = self._run
         self._receive(listener)
         while step := self._plan():
@@ -87,19 +104,23 @@ class _Planner:
         self._reply(assignments.PlannerReply())
 
     def _plan(self) -> Step | None:
-        with progress.shown_by(self._send):  # anew for each step, so that the hosts' time does not make a computation seem slow
+        """Resume the run's stages until they yield the next step for the hosts; return None when they have finished."""
+        with progress.shown_by(self._send):  # restarted for each step, so that waiting for hosts is not timed as computation
             return next(self._steps, None)
 
     def _receive(self, listener: socket.socket) -> dict[str, Result]:
+        """Wait for the next `plan` task to connect, and return the job results that it sends, by host."""
         self._connection, _address = listener.accept()
         return msgspec.convert(json.loads(self._connection.makefile("rb").readline()), dict[str, Result])
 
     def _reply(self, reply: assignments.PlannerReply) -> None:
+        """Save the run's outcome so far, send the reply to the waiting task, and close its connection."""
         save_outcome(self._run.outcome)
         self._send(reply)
         self._connection.close()
 
     def _send(self, message: object) -> None:
+        """Send a line to print, or a PlannerReply, to the waiting task. Exit the process if the task has gone."""
         try:
             self._connection.sendall(assignments.encode(message))
         except OSError:  # the task was interrupted, and no stage may go on without it
@@ -108,15 +129,22 @@ class _Planner:
 
 @cache
 def _warm_up() -> None:
-    """Compile the checks while the hosts run their first step. The stage that needs them reports any error."""
+    """Load and cache the checks while the planner waits for the hosts' first step.
+
+    Errors are ignored here, because the stage that needs the checks reports them.
+    """
     with contextlib.suppress(Exception):
         collection_edges()
         known_messages()
 
 
-def _at_address(operation: Callable[[str], Any]) -> None:
-    """Bind or connect by a relative path, because the address of a socket can only be about 100 bytes long."""
-    address, working_directory = private_file(_SOCKET), Path.cwd()
+def _call_with_socket_path(operation: Callable[[str], Any]) -> None:
+    """Call a socket's bind() or connect() with the path of the planner's socket.
+
+    The path is made relative, because the address of a Unix socket is limited to about 100 bytes.
+    """
+    address = private_file(_SOCKET)
+    working_directory = Path.cwd()
     os.chdir(address.parent)
     try:
         operation(address.name)
@@ -125,20 +153,26 @@ def _at_address(operation: Callable[[str], Any]) -> None:
 
 
 def _detach(keep: int) -> None:
-    """Let go of Ansible's signal handlers, terminal and pipes. The descriptors stay in use, because inherited objects refer to them."""
+    """Detach the forked process from Ansible's signal handlers, terminal and pipes.
+
+    All file descriptors except `keep` are redirected to /dev/null. They are not closed, because inherited objects still refer to them.
+    """
     os.setsid()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.SIG_DFL)
     inherited = {int(path.name) for path in Path("/dev/fd").iterdir()}
-    nothing = os.open(os.devnull, os.O_RDWR)
-    for descriptor in inherited - {keep, nothing}:
-        os.dup2(nothing, descriptor)
+    devnull = os.open(os.devnull, os.O_RDWR)
+    for descriptor in inherited - {keep, devnull}:
+        os.dup2(devnull, descriptor)
 
 
-def _exit_with_run(ansible_pid: int, inode: int) -> None:
-    """End this process and its children when Ansible has gone, or the socket has been removed or replaced."""
+def _exit_with_run(ansible_pid: int, socket_inode: int) -> None:
+    """Wait until Ansible exits or the planner's socket is removed or replaced, then kill this process and its children.
+
+    A new run replaces the socket, which changes its inode.
+    """
     with contextlib.suppress(OSError):
-        while private_file(_SOCKET).stat().st_ino == inode:
-            os.kill(ansible_pid, 0)
+        while private_file(_SOCKET).stat().st_ino == socket_inode:
+            os.kill(ansible_pid, 0)  # raises OSError once Ansible has exited
             time.sleep(_WATCHDOG_S)
     os.killpg(0, signal.SIGKILL)

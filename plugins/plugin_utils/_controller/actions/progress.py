@@ -24,38 +24,52 @@ _WATCH_LOG_S = 60.0
 
 
 class Progress:
-    """One line that is redrawn in place on a terminal; elsewhere a new line every ten seconds.
+    """A progress line that is redrawn in place on a terminal, and printed every ten seconds elsewhere.
 
-    Its thread writes to the file descriptor directly: Ansible forks its workers meanwhile, and they must not inherit a held lock.
-    rich's Live writes through a locked stream, and shows nothing in a log until it ends.
+    Its thread writes directly to the file descriptor, because Ansible forks workers meanwhile, and they must not inherit a held lock.
+    rich's Live is unsuitable: it writes through a locked stream, and shows nothing in a log until it ends.
     """
 
     def __init__(self, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
-        """output: a file descriptor. watches: the hosts answer only at the end, so count those being watched, and log less often."""
+        """Start the thread that displays the counter.
+
+        Args:
+            hosts: The number of hosts in the round.
+            deadline_s: Each host's time limit.
+            output: The file descriptor to write to.
+            watches: The round is a watch, in which hosts finish only at the end. The line then counts the hosts being watched, and is
+                logged less often.
+        """
         self._hosts = hosts
         self._watches = watches
         self._deadline_s = deadline_s
         self._output = output
         self._terminal = is_terminal(output)
-        self._waiting: dict[str, float] = {}  # by host, when it was asked
+        self._waiting: dict[str, float] = {}  # the start time of each host that has not finished
         self._responded = 0
         self._done = 0
         self._stopped = threading.Event()
-        self._thread = threading.Thread(target=self._run, daemon=True)
+        self._thread = threading.Thread(target=self._update_until_stopped, daemon=True)
         self._thread.start()
 
     def started(self, host: str, now: float) -> None:
-        """Note that a host is being asked; `now` as of time.monotonic()."""
+        """Record that collection from a host began at `now`, a value of time.monotonic()."""
         self._waiting[host] = now
 
     def done(self, host: str, responded: bool) -> None:
-        """Note that a host has answered or failed."""
+        """Record that collection from a host has ended, and whether the host responded."""
         self._waiting.pop(host, None)
         self._done += 1
         self._responded += responded
 
     def line(self, now: float) -> str:
-        """ "812 of 1,000 answered, waiting for compute7, compute8, 21 s left". The time is known once the last host has been asked."""
+        """Return the progress line, such as "812 of 1,000 responded, waiting for compute7, compute8, 21 s left".
+
+        Except in a watch, the remaining time is shown only once the last host has started, because it is unknown until then.
+
+        Args:
+            now: The current value of time.monotonic().
+        """
         waiting = dict(self._waiting)  # a copy, because the main thread changes it
         parts = [t("progress.watching", n=len(waiting))] if self._watches else self._collection_status(list(waiting))
         all_started = self._done + len(waiting) >= self._hosts
@@ -64,24 +78,26 @@ class Progress:
             parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
         return plain(", ".join(parts))
 
-    def _collection_status(self, missing: list[str]) -> list[str]:
+    def _collection_status(self, pending_hosts: list[str]) -> list[str]:
+        """Return the parts of the progress line that count the hosts that responded and name the first few pending ones."""
         parts = [t("progress.responded", n=self._responded, hosts=self._hosts)]
-        if missing:
-            parts.append(t("progress.waiting", hosts=", ".join(missing[:_HOSTS_NAMED]), more=len(missing[_HOSTS_NAMED:])))
+        if pending_hosts:
+            parts.append(t("progress.waiting", hosts=", ".join(pending_hosts[:_HOSTS_NAMED]), more=len(pending_hosts[_HOSTS_NAMED:])))
         return parts
 
     def erase(self) -> None:
-        """Make room for another line."""
+        """Erase the counter from the terminal until its next update, so that another line can be printed."""
         if self._terminal:
             self._write(ERASE_LINE)
 
     def stop(self) -> None:
-        """Remove the counter for good."""
+        """Stop updating the counter, and erase it."""
         self._stopped.set()
         self._thread.join()
         self.erase()
 
-    def _run(self) -> None:
+    def _update_until_stopped(self) -> None:
+        """Redraw the progress line on a terminal, or append it to a log, at regular intervals until stop() is called."""
         log_interval_s = _WATCH_LOG_S if self._watches else _LOG_S
         interval_s = _TERMINAL_S if self._terminal else log_interval_s
         while not self._stopped.wait(interval_s):

@@ -25,47 +25,60 @@ _SAME_FIELDS = re.compile(r"Same fields as RV\(midonet\.diagnostics\.(\w+)#modul
 
 
 class Query:
-    """A parsed expression whose fields exist in the schema. Raises UserError, with one line, when it cannot be used."""
+    """A JMESPath expression that has been validated against the schema of a module's result."""
 
     def __init__(self, text: str, schema: Schema) -> None:
+        """Compile the expression, and raise UserError if it is malformed or uses a field that the schema lacks."""
         try:
             self._expression = jmespath.compile(text)
         except ValueError as error:
             position = getattr(error, "lex_position", None)
             where = f" at character {position + 1}" if position is not None else ""
             raise UserError(f"query: syntax error{where} of {text!r}; see https://jmespath.org") from error
-        _schema_of(self._expression.parsed, schema)
+        _infer_schema(self._expression.parsed, schema)  # only to reject unknown fields
 
     def result(self, facts: Mapping[str, Any]) -> dict[str, Any]:
-        """The task result: the expression's value, and `about` for incomplete subsystems."""
+        """Evaluate the expression on a module's facts, and return the task result.
+
+        Returns:
+            The value under "result" and, if any facts are incomplete, their collection status under "about".
+
+        Raises:
+            UserError: The expression cannot be evaluated on these facts.
+        """
         try:
             result: dict[str, Any] = {"result": self._expression.search(facts)}
         except ValueError as error:
             raise UserError(f"query: {one_line(error)}") from error
-        incomplete = _incomplete(facts.get("about") or {})
+        incomplete = _incomplete_statuses(facts.get("about") or {})
         if incomplete:
             result["about"] = incomplete
         return result
 
 
-def _incomplete(about: Mapping[str, Any]) -> Mapping[str, Any]:
-    """`about` without the subsystems that are fully known. It describes a single subsystem, or has an entry for each."""
+def _incomplete_statuses(about: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return only the collection statuses that report incomplete facts.
+
+    Args:
+        about: The status of a single subsystem, which has the key "state", or a status for each subsystem by name.
+    """
     if "state" in about:
         return {} if about["state"] == "known" else about
     return {name: subsystem for name, subsystem in about.items() if subsystem["state"] != "known"}
 
 
 def documented(module: str) -> Schema:
-    """The schema of a module's result, from its documentation."""
+    """Return the JSON Schema of a module's result, derived from its RETURN documentation."""
     return _schema_of_return_value({"type": "dict", "contains": return_values(module)})
 
 
 def return_values(module: str) -> dict[str, Any]:
-    """A module's RETURN, with the fields for which it links to another module."""
+    """Parse a module's RETURN documentation, and fill in the fields for which it refers to another module."""
     return _follow_links(yaml.safe_load(importlib.import_module(f"{_MODULES}.{module}").RETURN))
 
 
 def _follow_links(values: dict[str, Any]) -> dict[str, Any]:
+    """Expand each "Same fields as RV(...)" reference in parsed RETURN documentation, in place, and return the documentation."""
     for value in values.values():
         if "contains" in value:
             _follow_links(value["contains"])
@@ -79,71 +92,92 @@ def _follow_links(values: dict[str, Any]) -> dict[str, Any]:
 
 
 def _schema_of_return_value(value: Mapping[str, Any]) -> Schema:
+    """Convert an entry of RETURN documentation to a JSON Schema that describes only its lists and field names."""
     inner: Schema = _ANY
     if "contains" in value:
         inner = {"type": "object", "properties": {name: _schema_of_return_value(part) for name, part in value["contains"].items()}}
     return {"type": "array", "items": inner} if value["type"] == "list" else inner
 
 
-def _schema_of(node: Mapping[str, Any], schema: Schema) -> Schema:
-    """Infer the result schema of an expression node. Raises UserError for an unknown field."""
+def _infer_schema(node: Mapping[str, Any], schema: Schema) -> Schema:
+    """Infer the JSON Schema of the value that a node of a JMESPath syntax tree produces; _ANY if it is unknown.
+
+    Args:
+        schema: The schema of the node's input.
+
+    Raises:
+        UserError: The expression uses a field that does not exist.
+    """
     kind = node["type"]
     children = node["children"]
     if kind == "field":
-        return _field(node["value"], schema)
+        return _field_schema(node["value"], schema)
     if kind in ("subexpression", "index_expression", "pipe"):
         for child in children:  # each works on the result of the one before
-            schema = _schema_of(child, schema)
+            schema = _infer_schema(child, schema)
         return schema
     if kind == "index":
-        return _items(schema)
+        return _item_schema(schema)
     if kind in ("projection", "filter_projection", "value_projection"):
-        return _projection(kind, children, schema)
+        return _projection_schema(kind, children, schema)
     if kind == "flatten":
-        return _flattened(_schema_of(children[0], schema))
+        return _flattened_schema(_infer_schema(children[0], schema))
     if kind == "multi_select_dict":
-        return {"type": "object", "properties": {child["value"]: _schema_of(child["children"][0], schema) for child in children}}
+        return {"type": "object", "properties": {child["value"]: _infer_schema(child["children"][0], schema) for child in children}}
     if kind == "function_expression":
-        return _function(node["value"], children, schema)
+        return _function_schema(node["value"], children, schema)
     if kind in ("current", "identity", "slice"):
         return schema
     for child in children:  # comparisons, "and", "or", "not", lists of expressions
-        _schema_of(child, schema)
+        _infer_schema(child, schema)
     return _ANY
 
 
-def _projection(kind: str, children: list[Mapping[str, Any]], schema: Schema) -> Schema:
-    """A projection evaluates its right side, and its filter if it has one, on each entry of its left side."""
+def _projection_schema(kind: str, children: list[Mapping[str, Any]], schema: Schema) -> Schema:
+    """Infer the result schema of a JMESPath projection, such as `links[?admin_up].name`, on input with this schema.
+
+    A projection evaluates its right side, and its filter if it has one, on each entry of its left side. The entries of a value projection
+    (`*`) are an object's values, which have no common schema.
+    """
     left, right, *filters = children
-    collection = _schema_of(left, schema)
-    entry = _ANY if kind == "value_projection" else _items(collection)
+    collection = _infer_schema(left, schema)
+    entry = _ANY if kind == "value_projection" else _item_schema(collection)
     for condition in filters:
-        _schema_of(condition, entry)
-    return {"type": "array", "items": _schema_of(right, entry)}
+        _infer_schema(condition, entry)
+    return {"type": "array", "items": _infer_schema(right, entry)}
 
 
-def _flattened(schema: Schema) -> Schema:
-    entry = _items(schema)
+def _flattened_schema(schema: Schema) -> Schema:
+    """Return the schema of a list after JMESPath's `[]` operator has removed one level of nesting."""
+    entry = _item_schema(schema)
     if "array" in types_of(entry):
-        entry = _items(entry)
+        entry = _item_schema(entry)
     return {"type": "array", "items": entry}
 
 
-def _function(name: str, arguments: list[Mapping[str, Any]], schema: Schema) -> Schema:
-    """Functions such as sort_by(list, &field) evaluate the field on each entry."""
-    value_schemas = [_schema_of(argument, schema) for argument in arguments if argument["type"] != "expref"]
+def _function_schema(name: str, arguments: list[Mapping[str, Any]], schema: Schema) -> Schema:
+    """Infer the result schema of a JMESPath function call, and validate the fields in its arguments.
+
+    An expression reference ("expref"), as in sort_by(list, &field), is evaluated on each entry of the list.
+    """
+    value_schemas = [_infer_schema(argument, schema) for argument in arguments if argument["type"] != "expref"]
     first = value_schemas[0] if value_schemas else _ANY
     for argument in arguments:
         if argument["type"] == "expref":
-            _schema_of(argument["children"][0], _items(first))
+            _infer_schema(argument["children"][0], _item_schema(first))
     if name in ("sort", "sort_by", "reverse"):
         return first
     if name in ("max_by", "min_by"):
-        return _items(first)
+        return _item_schema(first)
     return _ANY
 
 
-def _field(name: str, schema: Schema) -> Schema:
+def _field_schema(name: str, schema: Schema) -> Schema:
+    """Return the schema of an object's field, or _ANY if the object's fields are not documented.
+
+    Raises:
+        UserError: The field does not exist, or the schema describes a list.
+    """
     if "array" in types_of(schema):
         raise UserError(f"query: {name} is a field of each entry of a list: write [].{name}")
     fields = schema.get("properties")
@@ -155,6 +189,7 @@ def _field(name: str, schema: Schema) -> Schema:
     return field
 
 
-def _items(schema: Schema) -> Schema:
+def _item_schema(schema: Schema) -> Schema:
+    """Return the schema of a list's entries, or _ANY if it is unknown."""
     entry: Schema = schema.get("items", _ANY)
     return entry

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether the virtual topology allows some connections, or who can reach whom. Sends no traffic."""
+"""The reachability_info action, which simulates given connections, or all of them, in the virtual topology. It sends no traffic."""
 
 from __future__ import annotations
 
@@ -54,20 +54,21 @@ ARGUMENTS = {
 }
 
 _ALL = "all"
-_UNNEEDED = ("topology.host_bindings", "topology.neutron", "topology.rest_details")
+_UNNEEDED_COMMANDS = ("topology.host_bindings", "topology.neutron", "topology.rest_details")
 
 
-class _Asked(Struct, frozen=True):
-    """One entry of the option, with a question for each source."""
+class _QuestionGroup(Struct, frozen=True):
+    """One entry of the `questions` option as the user gave it, and the question to simulate for each of its sources."""
 
     given: Mapping[str, str]
     questions: list[Question]
 
 
 class ActionModule(InfoAction):
-    """reachability_info."""
+    """The `reachability_info` action."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Run the module, and apply the JMESPath expression in its `query` option, if any, to the result."""
         arguments = validated(self, "reachability_info", arguments, ARGUMENTS)
         if arguments["dest"] and arguments["questions"] is not None:
             raise UserError("dest is for the whole matrix, so it cannot be combined with questions")
@@ -79,29 +80,40 @@ class ActionModule(InfoAction):
 
 
 def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Result of the module. Raises UserError for an unknown end or service, and if no virtual ports could be read."""
+    """Read the topology, and simulate the connections in the `questions` option, or all connections if it is not set.
+
+    Returns:
+        The task result, with "questions" or "matrix", and with any caveats under "about". If the host could not be queried, the result
+        marks it as unreachable.
+
+    Raises:
+        UserError: An endpoint or service is unknown, no virtual ports could be read, or the matrix cannot be computed or written.
+    """
     facts = _read_topology(action, arguments, task_vars)
-    if isinstance(facts, str):
+    if isinstance(facts, str):  # why the host could not be queried
         return internal_error_result(facts)
     topology = facts["topology"]
     if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     if arguments["questions"] is None:
         record = public.read_one("midonet_record", task_vars, action.template)
-        given = command_line_options(load_extra_vars(action.loader), action._task) | ({"midonet_record": record} if record else {})
-        matrix = _whole_matrix(topology, arguments["dest"], facts["started"], given)
-        return {"matrix": matrix, "about": _about(_caveats_of_matrix(matrix))}
-    asked = [_Asked(given, _questions(topology, given)) for given in arguments["questions"]]
+        record_option = {"midonet_record": record} if record else {}
+        cli_options = command_line_options(load_extra_vars(action.loader), action._task) | record_option
+        matrix = _build_and_save_matrix(topology, arguments["dest"], facts["started"], cli_options)
+        return {"matrix": matrix, "about": _status_from_caveats(_caveats_of_matrix(matrix))}
+    groups = [_QuestionGroup(entry, _build_questions(topology, entry)) for entry in arguments["questions"]]
     explainer = DropExplainer(topology)
-    return {"questions": [_answered(topology, explainer, entry) for entry in asked], "about": _about(_caveats_of_answers(topology))}
+    return {"questions": [_answer_group(topology, explainer, group) for group in groups], "about": _status_from_caveats(_caveats_of_answers(topology))}
 
 
-def _about(caveats: Iterable[str]) -> dict[str, str]:
+def _status_from_caveats(caveats: Iterable[str]) -> dict[str, str]:
+    """Build the `about` entry of the result, which reports it as partial if there are any caveats."""
     reason = "; ".join(caveats)
     return {"state": "partial" if reason else "known", "reason": reason}
 
 
 def _caveats_of_matrix(matrix: Matrix) -> Iterator[str]:
+    """Yield messages about the reachability matrix's limitations: outages that it ignores, and anything that it omits."""
     if matrix["assumed_up"]:
         yield t("matrix.assumed_up", outages=", ".join(matrix["assumed_up"]))
     yield from matrix["left_out"]
@@ -110,51 +122,79 @@ def _caveats_of_matrix(matrix: Matrix) -> Iterator[str]:
 
 
 def _caveats_of_answers(topology: Topology) -> Iterator[str]:
-    if down := outages(topology):
-        yield t("matrix.real_state", outages=", ".join(down))
+    """Yield messages about current outages and unreadable ports, which may affect the simulated answers.
+
+    Missing ports are not mentioned if only a part of the topology was read on purpose.
+    """
+    if current_outages := outages(topology):
+        yield t("matrix.real_state", outages=", ".join(current_outages))
     if not topology.is_part and not topology.ports.is_intact:
         yield t("matrix.unread", names=topology.ports.label)
 
 
 def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> QueryFacts | str:
-    """As host_facts_of(), with only the questions' part of the topology if that is enough."""
+    """Read the topology through the task's host, and add the VMs' names from Nova.
+
+    If all questions name their endpoints, only the part of NSDB around those is read. If that part turns out to be insufficient, the whole
+    topology is read after all.
+
+    Returns:
+        The facts that hold the topology, or an error message if the host could not be queried.
+    """
     questions = arguments["questions"] or ()
-    user_queries = tuple(UserQuery((given["from"], given["to"]), public.service(given["service"])) for given in questions)
-    is_about_all = not questions or any(given["from"] == _ALL for given in questions)
-    directory = _vm_names(action, task_vars, None if is_about_all else user_queries)
+    user_queries = tuple(UserQuery((entry["from"], entry["to"]), public.service(entry["service"])) for entry in questions)
+    covers_all_vms = not questions or any(entry["from"] == _ALL for entry in questions)
+    directory = _look_up_vm_names(action, task_vars, None if covers_all_vms else user_queries)
 
     def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
+        """Read the part of the topology that these queries need, or all of it if there are none."""
         query = InfoQuery(
-            ("topology",), leaves_out=_UNNEEDED, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
+            ("topology",), leaves_out=_UNNEEDED_COMMANDS, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
         )
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
             facts["topology"].directory = directory
         return facts
 
-    facts = read(() if is_about_all else user_queries)
+    facts = read(() if covers_all_vms else user_queries)
     if isinstance(facts, str) or facts["topology"] is None or not needs_whole(facts["topology"], user_queries):
         return facts
     return read(())
 
 
-def _vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_queries: Sequence[UserQuery] | None) -> NameDirectory:
-    """Look up the names of the servers in these inquiries, or of all servers if that is None. Raises UserError."""
-    replay, record = (public.read_one(name, task_vars, action.template) for name in ("midonet_replay", "midonet_record"))
-    asked = None if user_queries is None else [name for user_query in user_queries for name in user_query.names]
-    return nova_lookup.directory_for_module(replay or record or "", asked, chosen_cloud(), Display().warning)
+def _look_up_vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_queries: Sequence[UserQuery] | None) -> NameDirectory:
+    """Look up the VMs that the queries name, or all VMs if `user_queries` is None, in Nova or in an earlier record.
+
+    Raises:
+        UserError: An option is invalid, or the record cannot be opened.
+    """
+    replay = public.read_one("midonet_replay", task_vars, action.template)
+    record = public.read_one("midonet_record", task_vars, action.template)
+    queried_names = None
+    if user_queries is not None:
+        queried_names = [name for user_query in user_queries for name in user_query.names]
+    return nova_lookup.directory_for_module(replay or record or "", queried_names, chosen_cloud(), Display().warning)
 
 
 @without_garbage_collection()
-def _whole_matrix(topology: Topology, dest: str | None, date: str, given: Mapping[str, Any]) -> Matrix:
-    """Compute who can reach whom, and write it to the directory `dest` if one is given. Raises UserError if either fails."""
+def _build_and_save_matrix(topology: Topology, dest: str | None, date: str, cli_options: Mapping[str, Any]) -> Matrix:
+    """Compute the reachability matrix of the whole cloud, and optionally write it as JSON, CSV and HTML.
+
+    Args:
+        dest: The directory for the files; None to write nothing.
+        date: When the topology was read, for the HTML page.
+        cli_options: The user's options, to repeat in the commands that the page suggests.
+
+    Raises:
+        UserError: The matrix cannot be computed or written.
+    """
     try:
         matrix = build_matrix(topology)
     except NotComputed as error:
         raise UserError(str(error)) from None
     if dest is None:
         return matrix
-    page = matrix_html(topology, matrix, date, given)
+    page = matrix_html(topology, matrix, date, cli_options)
     texts = {"matrix.json": json.dumps(matrix), "matrix.csv": matrix_csv(matrix), "matrix.html": page}
     try:
         Path(dest).mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -165,63 +205,81 @@ def _whole_matrix(topology: Topology, dest: str | None, date: str, given: Mappin
     return matrix
 
 
-def _questions(topology: Topology, given: Mapping[str, str]) -> list[Question]:
-    traffic = Traffic(public.service(given["service"]))
+def _build_questions(topology: Topology, entry: Mapping[str, str]) -> list[Question]:
+    """Convert one entry of the `questions` option (from, to, service) into the questions to simulate.
+
+    `from: all` gives a question for each port of a running VM, except the destination's. Otherwise there is a single question. A name can
+    match several endpoints; any notes on the choice among them are printed as warnings.
+
+    Raises:
+        UserError: An endpoint is unknown, or the service is invalid or lacks a port.
+    """
+    traffic = Traffic(public.service(entry["service"]))
     if traffic.is_assumed:
-        raise UserError(f"service {given['service']} needs a port, such as {traffic.simulated}")
-    destinations = _find(topology, given["to"])
-    if given["from"] == _ALL:
-        running = {port.id for port in Cloud(topology).running} - {end["port"] for end in destinations}
-        senders = [[end] for end in all_port_endpoints(topology) if end["port"] in running]
+        raise UserError(f"service {entry['service']} needs a port, such as {traffic.simulated}")
+    destinations = _resolve_endpoints(topology, entry["to"])
+    if entry["from"] == _ALL:
+        running = {port.id for port in Cloud(topology).running} - {endpoint["port"] for endpoint in destinations}
+        senders = [[endpoint] for endpoint in all_port_endpoints(topology) if endpoint["port"] in running]
     else:
-        senders = [_find(topology, given["from"])]
+        senders = [_resolve_endpoints(topology, entry["from"])]
     pairs = [choose_pair(topology, sources, destinations) for sources in senders]
     for note in dict.fromkeys(note for pair in pairs for note in pair.notes):
         Display().warning(plain(note))
     return [build_question(topology, pair.source, pair.destination, traffic) for pair in pairs]
 
 
-def _find(topology: Topology, name: str) -> list[ResolvedEndpoint]:
+def _resolve_endpoints(topology: Topology, name: str) -> list[ResolvedEndpoint]:
+    """Return the endpoints that a `from` or `to` value refers to, or raise UserError if it cannot be resolved."""
     try:
         return resolve_vm(topology, name)
     except EndpointNotFound as error:
         raise UserError(str(error)) from None
 
 
-def _answered(topology: Topology, explainer: DropExplainer, asked: _Asked) -> dict[str, Any]:
-    answers = sorted((_answer(topology, explainer, one) for one in asked.questions), key=lambda answer: answer["source"])
+def _answer_group(topology: Topology, explainer: DropExplainer, group: _QuestionGroup) -> dict[str, Any]:
+    """Simulate one entry of the `questions` option, and return it with its answers and its sources grouped by verdict."""
+    answers = sorted((_answer_question(topology, explainer, question) for question in group.questions), key=lambda answer: answer["source"])
 
-    def sources(verdicts: Sequence[Reachability]) -> list[str]:
+    def sources_with(verdicts: Sequence[Reachability]) -> list[str]:
         return [answer["source"] for answer in answers if Reachability(answer["verdict"]) in verdicts]
 
     return {
-        **asked.given,
-        "reaching": sources([Reachability.REACHES]),
-        "blocked": sources([Reachability.BLOCKED]),
-        "undecided": sources([Reachability.DEPENDS, Reachability.UNKNOWN]),
+        **group.given,
+        "reaching": sources_with([Reachability.REACHES]),
+        "blocked": sources_with([Reachability.BLOCKED]),
+        "undecided": sources_with([Reachability.DEPENDS, Reachability.UNKNOWN]),
         "answers": answers,
     }
 
 
-def _answer(topology: Topology, explainer: DropExplainer, asked: Question) -> dict[str, Any]:
-    answer = traceroute.ask(topology, asked, explainer=explainer)
+def _answer_question(topology: Topology, explainer: DropExplainer, question: Question) -> dict[str, Any]:
+    """Simulate one connection's request and reply, and return the entry for `answers` in the module's result.
+
+    Its "decision" describes the object that drops the packet, and how to fix that. It is None if there is no such object, or if the verdict
+    is unknown.
+    """
+    answer = traceroute.ask(topology, question, explainer=explainer)
     narration = traceroute.narrate(topology, answer.round_trip)
     explanation = answer.round_trip.explanation if answer.verdict is not Reachability.UNKNOWN else None
-    port = names.port(topology, asked.source.port or "")
+    decision = None
+    if explanation:
+        decision = {**asdict(explanation.subject), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault}
+    port = names.port(topology, question.source.port or "")
     return {
-        # Playbooks assert on this, so it must not depend on whether Nova has answered.
-        "source": asked.source.label.replace(port.name, names.lasting(topology, port).name),
+        # Playbooks assert on this, so it uses a name that does not depend on whether Nova responded.
+        "source": question.source.label.replace(port.name, names.lasting(topology, port).name),
         **asdict(topology.owner(port.id)),
-        "port": asked.source.port,
+        "port": question.source.port,
         "verdict": answer.verdict.value,
         "summary": answer.summary,
         "conditions": list(answer.round_trip.conditions),
-        "decision": explanation
-        and {**asdict(explanation.subject), "text": explanation.text, "fix": explanation.fix, "is_fault": explanation.is_fault},
-        "request": [_step(line) for line in narration.request],
-        "reply": [_step(line) for line in narration.reply],
+        "decision": decision,
+        "request": [_describe_hop(line) for line in narration.request],
+        "reply": [_describe_hop(line) for line in narration.reply],
     }
 
 
-def _step(line: traceroute.Line) -> dict[str, str]:
+def _describe_hop(line: traceroute.Line) -> dict[str, str]:
+    """Convert a line of a simulated traceroute to a dict for the module's result."""
     return {"device": str(line.device), "text": line.text, "headers": line.headers}

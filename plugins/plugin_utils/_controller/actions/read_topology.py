@@ -28,76 +28,96 @@ from .host import HostOutput, TaskHost, list_neutron_on_controller
 
 
 class TopologyReader:
-    """Saves what it reads in the record."""
+    """A reader that gets the virtual topology from ZooKeeper's files, a ZooKeeper client or the API, and saves it in the record."""
 
     def __init__(self, record: Record, playbook: Playbook) -> None:
         self._record = record
         self._playbook = playbook
 
     def read(self, host: TaskHost, source: topology_readers.Source) -> None:
-        """Make this host's attempt to read the topology, unless it is no longer needed. The first attempt asks Neutron."""
+        """Try to read the topology from one source on this host, unless earlier attempts have made that unnecessary.
+
+        The attempts share their progress through the record. The first one also lists Neutron's objects. That listing is saved with the
+        host that eventually reads the topology, so that the two can be compared.
+
+        Args:
+            source: "nsdb" or "part" to read all or part of NSDB as a ZooKeeper client, "api" to use the REST API, or one of the stages of
+                reading ZooKeeper's files (see run/topology_readers.py).
+        """
         record = self._record
-        replayed = host.options.replay
+        replay_path = host.options.replay
         progress = topology_readers.Progress.of(record)
-        listing = neutron.NeutronListCache(record)
-        if progress.wants_neutron_before(source) and not replayed:
+        neutron_cache = neutron.NeutronListCache(record)
+        if progress.wants_neutron_before(source) and not replay_path:
             progress.wants_neutron = False
             self._list_neutron(host.as_reader())
 
         if progress.wants(host.name, source) and not record.failed_to_respond(host.name):
             match source:
                 case "part" | "nsdb":
-                    self._read_as_client(host.as_reader(), source, progress, with_copies=listing.has_succeeded())
+                    self._read_as_client(host.as_reader(), source, progress, with_copies=neutron_cache.has_succeeded())
                 case "api":
                     self._read_api(host, progress)
                 case _:
                     self._read_files(host, source, progress)
-            if replayed:
-                self._replay_beside_snapshot(host, progress)
+            if replay_path:
+                self._replay_related_outputs(host, progress)
 
-        if progress.reader and (lists := listing.take()):
-            record.add_evidence(progress.reader, [lists])
-            progress.reading_s += lists.duration_ms / 1000
+        if progress.reader and (neutron_output := neutron_cache.take()):
+            record.add_evidence(progress.reader, [neutron_output])
+            progress.reading_s += neutron_output.duration_ms / 1000
         progress.save(record)
 
-    def _replay_beside_snapshot(self, host: TaskHost, progress: topology_readers.Progress) -> None:
-        """Take over Neutron's lists, which are kept with the reader, and a reading without a quorum."""
+    def _replay_related_outputs(self, host: TaskHost, progress: topology_readers.Progress) -> None:
+        """Copy the host's Neutron listing, and any snapshot read without a quorum, from the replayed record into the new one.
+
+        If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final.
+        """
         record = self._record
         progress.is_replayed = True
         progress.is_final = not loaders.open_record(host.options.replay).confirmation_rounds()
-        wanted = [
+        missing_ids = [
             command_id
             for command_id in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND)
             if not record.has_output(host.name, command_id)
         ]
-        record.add_evidence(host.name, host.run(host.commands(*wanted)).outputs)
+        record.add_evidence(host.name, host.run(host.commands(*missing_ids)).outputs)
 
     def _list_neutron(self, host: TaskHost) -> None:
+        """List Neutron's objects, and cache the listing or its error until the topology has been read.
+
+        The controller tries first. If it fails and `host` is an API host, that host tries with its own credentials.
+        """
         commands = host.commands(topology_readers.NEUTRON_COMMAND)
         if not commands:
             return
         output = list_neutron_on_controller(commands[0], host.options)
         if not neutron.has_lists(output) and "api" in host.groups:
             collected = host.run(commands)
-            if collected.state not in COLLECTED and not self._record.host(host.name).rounds:  # so that nothing waits for it again
+            if collected.state not in COLLECTED and not self._record.host(host.name).rounds:
+                # Record that the host did not respond, so that later attempts do not wait for it again.
                 host.save(self._record, 1, collected)
-            of_host = next(
-                iter(collected.outputs),
-                Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}"),
-            )
-            output = of_host if neutron.has_lists(of_host) else neutron.failure_of_both(output, of_host)
+            if collected.outputs:
+                host_output = collected.outputs[0]
+            else:
+                host_output = Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}")
+            output = host_output if neutron.has_lists(host_output) else neutron.failure_of_both(output, host_output)
         neutron.NeutronListCache(self._record).keep(output)
 
     def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
-        """Fetch and save the API lists that round 1 skipped. An API that failed in round 1 is not asked again."""
-        earlier = {} if host.name in progress.outdated else self._record.outputs(host.name)
-        brief_listing = earlier.pop((topology_readers.LISTING_COMMAND, 1), None)
+        """Read the topology from the REST API on this host, save it, and note the attempt in `progress`.
+
+        Round 1 ran only a brief listing to test the API. If that failed, the API is not queried again. Otherwise the full listing is
+        fetched, with any other lists that the record lacks or that are outdated.
+        """
+        earlier_outputs = {} if host.name in progress.outdated else self._record.outputs(host.name)
+        brief_listing = earlier_outputs.pop((topology_readers.LISTING_COMMAND, 1), None)
         if brief_listing and brief_listing.state != "ok":
             return
-        missing = [
-            command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier
+        missing_ids = [
+            command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier_outputs
         ]
-        commands = host.commands(*missing)
+        commands = host.commands(*missing_ids)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         has_listed = any(output.command_id == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
         progress.add(host.name, "api", outputs, succeeded=has_listed)
@@ -107,7 +127,14 @@ class TopologyReader:
     def _read_as_client(
         self, host: TaskHost, source: topology_readers.Source, progress: topology_readers.Progress, with_copies: bool
     ) -> None:
-        """Read and save NSDB, or the part of it around the VMs of locate and trace."""
+        """Read NSDB as a ZooKeeper client on this host, save the output, and note the attempt in `progress`.
+
+        If a partial read is not enough for the VMs of locate or trace, `progress` is marked so that a later attempt reads everything.
+
+        Args:
+            source: "nsdb" to read everything, or "part" for only the objects around the VMs or ports being examined.
+            with_copies: Include NSDB's copies of all Neutron objects in a partial read, for comparison with Neutron.
+        """
         user_queries = self._user_queries(host, progress) if source == "part" else []
         if source == "part" and not user_queries:
             return
@@ -115,7 +142,8 @@ class TopologyReader:
             nsdb_partial_read.narrowed(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
-        is_for_question = user_queries and not progress.part  # a confirmation decides for itself whether its part was enough
+        # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
+        is_for_question = bool(user_queries) and not progress.part
         if (
             is_for_question
             and nsdb_partial_read.has_part(outputs)
@@ -128,7 +156,11 @@ class TopologyReader:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
 
     def _user_queries(self, host: TaskHost, progress: topology_readers.Progress) -> list[UserQuery]:
-        """Return what a confirmation is about, or else the run's question, unless that needs the past, which no part has."""
+        """Return the queries that a partial read of NSDB starts from, or an empty list if a partial read is not possible.
+
+        They name the ports and hosts that a confirmation round rechecks (`progress.part`), or else the VMs that the user gave to locate or
+        trace. midonet_since rules out the latter, because it needs NSDB's history, which a partial read lacks.
+        """
         if progress.part:
             return [UserQuery(tuple(progress.part), ANY)]
         options = public.read(public.Options, host.variables, host.action.template)
@@ -138,43 +170,59 @@ class TopologyReader:
         return [UserQuery(names, options.service).with_vm_ids(directory_of_lookup(self._record.run.lookup))]
 
     def _read_files(self, host: TaskHost, source: Literal["root"] | Accepts, progress: topology_readers.Progress) -> None:
-        """Make one of the attempts at ZooKeeper's files. Skipping either of the two commands turns them off."""
-        as_client, from_files = host.commands(topology_readers.NSDB_COMMAND), host.commands(topology_readers.FILES_COMMAND)
-        if not as_client or not from_files:
+        """Perform one stage of reading NSDB from ZooKeeper's data files.
+
+        Nothing is done if midonet_skip_evidence excludes either the command that reads the files or the ZooKeeper client's command.
+
+        Args:
+            source: "root" finds MidoNet's root path on a client host, because ZooKeeper's hosts may not know it. Any other value reads the
+                files on a ZooKeeper server.
+        """
+        client_commands = host.commands(topology_readers.NSDB_COMMAND)
+        file_commands = host.commands(topology_readers.FILES_COMMAND)
+        if not client_commands or not file_commands:
             return
         if host.options.replay:
-            collected = host.run(as_client)
+            collected = host.run(client_commands)
+            # A snapshot from the files is recorded under the client's command ID, and is recognised by its history.
             if any("history" in nsdb_journal.header_of(output) for output in collected.outputs):
                 self._store_snapshot(host, source, collected, progress)
         elif source == "root":
-            for output in host.run([preceded_by("nsdb_question=+root", as_client[0])]).outputs:
+            for output in host.run([preceded_by("nsdb_question=+root", client_commands[0])]).outputs:
                 progress.ensemble.add_root(output)
         else:
-            self._read_from_member(host.as_reader(), source, progress)
+            self._read_files_on_server(host.as_reader(), source, progress)
 
-    def _read_from_member(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
-        """Let a ZooKeeper server read its files. Of a reading that fails, no node is kept."""
+    def _read_files_on_server(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
+        """Read NSDB from the data files on one ZooKeeper server, and save the snapshot.
+
+        If the read fails or is truncated, only the failure is noted in `progress`, and no nodes are kept.
+
+        Args:
+            accepts: "whole" requires all the requested history, and "shorter" accepts less. "unconfirmed" accepts the files of a server
+                without a quorum; that output is saved, but does not count as a successful read.
+        """
         ensemble = progress.ensemble
         since = public.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
         collected = host.run(
             [ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)]
         )
-        output = next(iter(collected.outputs), Output(topology_readers.FILES_COMMAND, state="not_run", reason=collected.reason))
+        if collected.outputs:
+            output = collected.outputs[0]
+        else:
+            output = Output(topology_readers.FILES_COMMAND, state="not_run", reason=collected.reason)
         if output.state != "ok" or output.truncated:
             ensemble.add_failure(host.name, accepts, output, time.monotonic() - began)
         elif accepts == "unconfirmed":
             host.add_to_round_1(self._record, collected)
         else:
-            self._store_snapshot(
-                host,
-                accepts,
-                replace(collected, outputs=(dataclasses.replace(output, command_id=topology_readers.NSDB_COMMAND),)),
-                progress,
-            )
+            snapshot = dataclasses.replace(output, command_id=topology_readers.NSDB_COMMAND)
+            self._store_snapshot(host, accepts, replace(collected, outputs=(snapshot,)), progress)
 
     def _store_snapshot(
         self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress
     ) -> None:
+        """Save a snapshot that was read from ZooKeeper's files, and note in `progress` which host and attempt succeeded."""
         progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
         progress.of_files = topology_readers.Attempt(host=host.name, source=source)
