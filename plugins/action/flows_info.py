@@ -14,7 +14,7 @@ from ..plugin_utils._controller.actions.requirements import missing_packages
 from ..plugin_utils._controller.run.errors import UserError, lacks_packages
 
 if not missing_packages():
-    from ..plugin_utils._controller.actions.query import Query, documented
+    from ..plugin_utils._controller.actions.query import Query, documented_schema
 
 # The error of a shell, sudo or busybox for a program that is missing or not executable.
 _NO_PROGRAM = re.compile(
@@ -39,7 +39,7 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         try:
             if dry_run.is_set(task_vars or {}, self._templar.template):
                 raise UserError(dry_run.UNSUPPORTED)
-            query = Query(str(expression), documented("flows_info")) if expression else None
+            query = Query(str(expression), documented_schema("flows_info")) if expression else None
             self._task.args = arguments
             result: dict[str, Any] = super().run(tmp, task_vars)
             if query and not result.get("failed") and not result.get("unreachable"):

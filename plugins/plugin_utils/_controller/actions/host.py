@@ -94,7 +94,7 @@ class TaskHost(Struct, frozen=True):
         """Return a copy of the host with the given HostOptions fields changed."""
         return replace(self, options=structs.replace(self.options, **changes))
 
-    def as_reader(self) -> TaskHost:
+    def with_double_deadline(self) -> TaskHost:
         """Return a copy of the host with twice the deadline, for reading the whole cloud from NSDB or Neutron in one call."""
         return self.with_options(host_deadline=2 * self.options.host_deadline)
 
@@ -224,7 +224,7 @@ def redact(collected: HostOutput, commands: list[Command], options: HostOptions)
 
     The state becomes "partial" if there was too much output to redact in time.
     """
-    pseudonymiser = Pseudonymiser(key_of(options.pseudonym_key))
+    pseudonymiser = Pseudonymiser(pseudonym_key(options.pseudonym_key))
     reason = pseudonymiser.scrub_text(collected.reason)
     allowed_s = nsdb_call.time_to_redact_s(collected.outputs, options.host_deadline)
     outputs = tuple(pseudonymiser.scrub_all(collected.outputs, commands, allowed_s))
@@ -233,7 +233,7 @@ def redact(collected: HostOutput, commands: list[Command], options: HostOptions)
     return replace(collected, reason=reason, outputs=outputs)
 
 
-def key_of(user_key: str) -> bytes:
+def pseudonym_key(user_key: str) -> bytes:
     """Return the key from which pseudonyms for secrets are derived: the user's key if set, or else a random one for this run."""
     return user_key.encode() if user_key else _RUN_KEY
 
@@ -256,7 +256,7 @@ def collect_or_replay(
     if options.replay:
         return replay(options.replay, host, commands, round_number)
     optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name, None) is not None}
-    token_key = Pseudonymiser(key_of(options.pseudonym_key)).host_key
+    token_key = Pseudonymiser(pseudonym_key(options.pseudonym_key)).host_key
     transport = Transport(action, task_vars)
 
     def call(chosen: Sequence[Command], deadline_s: float) -> CollectorOutput:

@@ -41,10 +41,10 @@ from ..trace.partial_read import UserQuery
 from . import neutron
 from .base import BaseAction, InfoAction
 from .host import HostOutput, TaskHost, list_neutron_on_controller
-from .query import Query, documented
+from .query import Query, documented_schema
 
 # Commands that a subsystem reads in addition to its COMMANDS.
-ALSO: dict[str, tuple[str, ...]] = {
+EXTRA_COMMANDS: dict[str, tuple[str, ...]] = {
     "api": ("agent.processes",),
     "cassandra": ("agent.processes",),
     "host": ("agent.packages",),
@@ -287,8 +287,8 @@ class ActionModule(InfoAction):
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Run the info module, and apply the JMESPath expression in its `query` option, if any, to the result."""
-        arguments = validated(self, self.module, arguments, QUERIES[self.module].arguments)
-        query = Query(arguments["query"], documented(self.module)) if arguments["query"] else None
+        arguments = validate_arguments(self, self.module, arguments, QUERIES[self.module].arguments)
+        query = Query(arguments["query"], documented_schema(self.module)) if arguments["query"] else None
         result = run_module(self, self.module, arguments, task_vars)
         if query is None or "unreachable" in result:
             return result
@@ -339,7 +339,7 @@ def _narrow_to_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQue
     return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid,), ANY),))
 
 
-def validated(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
+def validate_arguments(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
     """Validate the arguments of the module `name`, and return them with defaults applied.
 
     Args:
@@ -465,7 +465,7 @@ class QueryRun:
         A call that reads NSDB gets twice the deadline. In any other call, commands that miss the deadline are retried.
         """
         reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        run = self._host.as_reader().run if reads_nsdb else self._host.collect
+        run = self._host.with_double_deadline().run if reads_nsdb else self._host.collect
         collected = run(commands, round_number, params)
         for output in collected.outputs:
             self._outputs[output.command_id, output.round] = output
@@ -533,7 +533,7 @@ def commands_of(query: InfoQuery) -> set[str]:
     """Return the IDs of the commands that an info module runs: all that its subsystems need, except `leaves_out`."""
     command_ids = set(query.learns_from)
     for name in query.subsystems:
-        command_ids.update(DECLARED_SUBSYSTEMS[name].commands, ALSO.get(name, ()))
+        command_ids.update(DECLARED_SUBSYSTEMS[name].commands, EXTRA_COMMANDS.get(name, ()))
     return command_ids - set(query.leaves_out)
 
 

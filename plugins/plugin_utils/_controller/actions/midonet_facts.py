@@ -12,7 +12,7 @@ from ....module_utils._host.subsets import ARGUMENTS, names_subsystems, result, 
 from ..run.errors import UserError, internal_error_result
 from ..schema import schema_of
 from .base import BaseAction, InfoAction
-from .info import InfoQuery, host_facts_of, validated
+from .info import InfoQuery, host_facts_of, validate_arguments
 from .query import Query
 
 
@@ -21,7 +21,7 @@ class ActionModule(InfoAction):
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the host's facts or, if the `query` option is set, the value of that JMESPath expression on them."""
-        arguments = validated(self, "midonet_facts", arguments, ARGUMENTS)
+        arguments = validate_arguments(self, "midonet_facts", arguments, ARGUMENTS)
         query = Query(arguments["query"], schema_of(HostFacts)) if arguments["query"] else None
         task_result = run_module(self, arguments, task_vars)
         if query is None or "unreachable" in task_result:

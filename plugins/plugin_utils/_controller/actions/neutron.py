@@ -55,7 +55,7 @@ class NeutronListCache:
         return Output(**json.loads(self._file.read_text(encoding="utf-8")))
 
 
-def failure_of_both(controller_output: Output, host_output: Output) -> Output:
+def combine_failures(controller_output: Output, host_output: Output) -> Output:
     """Combine the failed Neutron listings of the controller and an API host into one output that gives both reasons."""
     reasons = (error_of(controller_output), error_of(host_output))
     distinct_reasons = dict.fromkeys(reason for reason in reasons if reason)

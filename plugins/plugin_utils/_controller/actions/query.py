@@ -67,7 +67,7 @@ def _incomplete_statuses(about: Mapping[str, Any]) -> Mapping[str, Any]:
     return {name: subsystem for name, subsystem in about.items() if subsystem["state"] != "known"}
 
 
-def documented(module: str) -> Schema:
+def documented_schema(module: str) -> Schema:
     """Return the JSON Schema of a module's result, derived from its RETURN documentation."""
     return _schema_of_return_value({"type": "dict", "contains": return_values(module)})
 

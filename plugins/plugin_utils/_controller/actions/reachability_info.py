@@ -36,8 +36,8 @@ from ..trace.expected import Traffic, build_question
 from ..trace.partial_read import UserQuery, needs_whole
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
-from .info import InfoQuery, QueryFacts, host_facts_of, validated
-from .query import Query, documented
+from .info import InfoQuery, QueryFacts, host_facts_of, validate_arguments
+from .query import Query, documented_schema
 from .settings import command_line_options
 
 ARGUMENTS = {
@@ -69,10 +69,10 @@ class ActionModule(InfoAction):
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Run the module, and apply the JMESPath expression in its `query` option, if any, to the result."""
-        arguments = validated(self, "reachability_info", arguments, ARGUMENTS)
+        arguments = validate_arguments(self, "reachability_info", arguments, ARGUMENTS)
         if arguments["dest"] and arguments["questions"] is not None:
             raise UserError("dest is for the whole matrix, so it cannot be combined with questions")
-        query = Query(arguments["query"], documented("reachability_info")) if arguments["query"] else None
+        query = Query(arguments["query"], documented_schema("reachability_info")) if arguments["query"] else None
         result = run_module(self, arguments, task_vars)
         if query is None or "unreachable" in result:
             return result
@@ -103,7 +103,8 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         return {"matrix": matrix, "about": _status_from_caveats(_caveats_of_matrix(matrix))}
     groups = [_QuestionGroup(entry, _build_questions(topology, entry)) for entry in arguments["questions"]]
     explainer = DropExplainer(topology)
-    return {"questions": [_answer_group(topology, explainer, group) for group in groups], "about": _status_from_caveats(_caveats_of_answers(topology))}
+    answers = [_answer_group(topology, explainer, group) for group in groups]
+    return {"questions": answers, "about": _status_from_caveats(_caveats_of_answers(topology))}
 
 
 def _status_from_caveats(caveats: Iterable[str]) -> dict[str, str]:

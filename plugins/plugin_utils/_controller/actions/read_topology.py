@@ -50,12 +50,12 @@ class TopologyReader:
         neutron_cache = neutron.NeutronListCache(record)
         if progress.wants_neutron_before(source) and not replay_path:
             progress.wants_neutron = False
-            self._list_neutron(host.as_reader())
+            self._list_neutron(host.with_double_deadline())
 
         if progress.wants(host.name, source) and not record.failed_to_respond(host.name):
             match source:
                 case "part" | "nsdb":
-                    self._read_as_client(host.as_reader(), source, progress, with_copies=neutron_cache.has_succeeded())
+                    self._read_as_client(host.with_double_deadline(), source, progress, with_copies=neutron_cache.has_succeeded())
                 case "api":
                     self._read_api(host, progress)
                 case _:
@@ -101,7 +101,7 @@ class TopologyReader:
                 host_output = collected.outputs[0]
             else:
                 host_output = Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}")
-            output = host_output if neutron.has_lists(host_output) else neutron.failure_of_both(output, host_output)
+            output = host_output if neutron.has_lists(host_output) else neutron.combine_failures(output, host_output)
         neutron.NeutronListCache(self._record).keep(output)
 
     def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
@@ -191,7 +191,7 @@ class TopologyReader:
             for output in host.run([preceded_by("nsdb_question=+root", client_commands[0])]).outputs:
                 progress.ensemble.add_root(output)
         else:
-            self._read_files_on_server(host.as_reader(), source, progress)
+            self._read_files_on_server(host.with_double_deadline(), source, progress)
 
     def _read_files_on_server(self, host: TaskHost, accepts: Accepts, progress: topology_readers.Progress) -> None:
         """Read NSDB from the data files on one ZooKeeper server, and save the snapshot.

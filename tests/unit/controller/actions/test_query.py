@@ -69,7 +69,7 @@ def test_about_stands_beside_what_is_not_fully_known():
 
 @pytest.mark.parametrize("module", ["bgp_info", "host_bindings_info", "flows_info"])
 def test_the_documentation_of_a_module_is_its_schema(module):
-    schema = query.documented(module)
+    schema = query.documented_schema(module)
     first = {"bgp_info": "bgp.routers[].peers[].state", "host_bindings_info": "bindings[].port", "flows_info": "dump.flows"}[module]
     query.Query(first, schema)
     with pytest.raises(UserError, match="no field"):

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import Query, documented_schema
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Proof
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
@@ -50,7 +50,7 @@ def test_every_query_names_real_fields_and_is_safe_from_globbing():
     for check in CHECKS:
         module, _option, query = details[check].proof.module.partition(" -a query=")
         if query and not details[check].proof.run:
-            Query(query, documented(module))
+            Query(query, documented_schema(module))
             finding = {"check": check, "values": {}, "subject": {"host": "gw1", "name": "", "key": ""}}
             [proof] = commands.prove({"findings": [finding]}, LOGIN, {"api": "api1"}, {}, details)
             assert "[" not in query or proof.endswith(f" 'query={query}'")
