@@ -31,12 +31,12 @@ class Config(TypedDict):
     max_heap_bytes: Annotated[int | None, "Maximum heap size in cassandra-env.sh, in bytes; null if not set."]
 
 
-_TOP = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
+_TOP_LEVEL_SETTING = re.compile(r"([A-Za-z_][\w.\-]*)\s*:(?:\s+(.*))?")
 _SEEDS = re.compile(r"(?:-\s+)*[\"']?seeds[\"']?\s*:\s*(.*)")
 _INDENTED = re.compile(r"\s*(?:- )*(?:[\w.\"'/$-]+\s*:(?:\s.*)?|- .*|-|[\[\]{}\"'].*|.*[,\]}])|\s*(?:- )+[^:]*")
-_SINGLE_QUOTED = re.compile(r"'([^']*(?:''[^']*)*)")  # two quotes stand for one
-_DOCUMENT = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
-_WANTED = (
+_SINGLE_QUOTED = re.compile(r"'([^']*(?:''[^']*)*)")  # YAML escapes a single quote by doubling it
+_DOCUMENT_MARKER = re.compile(r"(?:---|\.\.\.)(?:\s.*)?|%YAML.*")
+_WANTED_KEYS = (
     "cluster_name",
     "listen_address",
     "listen_interface",
@@ -49,58 +49,71 @@ _WANTED = (
     "start_native_transport",
     "endpoint_snitch",
 )
-_KNOWN = frozenset((*_WANTED, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
+# A file must have at least one of these keys to be accepted as cassandra.yaml.
+_CASSANDRA_KEYS = frozenset((*_WANTED_KEYS, "seed_provider", "num_tokens", "partitioner", "data_file_directories", "commitlog_directory"))
 _NULLS = ("", "~", "null", "Null", "NULL")
 _BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, "off": False}
 
 
 def parse_config(text: str) -> Parsed[Config]:
-    """Absent settings are None, because the defaults differ between versions. Seeds have no ports. The heap size is not in this file."""
+    """Parse the cluster name, seeds, addresses and ports from cassandra.yaml.
+
+    An absent setting is None, because the defaults differ between versions. Seeds are returned without their ports. max_heap_bytes is
+    always None, because the heap size is set in cassandra-env.sh.
+    """
     scan = Scan(text)
     settings: dict[str, str] = {}
     seeds: str | None = None
     current_key: str | None = None
     for line, stripped in nonblank(text):
-        if stripped.startswith("#") or _DOCUMENT.fullmatch(line.text):
+        if stripped.startswith("#") or _DOCUMENT_MARKER.fullmatch(line.text):
             continue
-        setting = _TOP.fullmatch(line.text)
+        setting = _TOP_LEVEL_SETTING.fullmatch(line.text)
         if not line.terminated and _may_hold_wanted_value(setting, current_key):
             # A missing final newline is legal, but the last value may then be truncated.
             scan.truncated = True
         elif setting:
             current_key, value = setting.groups("")
-            settings[current_key] = _scalar(value)
+            settings[current_key] = _parse_scalar(value)
         elif current_key is None or not _is_nested(line.text):
             scan.reject(line)
         elif current_key == "seed_provider" and (seed_list := _SEEDS.fullmatch(stripped)):
-            seeds = _scalar(seed_list.group(1))
-    if _KNOWN.isdisjoint(settings):
+            seeds = _parse_scalar(seed_list.group(1))
+    if _CASSANDRA_KEYS.isdisjoint(settings):
         # Any line with a colon looks like a setting, so this may not be Cassandra's file.
         scan.reject_all()
-        return scan.result(_config({}, seeds), understood=False)
-    return scan.result(_config(settings, seeds), understood=True)
+        return scan.result(_build_config({}, seeds), understood=False)
+    return scan.result(_build_config(settings, seeds), understood=True)
 
 
 def _may_hold_wanted_value(setting: re.Match[str] | None, current_key: str | None) -> bool:
-    return current_key == "seed_provider" or setting is None or setting.group(1) in _WANTED
+    """Return whether an unterminated last line may hold a setting that matters, so that its truncation must be reported.
+
+    Args:
+        setting: The line matched as a top-level "name: value". None for any other line, which could be part of any setting.
+        current_key: The last top-level key before the line. The seeds are nested under "seed_provider".
+    """
+    return current_key == "seed_provider" or setting is None or setting.group(1) in _WANTED_KEYS
 
 
 def _is_nested(line: str) -> bool:
-    """Whether a line continues the value of the setting above it."""
+    """Return whether a non-empty line of YAML continues the value of the top-level setting above it."""
     is_indented = line[0].isspace() or line[0] in "-]}"
     return is_indented and _INDENTED.fullmatch(line) is not None
 
 
-def _config(settings: dict[str, str], seeds: str | None) -> Config:
-    def string(name: str) -> str | None:
+def _build_config(settings: dict[str, str], seeds: str | None) -> Config:
+    """Convert the raw top-level settings and the comma-separated seeds to typed values."""
+    def optional_string(name: str) -> str | None:
+        """Return a setting's value, or None if it is absent or a YAML null."""
         value = settings.get(name, "")
         return None if value in _NULLS else value
 
     return {
-        "cluster_name": string("cluster_name"),
+        "cluster_name": optional_string("cluster_name"),
         "seeds": None if seeds is None else list(map(_without_port, split_commas(seeds))),
-        "listen_address": string("listen_address"),
-        "rpc_address": string("rpc_address"),
+        "listen_address": optional_string("listen_address"),
+        "rpc_address": optional_string("rpc_address"),
         "native_transport_port": maybe_integer(settings.get("native_transport_port", "")),
         "storage_port": maybe_integer(settings.get("storage_port", "")),
         "start_native_transport": _BOOLEANS.get(settings.get("start_native_transport", "").lower()),
@@ -108,8 +121,8 @@ def _config(settings: dict[str, str], seeds: str | None) -> Config:
     }
 
 
-def _scalar(text: str) -> str:
-    """A plain or quoted value without its comment: ``'Test Cluster'  # the default`` is ``Test Cluster``."""
+def _parse_scalar(text: str) -> str:
+    """Strip the quotes and any comment from a YAML scalar: ``'Test Cluster'  # the default`` becomes ``Test Cluster``."""
     text = text.strip()
     if text.startswith('"'):
         return text[1:].partition('"')[0]
@@ -119,7 +132,7 @@ def _scalar(text: str) -> str:
 
 
 def _without_port(seed: str) -> str:
-    """A seed's address without its port; 4.0 and newer accept ``10.0.0.1:7000``."""
+    """Strip the port from a seed's address; Cassandra 4.0 and newer accept seeds such as ``10.0.0.1:7000``."""
     host, colon, port = seed.rpartition(":")
     is_bare_ipv6 = ":" in host and not host.startswith("[")
     if not colon or not port.isdigit() or is_bare_ipv6:

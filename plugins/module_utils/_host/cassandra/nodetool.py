@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the output of nodetool, for Cassandra 2.x to 6.0."""
+"""Parse the output of nodetool, for Cassandra 2.x to 6.0."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas
 
-# Any command may print these errors and warnings.
+# Any subcommand may print these errors and warnings.
 _ERROR = re.compile(
     r"nodetool: |error: |Error: |.*Connection refused|.*command not found|.*ConnectException|-- StackTrace --"
     r"|.*: not found$|Failed to connect to "
@@ -29,12 +29,12 @@ _UNITS = {"bytes": 1, "KB": 1024, "MB": 1024**2, "GB": 1024**3, "TB": 1024**4, "
 
 
 def _is_noise(text: str) -> bool:
-    """Whether a line is a JVM warning or part of a stack trace."""
+    """Return whether a line is a JVM warning or part of a stack trace."""
     return _NOISE.fullmatch(text) is not None
 
 
 def _size_bytes(text: str) -> int | None:
-    """Bytes of "91.22 KiB", "866.58 KB", "0 bytes"; None for anything else."""
+    """Convert a size such as "91.22 KiB", "866.58 KB" or "0 bytes" to bytes, or return None if it is malformed."""
     match = _SIZE.fullmatch(text.strip())
     if match is None:
         return None
@@ -42,16 +42,16 @@ def _size_bytes(text: str) -> int | None:
     return round(float(amount.replace(",", ".")) * _UNITS[unit.replace("iB", "B")])
 
 
-def _decimal(text: str) -> float | None:
-    """A decimal number with a point or a comma; None for anything else (NaN, too)."""
+def _parse_decimal(text: str) -> float | None:
+    """Parse a number with a decimal point or comma, or return None for anything else, including "NaN"."""
     if not _DECIMAL.fullmatch(text.strip()):
         return None
     return float(text.replace(",", "."))
 
 
-def _ratio(percent: str) -> float | None:
-    """A percentage without its sign, as a ratio from 0 to 1; None for anything else."""
-    value = _decimal(percent)
+def _percent_to_ratio(percent: str) -> float | None:
+    """Convert a percentage such as "40.00" to a ratio (0.4), or return None if it is not a number."""
+    value = _parse_decimal(percent)
     return None if value is None else round(value / 100, 6)
 
 
@@ -61,6 +61,8 @@ NodeState = Literal["normal", "joining", "leaving", "moving", "stopped"]
 
 
 class RingMember(TypedDict):
+    """A node of the ring, as listed by nodetool status."""
+
     address: Annotated[str, "The node's address."]
     datacenter: Annotated[str | None, "Its data centre."]
     rack: Annotated[str | None, "Its rack."]
@@ -72,16 +74,16 @@ class RingMember(TypedDict):
 
 
 _DATACENTER = re.compile(r"Datacenter: *(\S.*)")
-_BESIDE_NODES = re.compile(
+_IGNORED_STATUS_LINE = re.compile(
     r"=+|Status=Up/Down|\|/ ?State=\S.*|-- +Address .*|Note: .*|Non-system keyspaces don't have the same replication.*"
     r"|.*effective ownership information is meaningless.*|.*(?:WARNING|WARN|warning): .*|WARN .*|Picked up [_A-Z]+: .*|Xshare.*"
 )
-_STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: |java\.|javax\.|com\.|org\.)\S*")
+_STACK_TRACE_LINE = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: |java\.|javax\.|com\.|org\.)\S*")
 _NODE = re.compile(r"([UD?])([NLJMS?])\s+(\S+)\s+(.*)")
 _LOAD = re.compile(r"([0-9]{1,12}(?:[.,][0-9]{1,6})? (?:bytes|[KMGTP]i?B))\s")
 _OWNS = re.compile(r"([0-9]{1,3}(?:[.,][0-9]{1,4})?)%")
 _TOKEN = re.compile(r"-?[0-9]{1,40}")
-# A node that joined while this one was away has none yet.
+# The host ID is "null" for a node that joined while the reporting node was away.
 _HOST_ID = re.compile(r"[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|(?<=\s)null(?=\s)")
 
 _UP = {"U": True, "D": False, "?": None}
@@ -89,7 +91,9 @@ _STATE: dict[str, NodeState | None] = {"N": "normal", "L": "leaving", "J": "join
 
 
 def parse_nodetool_status(text: str) -> Parsed[list[RingMember]]:
-    """The ring as one node sees it.
+    """Parse ``nodetool status`` into the members of the ring, as the local node sees them.
+
+    A listing without any node is reported as incomplete. Example:
 
     Datacenter: datacenter1
     =======================
@@ -102,21 +106,25 @@ def parse_nodetool_status(text: str) -> Parsed[list[RingMember]]:
     nodes: list[RingMember] = []
     datacenter: str | None = None
     for line, stripped in scan.complete_lines(reject_truncated=False):
-        in_stack_trace = scan.error and _STACK.match(stripped)
+        in_stack_trace = bool(scan.error and _STACK_TRACE_LINE.match(stripped))
         if heading := _DATACENTER.fullmatch(stripped):
             datacenter = heading.group(1)
         elif row := _NODE.fullmatch(stripped):
-            nodes.append(_node(row, datacenter))
+            nodes.append(_parse_ring_member(row, datacenter))
         elif _ERROR.match(stripped):
             scan.note_error(stripped)
-        elif not in_stack_trace and not _BESIDE_NODES.fullmatch(stripped):
+        elif not in_stack_trace and not _IGNORED_STATUS_LINE.fullmatch(stripped):
             scan.reject(line)
     if nodes:
         return scan.result(nodes, understood=True)
     return scan.result(nodes, understood=datacenter is not None and scan.error is None, incomplete=True)
 
 
-def _node(row: re.Match[str], datacenter: str | None) -> RingMember:
+def _parse_ring_member(row: re.Match[str], datacenter: str | None) -> RingMember:
+    """Convert a row of ``nodetool status``, matched by _NODE, to a ring member.
+
+    Example: "UN  127.0.0.1  103.36 KB  256  100.0%  <host ID>  rack1", where "UN" means up and normal.
+    """
     up, state, address, rest = row.groups()
     load = _LOAD.match(rest)
     owns = _OWNS.search(rest)
@@ -128,12 +136,13 @@ def _node(row: re.Match[str], datacenter: str | None) -> RingMember:
         "up": _UP[up],
         "state": _STATE[state],
         "load_bytes": _size_bytes(load.group(1)) if load else None,
-        "owns_ratio": _ratio(owns.group(1)) if owns else None,
+        "owns_ratio": _percent_to_ratio(owns.group(1)) if owns else None,
         "host_id": host_id,
     }
 
 
 def _host_id_and_rack(columns: str) -> tuple[str | None, str | None]:
+    """Extract the host ID and the rack from the last columns of a ``nodetool status`` row; each is None if it is missing."""
     match = _HOST_ID.search(columns)
     if match is None:
         return None, None
@@ -149,6 +158,8 @@ def _host_id_and_rack(columns: str) -> tuple[str | None, str | None]:
 
 
 class Info(TypedDict):
+    """The state of the local node, from nodetool info."""
+
     uptime_s: Annotated[int | None, "Uptime, in seconds."]
     native_transport: Annotated[bool | None, "The native transport is active."]
     gossip: Annotated[bool | None, "Gossip with the other nodes is active."]
@@ -163,7 +174,9 @@ _MEGABYTE = 1024**2
 
 
 def parse_nodetool_info(text: str) -> Parsed[Info]:
-    """The node's own state. Fields that its version does not print are None.
+    """Parse ``nodetool info`` into the state of the local node.
+
+    Fields that this Cassandra version does not print are None. Output without an "Exceptions" line is reported as incomplete. Example:
 
     ID                     : ec039750-5126-4496-ab64-2023a8d43774
     Gossip active          : true
@@ -186,13 +199,15 @@ def parse_nodetool_info(text: str) -> Parsed[Info]:
             fields[name] = value.strip()
         else:
             scan.reject(line)
-    understood = not fields.keys().isdisjoint(("ID", "Token", "Gossip active"))
+    understood = any(name in fields for name in ("ID", "Token", "Gossip active"))
     if scan.error and not understood:
+        # nodetool failed: report its error, not the lines around it.
         scan.unparsed.clear()
-    return scan.result(_info(fields), understood, incomplete="Exceptions" not in fields)
+    return scan.result(_build_info(fields), understood, incomplete="Exceptions" not in fields)
 
 
-def _info(fields: dict[str, str]) -> Info:
+def _build_info(fields: dict[str, str]) -> Info:
+    """Convert the values of ``nodetool info``, keyed by their printed labels, to typed facts."""
     heap_used_bytes, heap_max_bytes = _heap_bytes(fields.get("Heap Memory (MB)", ""))
     return Info(
         gossip=_BOOLEANS.get(fields.get("Gossip active", "")),
@@ -205,15 +220,15 @@ def _info(fields: dict[str, str]) -> Info:
 
 
 def _heap_bytes(text: str) -> tuple[int | None, int | None]:
-    """The used and the maximum size, from "116.59 / 247.50"."""
+    """Convert heap usage in megabytes, such as "116.59 / 247.50", to (used, maximum) in bytes; a malformed value is None."""
     if text.count("/") != 1:
         return None, None
     used, maximum = text.split("/")
-    return _from_megabytes(used), _from_megabytes(maximum)
+    return _megabytes_to_bytes(used), _megabytes_to_bytes(maximum)
 
 
-def _from_megabytes(text: str) -> int | None:
-    megabytes = _decimal(text)
+def _megabytes_to_bytes(text: str) -> int | None:
+    megabytes = _parse_decimal(text)
     return None if megabytes is None else round(megabytes * _MEGABYTE)
 
 
@@ -232,13 +247,15 @@ class Pool(TypedDict):
 
 
 class Dropped(TypedDict):
-    """Messages of a type that were dropped since the start."""
+    """Messages of one type that were dropped since startup."""
 
     type: Annotated[str, "The message type."]
     count: Annotated[int, "Dropped messages (count)."]
 
 
 class Pools(TypedDict):
+    """Thread pools and dropped messages, from nodetool tpstats."""
+
     pools: Annotated[list[Pool] | None, "Thread pools; null if unavailable."]
     dropped: Annotated[list[Dropped] | None, "Messages dropped since startup, by type; null if unavailable."]
 
@@ -251,7 +268,9 @@ _DROP = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN
 
 
 def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
-    """Pools, and messages dropped. Without the second table the answer is partial.
+    """Parse ``nodetool tpstats`` into thread pools and counts of dropped messages.
+
+    The result is partial if the second table is missing. Example:
 
         Pool Name                      Active Pending Completed Blocked All time blocked
         ReadStage                      0      0       18        0       0
@@ -272,7 +291,7 @@ def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
             columns = _COLUMN.findall(heading.group(1))
         elif _DROP_HEADING.fullmatch(stripped):
             table = "dropped"
-        elif table == "pools" and (pool := _pool(stripped, columns)):
+        elif table == "pools" and (pool := _parse_pool(stripped, columns)):
             pools.append(pool)
         elif table == "dropped" and (drop := _DROP.fullmatch(stripped)):
             message_type, count = drop.groups()
@@ -284,8 +303,13 @@ def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
     return scan.result(Pools(pools=pools, dropped=dropped), understood=bool(table), incomplete=not dropped)
 
 
-def _pool(line: str, columns: list[str]) -> Pool | None:
-    """Read a row by the columns of its heading; None if it does not fit them."""
+def _parse_pool(line: str, columns: list[str]) -> Pool | None:
+    """Parse a thread pool's row of ``nodetool tpstats``, or return None if it does not match the table's columns.
+
+    Args:
+        line: A row such as "ReadStage  0  0  18  0  0".
+        columns: The column titles after "Pool Name".
+    """
     values = line.split()[1:]
     if len(values) != len(columns):
         return None
@@ -312,7 +336,7 @@ class SchemaVersion(TypedDict):
 _CLUSTER_HEADING = re.compile(r"(Cluster Information|Schema versions|Stats for all nodes|Data Centers|Database versions|Keyspaces) ?:")
 _SCHEMA = re.compile(r"([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|UNREACHABLE): \[([^\]]{0,100000})\]")
 # Settings, versions of Cassandra, keyspaces and node counts.
-_BESIDE_SCHEMAS = re.compile(
+_IGNORED_CLUSTER_LINE = re.compile(
     r"(?:Name|Snitch|DynamicEndPointSnitch|NodeProximity|LegacySnitchAdapter|Partitioner):.*"
     r"|[0-9][\w.+~-]{0,40}: \[[^\]]{0,100000}\]"
     r"|\S{1,100} -> Replication class: \w{1,200} \{[^}]{0,2000}\}"
@@ -321,7 +345,9 @@ _BESIDE_SCHEMAS = re.compile(
 
 
 def parse_nodetool_describecluster(text: str) -> Parsed[list[SchemaVersion]]:
-    """The nodes, grouped by schema version. Without any version the answer is partial.
+    """Parse ``nodetool describecluster`` into the schema versions and the nodes that have each.
+
+    The result is partial if no version is listed. Example:
 
         Cluster Information:
                 Name: midonet
@@ -344,12 +370,13 @@ def parse_nodetool_describecluster(text: str) -> Parsed[list[SchemaVersion]]:
             scan.note_error(stripped)
         elif section == "Schema versions" and (schema := _SCHEMA.fullmatch(stripped)):
             versions.append(_schema_version(*schema.groups()))
-        elif not _is_noise(stripped) and not _BESIDE_SCHEMAS.fullmatch(stripped):
+        elif not _is_noise(stripped) and not _IGNORED_CLUSTER_LINE.fullmatch(stripped):
             scan.reject(line)
     return scan.result(versions, understood=bool(section), incomplete=not versions)
 
 
 def _schema_version(version: str, nodes: str) -> SchemaVersion:
+    """Build a schema version from its UUID, or "UNREACHABLE", and the comma-separated addresses of its nodes."""
     return SchemaVersion(version=None if version == "UNREACHABLE" else version.lower(), nodes=split_commas(nodes))
 
 
@@ -366,7 +393,7 @@ class Compaction(TypedDict):
 
 
 class Compactions(TypedDict):
-    """The compactions that wait, and those that run."""
+    """Pending and running compactions."""
 
     pending: Annotated[int | None, "Pending compactions (count)."]
     running: Annotated[list[Compaction], "Running compactions."]
@@ -379,14 +406,16 @@ _COMPACTION = re.compile(
     r"(?:[0-9a-f-]{36} +)?([A-Z][A-Za-z ()]{0,40}?) {1,40}(\S{1,100}) +(\S{1,100}) +[0-9.,]{1,20}(?: \S?i?B)? +[0-9.,]{1,20}(?: \S?i?B)?"
     r" +\S{1,12} +(\S{1,12})(?: .*)?"
 )
-_LABELS = re.compile(
+_COMPACTION_STATISTIC = re.compile(
     r"(?:concurrent compactors|pending tasks|compactions? (?:completed|aborted|reduced)|(?:compressed )?data compacted"
     r"|sstables dropped from compaction|(?:15 )?minute rate|mean rate|(?:current )?compaction throughput.*?)\b.*"
 )
 
 
 def parse_nodetool_compactionstats(text: str) -> Parsed[Compactions]:
-    """Pending and active compactions.
+    """Parse ``nodetool compactionstats`` into the number of pending compactions and a list of the running ones.
+
+    The output looks like this:
 
         pending tasks: 2
         - midonet.flow_state: 2
@@ -406,17 +435,20 @@ def parse_nodetool_compactionstats(text: str) -> Parsed[Compactions]:
             in_table = True
         elif in_table and (row := _COMPACTION.fullmatch(stripped)):
             operation, keyspace, table, progress = row.groups()
-            progress_ratio = _ratio(progress.rstrip("%"))
+            progress_ratio = _percent_to_ratio(progress.rstrip("%"))
             compactions["running"].append(Compaction(type=operation, keyspace=keyspace, table=table, progress_ratio=progress_ratio))
         elif _ERROR.match(stripped):
             scan.note_error(stripped)
-        elif not _is_beside_compactions(stripped):
+        elif not _is_ignored_compaction_line(stripped):
             scan.reject(line)
     return scan.result(compactions, understood=compactions["pending"] is not None)
 
 
-def _is_beside_compactions(line: str) -> bool:
-    """Lines to skip: pending tasks per table, the rates in 5.0, and the JVM's noise."""
+def _is_ignored_compaction_line(line: str) -> bool:
+    """Return whether a line of ``nodetool compactionstats`` is expected but not needed.
+
+    Such lines hold the remaining time, the pending tasks per table, the rates that Cassandra 5.0 prints, or JVM warnings.
+    """
     if line.startswith(("Active compaction remaining time", "active compaction remaining time", "keyspace ")):
         return True
-    return bool(_PENDING_BY_TABLE.fullmatch(line) or _LABELS.fullmatch(line) or _is_noise(line))
+    return bool(_PENDING_BY_TABLE.fullmatch(line) or _COMPACTION_STATISTIC.fullmatch(line) or _is_noise(line))
