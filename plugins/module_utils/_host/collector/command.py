@@ -12,7 +12,7 @@ Group = Literal["compute", "gateway", "zookeeper", "cassandra", "api"]
 GROUPS: tuple[Group, ...] = get_args(Group)
 
 State = Literal["ok", "failed", "timeout", "killed", "abandoned", "not_run"]
-# Prefix of the reason of a command that only needed more time.
+# Output.reason starts with this if a command was skipped or stopped only because the host's time ran out.
 DEADLINE_PASSED = "the host deadline passed"
 
 # The kinds of output. redaction/outputs.py has the filters of each, and docs/internals/redaction.md describes them.
@@ -38,13 +38,26 @@ Params = Mapping[str, Union[str, int, List[str], Tuple[str, ...]]]
 
 @dataclass(frozen=True)
 class Command:
-    """A command as roles/<role>/commands.yml declares it; times in seconds, cap in bytes.
+    """A shell command to run on hosts, as declared in roles/<role>/commands.yml.
 
-    commands   its shell text, with scripts and included programs already read
-    redact     the kind of output, which decides how it is redacted
-    scrub      the rules that replace secrets on the host
-    settings   for the kind "config": the settings to keep
-    arguments  for the kind "processes": the Java properties to keep
+    Attributes:
+        id: The command ID, such as "overlay.datapath".
+        describes: A description of what the command collects.
+        commands: The shell text by MidoNet generation, with scripts and included programs already inlined.
+        groups: The kinds of host that run it.
+        rounds: The collection rounds in which it runs. Counters are sampled in both 1 and 2.
+        cap_bytes: The size at which its standard output is truncated.
+        lane: The queue that it runs in. The "slow" lane runs in parallel with the "serial" one.
+        needs: The names of the parameters that the controller must supply, such as "tunnel_peers".
+        redact: The kind of output, which decides how it is redacted.
+        scrub: The names of the sed rules that replace secrets before the output leaves the host.
+        settings: The settings to keep, if `redact` is "config".
+        arguments: The Java properties to keep, if `redact` is "processes".
+        after: The ID of a command in the same lane that must succeed first, or "".
+        java: It starts a JVM, so it is skipped when memory is low.
+        priority: Its scheduling priority; "normal" is for commands that measure time.
+        effect: "changes" if it modifies anything, which only opt-in tools and the connectivity test do.
+        cost: "heavy" if it runs only on request.
     """
 
     id: str
@@ -70,17 +83,20 @@ class Command:
 
 @dataclass
 class Output:
-    """The output of one command in one round.
+    """The output of one command in one collection round.
 
-    state      ok         the command ended with 0, or was cut by its size cap
-               failed     it ended with another exit code
-               timeout    it reached its timeout or the host deadline
-               killed     something else stopped it, or the stream was cut off
-               abandoned  it could not be ended (uninterruptible sleep) and was left behind
-               not_run    it never started; `reason` says why
-    stdout     bytes outside UTF-8 are kept as lone surrogates (surrogateescape)
-    truncated  stdout was cut at the size limit
-    started    ISO 8601 in UTC by the clock of the host, empty when not known
+    Attributes:
+        state: How the command ended.
+            "ok": It exited with 0, or was stopped by its size limit.
+            "failed": It exited with another code.
+            "timeout": It reached its timeout or the host deadline.
+            "killed": Something else stopped it, or the stream was cut off.
+            "abandoned": It could not be killed (uninterruptible sleep) and was left behind.
+            "not_run": It never started.
+        stdout: Its standard output. Bytes that are not UTF-8 are kept as lone surrogates (surrogateescape).
+        truncated: The standard output was cut at the size limit.
+        reason: Why the state is not "ok".
+        started: The start time by the host's clock, in ISO 8601 and UTC; empty if unknown.
     """
 
     command_id: str
@@ -99,5 +115,8 @@ _WORD = re.compile(r"[0-9A-Za-z\[:][0-9A-Za-z.:_\[\]%@-]*")
 
 
 def is_word(value: object) -> bool:
-    """Whether a script accepts the value as a parameter: an address, host:port, integer or interface name."""
+    """Return whether a value is safe as a parameter of the collector's shell script.
+
+    Addresses, host:port pairs, integers and interface names are accepted. Spaces, quotes and a leading dash are not.
+    """
     return _WORD.fullmatch(str(value)) is not None

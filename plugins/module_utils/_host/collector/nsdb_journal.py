@@ -3,11 +3,11 @@
 """Turn the output of read_nsdb.py into the text that a record keeps (docs/internals/topology-code.md). Only used on the controller.
 
 The reader prints as it reads, so that it need not hold the topology. It compresses, because Ansible's SSH connection takes quadratic time
-for a long output. Each line is a block, in base64 of zlib, with entries of the form
+for a long output. Each line of this journal is a zlib-compressed, base64-encoded block of entries of the form
 
     SECTION <tab> KEY <tab> JSON
 
-A later entry replaces an earlier one with the same section and key, and one without JSON withdraws it. The section "reading" is the header.
+A later entry replaces an earlier one with the same section and key, and one without JSON deletes it. The section "reading" is the header.
 """
 
 from __future__ import annotations
@@ -23,42 +23,55 @@ from typing import Any
 
 from .command import Output
 
-MAX_BYTES = 1_000_000_000  # unpacked; a host must not be able to fill the controller's memory
-_PER_LINE = 100
+MAX_BYTES = 1_000_000_000  # after decompression, so that a host cannot fill the controller's memory
+_NODES_PER_LINE = 100
 _HEADER = re.compile(r"### reading\n(.*)")
 
 
 def unpack(output: Output) -> Output:
-    """The output with the last version of each node, by kind and in the order of their keys. It is truncated at a damaged block."""
+    """Return a copy of read_nsdb.py's output in which the compressed journal is replaced by plain text.
+
+    The text starts with the JSON header, in the section "### reading". A section for each kind of ZooKeeper node follows, with the last
+    version of every node, sorted by key. Without a header, the text is empty. Decoding stops at a damaged block, and the result is then
+    marked as truncated.
+    """
     sections: defaultdict[str, dict[str, str]] = defaultdict(dict)
-    is_cut = False
+    is_damaged = False
     try:
-        for section, key, text in _entries(output.stdout):
+        for section, key, text in _decode_entries(output.stdout):
             sections[section][key] = text
     except (ValueError, zlib.error):
-        is_cut = True
+        is_damaged = True
     header = sections.pop("reading", {}).get("")
     lines = []
     if header:
         lines = ["### reading\n", f"{header}\n"]
-        for name in dict.fromkeys([*_listed(_decoded(header)), *sections, "changes"]):
+        # The announced kinds and "changes" get a section even if they have no entries.
+        announced_kinds = _announced_counts(_parse_header(header))
+        section_names = dict.fromkeys([*announced_kinds, *sections, "changes"])
+        for name in section_names:
             lines += _section_lines(name, sections.pop(name, {}))
-    return replace(output, stdout="".join(lines), truncated=output.truncated or is_cut)
+    return replace(output, stdout="".join(lines), truncated=output.truncated or is_damaged)
 
 
 def header_of(unpacked: Output) -> dict[str, Any]:
-    """The JSON header of an unpacked output; empty if it is missing or malformed."""
+    """Return the JSON header from a result of unpack(), or an empty dict if it is missing or malformed."""
     match = _HEADER.match(unpacked.stdout)
-    return _decoded(match[1]) if match else {}
+    return _parse_header(match[1]) if match else {}
 
 
 def count_listed(unpacked: Output) -> int:
-    """How many nodes the header announces."""
-    return sum(_listed(header_of(unpacked)).values())
+    """Return the total number of ZooKeeper nodes that the header announces, given a result of unpack()."""
+    return sum(_announced_counts(header_of(unpacked)).values())
 
 
-def _entries(journal: str) -> Iterator[list[str]]:
-    """Yield [section, key, JSON] per entry. Raises ValueError or zlib.error at a block that is cut, malformed or beyond MAX_BYTES."""
+def _decode_entries(journal: str) -> Iterator[list[str]]:
+    """Decompress the journal, which has one block per line, and yield [section, key, JSON text] for each entry.
+
+    Raises:
+        ValueError: A block is truncated or badly encoded, or the decompressed total exceeds MAX_BYTES.
+        zlib.error: A block's compressed data is corrupt.
+    """
     bytes_left = MAX_BYTES
     for line in journal.splitlines():
         inflater = zlib.decompressobj()
@@ -66,24 +79,32 @@ def _entries(journal: str) -> Iterator[list[str]]:
         bytes_left -= len(block)
         if bytes_left < 0 or not inflater.eof:
             raise ValueError("the block is cut")
-        yield from (entry.split("\t") for entry in block.decode("utf-8").split("\n"))
+        for entry in block.decode("utf-8").split("\n"):
+            yield entry.split("\t")
 
 
-def _decoded(header: str) -> dict[str, Any]:
+def _parse_header(header: str) -> dict[str, Any]:
+    """Parse the journal's JSON header, or return an empty dict if it is malformed."""
     try:
         return dict(json.loads(header))
     except (ValueError, TypeError, RecursionError):
         return {}
 
 
-def _listed(header: dict[str, Any]) -> dict[str, int]:
-    """The number of nodes by kind."""
+def _announced_counts(header: dict[str, Any]) -> dict[str, int]:
+    """Return the number of ZooKeeper nodes of each kind that the journal's header announces, ignoring malformed counts."""
     counts = header.get("listed")
-    return {kind: count for kind, count in counts.items() if isinstance(count, int)} if isinstance(counts, dict) else {}
+    if not isinstance(counts, dict):
+        return {}
+    return {kind: count for kind, count in counts.items() if isinstance(count, int)}
 
 
-def _section_lines(name: str, by_key: dict[str, str]) -> Iterator[str]:
-    nodes = [by_key[key] for key in sorted(by_key) if by_key[key]]
+def _section_lines(name: str, json_by_key: dict[str, str]) -> Iterator[str]:
+    """Yield a section's heading, and then its nodes in key order as one JSON array per line.
+
+    A node with empty text was deleted by a later journal entry and is left out.
+    """
+    nodes = [json_by_key[key] for key in sorted(json_by_key) if json_by_key[key]]
     yield f"### {name}\n"
-    for start in range(0, len(nodes), _PER_LINE):
-        yield f"[{','.join(nodes[start : start + _PER_LINE])}]\n"
+    for start in range(0, len(nodes), _NODES_PER_LINE):
+        yield f"[{','.join(nodes[start : start + _NODES_PER_LINE])}]\n"

@@ -21,29 +21,48 @@ _RESERVE_S = 3.0
 
 
 def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any]:
-    """The wanted subsystems with their "about". ValueError for an unknown subset."""
-    wanted = wanted_subsystems(gather_subset, host_facts.SUBSYSTEMS)
+    """Run the collector on this host and build facts from its redacted output.
+
+    Args:
+        gather_subset: The module option that selects subsystems, such as ["links", "host"].
+        timeout_s: The time allowed for the collection.
+
+    Returns:
+        The facts of the selected subsystems, with their collection status under "about".
+
+    Raises:
+        ValueError: A subset is unknown.
+    """
+    subsystems = wanted_subsystems(gather_subset, host_facts.SUBSYSTEMS)
     nonce = os.urandom(16).hex()
     pseudonymiser = Pseudonymiser(os.urandom(32))
     stream = run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s)
     collected = read(stream, nonce)
-    # Ansible may log or print these facts.
-    clean = pseudonymiser.scrub_all(collected.outputs, commands(), timeout_s)
-    outputs = {(output.command_id, 1): output for output in clean}
-    about = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
-    return result(host_facts.build(outputs, {**about, "generation": collected.generation}), wanted)
+    # Redact first, because Ansible may log or print these facts.
+    redacted = pseudonymiser.scrub_all(collected.outputs, commands(), timeout_s)
+    outputs = {(output.command_id, 1): output for output in redacted}
+    host_details = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
+    return result(host_facts.build(outputs, {**host_details, "generation": collected.generation}), subsystems)
 
 
 def script(nonce: str, timeout_s: float, token_key: str) -> str:
-    """The precompiled collector script, preceded by this call's variables (see compile_script in script.py)."""
+    """Return the precompiled collector script, preceded by the shell variables for this call.
+
+    The variables are the same as in script.compile_script().
+
+    Args:
+        nonce: Random hexadecimal digits that identify this call's markers in the output.
+        timeout_s: The time allowed for the whole script.
+        token_key: The key from which the host derives pseudonyms for secrets.
+    """
     key = hashlib.sha256(b"process " + nonce.encode()).hexdigest()[:16]
     soft_deadline_cs = round(max(1.0, timeout_s - _RESERVE_S) * 100)
     return f"nonce={nonce} key={key} soft={soft_deadline_cs} token_key={token_key}{compiled.SCRIPT}"
 
 
 def run(text: str, timeout_s: float) -> bytes:
-    """Run the script and return its output, which may be partial."""
-    # run_command has no deadline, and gives no bytes. (What ansible-test thinks of it depends on the Python that it runs with.)
+    """Run a shell script and return its standard output, which is partial if the shell overran the timeout and was killed."""
+    # Ansible's run_command has no deadline and does not return bytes. Whether ansible-test flags Popen depends on its Python version.
     # pylint: disable-next=ansible-bad-function
     with subprocess.Popen(["/bin/sh", "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
         try:
@@ -55,10 +74,10 @@ def run(text: str, timeout_s: float) -> bytes:
 
 
 def read(stream: bytes, nonce: str) -> CollectorOutput:
-    """Decode the output of script()."""
+    """Split the raw output of the precompiled script into each command's output, given the nonce that was passed to script()."""
     return decode(stream, nonce, commands())
 
 
 def commands() -> list[Command]:
-    """The commands of script(), in their order."""
+    """Return the commands of the precompiled script in order, with only the fields needed to decode and redact their output."""
     return [Command(commands={}, role="", describes="", **fields) for fields in compiled.COMMANDS]

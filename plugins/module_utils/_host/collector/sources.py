@@ -3,7 +3,7 @@
 """Read the shell, awk and Python files that make up the collector's script. Only used on the controller.
 
 Nothing is copied to a host, so a shell file names another program as "$(include FILE)", and that word is replaced with the quoted text
-of the file. Comments are stripped on the way.
+of the file. Comments are stripped.
 """
 
 from __future__ import annotations
@@ -30,42 +30,56 @@ def quote(text: str) -> str:
 
 @lru_cache(maxsize=1)
 def sections() -> Mapping[str, str]:
-    """The collector's own shell code by name: its files, cut at their "#:: name" lines."""
+    """Return the collector's own shell code by section name, without comments and with its includes expanded.
+
+    A line "#:: name" in the shell files starts a section.
+    """
     by_name = {}
     for path in [*sorted(_SHELL.glob("*.sh")), _REDACTION / "redact.sh"]:
         _heading, *parts = _SECTION.split(path.read_text(encoding="utf-8"))
+        # The parts alternate between the name of a section and its text.
         for name, text in zip(parts[::2], parts[1::2]):
             by_name[name] = expand_includes(_strip_shell(text), path.parent)
     return by_name
 
 
 def read_program(path: Path) -> str:
-    """The text of a shell, awk or Python program as it is sent to hosts."""
+    """Return a shell, awk or Python program in the form that is sent to hosts: self-contained, and without comments."""
     if path.suffix == ".py":
-        return _shorten_indents(_strip_comments(_DOCSTRING.sub("", _with_own_modules(path, set()))))
+        python = _inline_imports(path, set())
+        python = _strip_comments(_DOCSTRING.sub("", python))
+        return _shorten_indents(python)
     return expand_includes(_strip_shell(path.read_text(encoding="utf-8")), path.parent)
 
 
-def _with_own_modules(path: Path, included: set[Path]) -> str:
-    """The text of a role's Python file, with each module that it imports from roles/*/files inlined at its first import."""
+def _inline_imports(path: Path, included: set[Path]) -> str:
+    """Return the source of a role's Python file, with each module that it imports from roles/*/files inlined at its first import.
 
-    def include(line: re.Match[str]) -> str:
-        module = next(path.parents[2].glob(f"*/files/{line[1]}.py"), None)
+    `included` holds the files that have been inlined so far, and is updated.
+    """
+
+    def replace_import(import_match: re.Match[str]) -> str:
+        """Return the source of the imported module, or "" if it is already inlined; keep imports from outside the roles unchanged."""
+        roles_directory = path.parents[2]
+        module = next(roles_directory.glob(f"*/files/{import_match[1]}.py"), None)
         if module is None:
-            return line[0]
-        return "" if module in included else _with_own_modules(module, included)
+            return import_match[0]
+        return "" if module in included else _inline_imports(module, included)
 
     included.add(path)
-    return _IMPORT.sub(include, path.read_text(encoding="utf-8"))
+    return _IMPORT.sub(replace_import, path.read_text(encoding="utf-8"))
 
 
 def expand_includes(shell: str, directory: Path) -> str:
-    """Replace each "$(include FILE)" with the program in that file of the directory."""
+    """Replace each "$(include FILE)" in shell code with the quoted text of that program, which is looked up in `directory`."""
     return _INCLUDE.sub(lambda match: quote(read_program(directory / match[1])), shell)
 
 
 def _shorten_indents(python: str) -> str:
-    """Indent by one space for each level, so that the largest programs still fit into an argument."""
+    """Reduce Python's indentation to one space per level, so that the largest programs still fit into a command-line argument.
+
+    Triple-quoted strings are left unchanged.
+    """
     return _STRING_OR_INDENT.sub(lambda match: match["string"] or " " * (len(match[0]) // 4), python)
 
 

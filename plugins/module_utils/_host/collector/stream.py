@@ -21,7 +21,7 @@ from .command import DEADLINE_PASSED, Command, Output, State
 NOT_RUN = "the remote shell did not run the collector"
 
 # Reaching the size limit causes SIGPIPE, which is not a failure.
-_SIGPIPE = 141
+_SIGPIPE_EXIT_CODE = 141
 # What follows the nonce in a marker: its kind and its fields.
 _AFTER_PREFIX = re.compile(rb"([a-z0-9]+)((?: [^ \r\n]*)*)\r?\n")
 _EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
@@ -29,15 +29,17 @@ _EPOCH = re.compile(rb"(\d{1,12})(?:\.(\d{1,9}))?(?:\.%?N)?")
 
 @dataclass(frozen=True)
 class CollectorOutput:
-    """The result of one call.
+    """The decoded result of running the collector on one host.
 
-    outputs       one for each command, in their order
-    complete      the collector finished; only commands that missed the deadline are absent
-    reason        why it is incomplete, or empty
-    host_epoch_s  the host's clock when the collector began, seconds since 1970, None when not known
-    generation    "legacy", "v5" or None
-
-    host_epoch_error_s is the margin of error of host_epoch_s, and after_hello_ms how long the first call ran after reading the clock.
+    Attributes:
+        outputs: The commands' outputs, in the order of the commands.
+        complete: The collector finished, although commands may have missed the deadline.
+        reason: Why the result is incomplete; empty if it is complete.
+        host_epoch_s: The host's clock when the collector started, in seconds since 1970; None if unknown.
+        host_epoch_error_s: The margin of error of `host_epoch_s`.
+        generation: The host's MidoNet generation: "legacy", "v5" or None.
+        after_hello_ms: How long the first script ran after reading the clock; None if no script finished.
+        clock: The host's clock minus the controller's ("skew_s") and its margin of error ("skew_error_s"). The transport sets this.
     """
 
     outputs: list[Output] = field(default_factory=list)
@@ -51,7 +53,9 @@ class CollectorOutput:
 
 
 class _Marker(NamedTuple):
-    """A line of the collector that frames output. It starts at the preceding newline. core.sh prints these kinds and fields:
+    """A line that the collector prints to delimit the commands' output.
+
+    `start` and `end` are offsets in the stream, and include the preceding newline. core.sh prints these kinds and fields:
 
     hello VERSION EPOCH GENERATION OFFSET_MS   the collector began
     out NUMBER OFFSET_MS LIMIT_MS              a command began; its standard output follows
@@ -70,7 +74,7 @@ class _Marker(NamedTuple):
 
 @dataclass
 class _Frames:
-    """What the stream holds about one command."""
+    """The raw output and marker values of one command. `stdout` is None if the command never started."""
 
     stdout: bytes | None = None
     offset_ms: int | None = None
@@ -85,26 +89,34 @@ class _Frames:
 
 
 class _Stream:
-    """A stream, sorted into the frames of each command. Text between them is ignored."""
+    """The collector's output, split at its markers. Text outside a command's markers is ignored.
+
+    Attributes:
+        frames: Each command's raw output, by command number.
+        hello: The fields of the first "hello" marker.
+        calls: The number of scripts that started. There are several if the commands did not fit into one argument.
+        call_durations_ms: The duration of each script that finished.
+    """
 
     def __init__(self, data: bytes, marker_prefix: bytes) -> None:
+        """Split `data` at the marker lines that start with `marker_prefix`, and process each marker with the bytes that follow it."""
         self.frames: dict[int, _Frames] = {}
         self.hello: list[bytes] = []
         self.calls = 0
         self.call_durations_ms: list[int] = []
-        markers = list(_markers(data, marker_prefix))
+        markers = list(_find_markers(data, marker_prefix))
         starts = [*(marker.start for marker in markers), len(data)]
         for marker, next_start in zip(markers, starts[1:]):
-            self._read(marker, data[marker.end : next_start])
+            self._read_marker(marker, data[marker.end : next_start])
 
     @property
     def complete(self) -> bool:
-        """Whether every call that began also finished."""
+        """Whether the collector started, and every script that started also finished."""
         return 0 < self.calls <= len(self.call_durations_ms)
 
     @property
-    def why_incomplete(self) -> str:
-        """The reason, or empty if the stream is complete."""
+    def incomplete_reason(self) -> str:
+        """The reason why the stream is incomplete, or "" if it is complete."""
         if self.complete:
             return ""
         if not self.calls:
@@ -113,31 +125,42 @@ class _Stream:
             return "the output was cut off before the first command"
         return "the output was cut off"
 
-    def _read(self, marker: _Marker, content: bytes) -> None:
-        """Take in a marker and the content between it and the next."""
-        number = _integer(marker.fields, 0)
+    def _read_marker(self, marker: _Marker, content: bytes) -> None:
+        """Process a marker, given the bytes between it and the next marker.
+
+        "hello" and "bye" mark the start and the end of a script. The first field is the duration in "bye", and the command's number in the
+        remaining kinds. A marker whose number is malformed is ignored.
+        """
+        number = _integer_field(marker.fields, 0)
         if marker.kind == "hello":
             self.calls += 1
-            self.hello = self.hello or marker.fields
+            if not self.hello:
+                self.hello = marker.fields
         elif number is not None and marker.kind == "bye":
             self.call_durations_ms.append(number)
         elif number is not None:
-            self._read_frame(self.frames.setdefault(number, _Frames()), marker, content)
+            self._read_command_marker(self.frames.setdefault(number, _Frames()), marker, content)
 
-    def _read_frame(self, frames: _Frames, marker: _Marker, content: bytes) -> None:
+    def _read_command_marker(self, frames: _Frames, marker: _Marker, content: bytes) -> None:
+        """Store the fields of a command's marker, and the output that follows it, in `frames`.
+
+        "out" precedes the standard output, "err" precedes the standard error, and "end" closes the command. "skip" means that time or
+        memory was short, and "left" that the command was left out because of its prerequisite's result.
+        """
         if marker.kind == "out":
-            frames.offset_ms = _integer(marker.fields, 1)
-            frames.limit_ms = _integer(marker.fields, 2)
+            frames.offset_ms = _integer_field(marker.fields, 1)
+            frames.limit_ms = _integer_field(marker.fields, 2)
             frames.stdout = content
         elif marker.kind == "err" and not frames.ended:
-            frames.exit_code = _integer(marker.fields, 1)
-            frames.duration_ms = _integer(marker.fields, 2)
+            frames.exit_code = _integer_field(marker.fields, 1)
+            frames.duration_ms = _integer_field(marker.fields, 2)
             frames.stderr = content
         elif marker.kind == "end":
-            frames.abandoned = frames.abandoned or marker.fields[1:] == [b"abandoned"]
+            if marker.fields[1:] == [b"abandoned"]:
+                frames.abandoned = True
             frames.ended = True
         elif marker.kind == "skip":
-            frames.skip_reason = _why_skipped(_integer(marker.fields, 1))
+            frames.skip_reason = _skip_reason(_integer_field(marker.fields, 1))
         elif marker.kind == "left":
             frames.left_out = True
 
@@ -145,16 +168,25 @@ class _Stream:
 def decode(
     text: str | bytes, nonce: str, commands: Sequence[Command], round: int = 1, numbers: Sequence[int] | None = None
 ) -> CollectorOutput:
-    """Read a stream. `text` may be several streams of the same nonce, one after the other (the argument form).
+    """Split the collector's raw output into the outputs of its commands.
 
-    Commands skipped because of an earlier result have no output. Decode a str with surrogateescape to preserve non-UTF-8 bytes.
+    A command that was left out because of an earlier command's result gets no output.
+
+    Args:
+        text: The output of one script, or of several scripts with the same nonce in a row. A str must have been decoded with
+            surrogateescape, to preserve bytes that are not UTF-8.
+        nonce: The nonce that the script was compiled with. Only markers that contain it count.
+        commands: The commands that the script was compiled from.
+        round: The collection round to store in each output.
+        numbers: The number that identifies each command in the stream; by default its position.
     """
     data = text if isinstance(text, bytes) else sent_bytes(text, "replace")
     marker_prefix = b"==" + nonce.encode("ascii", "replace") + b" "
     if b"\r\n" + marker_prefix in data:  # a terminal converted the line ends, and stty could not turn that off
         data = data.replace(b"\r\n", b"\n")
     stream = _Stream(data, marker_prefix)
-    epoch, epoch_error = _epoch(_field(stream.hello, 1))
+    # The fields of "hello" are VERSION EPOCH GENERATION OFFSET_MS.
+    host_epoch_s, epoch_error = _parse_epoch(_field(stream.hello, 1))
 
     if numbers is None:
         numbers = range(len(commands))
@@ -162,86 +194,108 @@ def decode(
     for number, command in zip(numbers, commands):
         frames = stream.frames.get(number, _Frames())
         if not frames.left_out:
-            outputs.append(_output(command, round, frames, stream.why_incomplete, epoch))
+            outputs.append(_build_output(command, round, frames, stream.incomplete_reason, host_epoch_s))
 
     after_hello_ms = None
     if stream.call_durations_ms:
-        hello_ms = _integer(stream.hello, 3) or 0
+        hello_ms = _integer_field(stream.hello, 3) or 0
         after_hello_ms = max(0, stream.call_durations_ms[0] - hello_ms)
 
     return CollectorOutput(
         outputs=outputs,
         complete=stream.complete,
-        reason=stream.why_incomplete,
-        host_epoch_s=epoch,
+        reason=stream.incomplete_reason,
+        host_epoch_s=host_epoch_s,
         host_epoch_error_s=epoch_error,
-        generation=_generation(_field(stream.hello, 2)),
+        generation=_parse_generation(_field(stream.hello, 2)),
         after_hello_ms=after_hello_ms,
     )
 
 
-def _markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
-    """The markers in a stream. A literal search avoids compiling a pattern for every nonce."""
+def _find_markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
+    """Yield the marker lines in the collector's output, such as "==<nonce> out 3 120 5000".
+
+    Searching for the literal prefix avoids compiling a pattern for every nonce.
+    """
     end = 0
-    place = data.find(marker_prefix)
-    while place >= 0:
-        match = _AFTER_PREFIX.match(data, place + len(marker_prefix))
+    position = data.find(marker_prefix)
+    while position >= 0:
+        match = _AFTER_PREFIX.match(data, position + len(marker_prefix))
         if match is None:
-            place = data.find(marker_prefix, place + 1)
+            position = data.find(marker_prefix, position + 1)
             continue
-        start = place
+        # The line break before a marker belongs to the marker, not to the output of a command.
+        start = position
         for line_break in (b"\n", b"\r"):
             if start > end and data[start - 1 : start] == line_break:
                 start -= 1
         end = match.end()
         yield _Marker(start, end, match[1].decode("ascii"), match[2].split())
-        place = data.find(marker_prefix, end)
+        position = data.find(marker_prefix, end)
 
 
-def _why_skipped(free_megabytes: int | None) -> str:
+def _skip_reason(free_megabytes: int | None) -> str:
+    """Explain why the collector skipped a command: for lack of memory if it reported the free megabytes, otherwise for lack of time."""
     if free_megabytes is None:
         return f"{DEADLINE_PASSED} before it started"
     return f"it needs a JVM, and the host has only {free_megabytes} MB of memory left"
 
 
-def _output(command: Command, round: int, frames: _Frames, why_incomplete: str, epoch: float | None) -> Output:
+def _build_output(command: Command, round: int, frames: _Frames, incomplete_reason: str, host_epoch_s: float | None) -> Output:
+    """Build a command's Output from its part of the collector's stream.
+
+    Args:
+        command: The command, whose size limit is applied to the standard output.
+        round: The collection round.
+        frames: The command's raw output. Its stdout is None if the command never started.
+        incomplete_reason: Why the whole stream is incomplete, or "".
+        host_epoch_s: The host's time when the collector started, or None if unknown.
+    """
     if frames.stdout is None:
-        return Output(command.id, round, "not_run", reason=frames.skip_reason or why_incomplete or "the collector skipped it")
+        return Output(command.id, round, "not_run", reason=frames.skip_reason or incomplete_reason or "the collector skipped it")
     truncated = len(frames.stdout) > command.cap_bytes
-    state, reason = _state(command, frames, truncated, why_incomplete)
+    state, reason = _final_state(command, frames, truncated, incomplete_reason)
     return Output(
         command_id=command.id,
         round=round,
         state=state,
         exit_code=frames.exit_code,
         duration_ms=frames.duration_ms or 0,
-        stdout=_text(frames.stdout[: command.cap_bytes]),
-        stderr=_text(frames.stderr),
+        stdout=_decode_losslessly(frames.stdout[: command.cap_bytes]),
+        stderr=_decode_losslessly(frames.stderr),
         truncated=truncated,
         reason=reason,
-        started=_started(epoch, frames.offset_ms),
+        started=_format_start_time(host_epoch_s, frames.offset_ms),
     )
 
 
-def _state(command: Command, frames: _Frames, truncated: bool, why_incomplete: str) -> tuple[State, str]:
-    """How a command that started has ended, and the reason if it did not succeed."""
-    code = frames.exit_code
+def _final_state(command: Command, frames: _Frames, truncated: bool, incomplete_reason: str) -> tuple[State, str]:
+    """Return the final state of a command that started, and the reason if that state is not "ok".
+
+    A command that reaches its size limit (`truncated`) may die of SIGPIPE, which is not a failure. `incomplete_reason` explains why the
+    whole stream ended early, and is empty if it did not.
+    """
+    exit_code = frames.exit_code
     if frames.abandoned:
         return "abandoned", "it could not be killed (uninterruptible sleep?)"
-    if not frames.ended and code is None:
-        return "killed", why_incomplete or "its output has no end marker"
-    if code == 0 or (truncated and code == _SIGPIPE):
+    if not frames.ended and exit_code is None:
+        return "killed", incomplete_reason or "its output has no end marker"
+    if exit_code == 0 or (truncated and exit_code == _SIGPIPE_EXIT_CODE):
         return "ok", ""
-    timeout_reason = _why_timed_out(command, frames)
+    timeout_reason = _timeout_reason(command, frames)
     if timeout_reason:
         return "timeout", timeout_reason
-    if code is None:
+    if exit_code is None:
         return "killed", "another process stopped it"
-    return "failed", _last_line(frames.stderr) or f"exit code {code}"
+    return "failed", _last_line(frames.stderr) or f"exit code {exit_code}"
 
 
-def _why_timed_out(command: Command, frames: _Frames) -> str:
-    """Which time limit stopped a command; empty if none did."""
+def _timeout_reason(command: Command, frames: _Frames) -> str:
+    """Describe the time limit that stopped a command, or return "" if it did not time out.
+
+    A command timed out if it ran for its whole limit and died of a signal. The collector shortens the limit when the host deadline is near,
+    so a limit below the command's own timeout means that the deadline stopped it.
+    """
     timeout_ms = round(command.timeout_s * 1000)
     limit_ms = timeout_ms if frames.limit_ms is None else frames.limit_ms
     was_signalled = frames.exit_code is None or frames.exit_code > 128
@@ -254,13 +308,16 @@ def _why_timed_out(command: Command, frames: _Frames) -> str:
 
 
 def _last_line(stderr: bytes) -> str:
-    """The last non-blank line of standard error."""
-    lines = [line.strip() for line in _text(stderr[-2000:]).splitlines() if line.strip()]
+    """Return the last non-blank line of standard error, cut to 200 characters, or "" if there is none."""
+    lines = [line.strip() for line in _decode_losslessly(stderr[-2000:]).splitlines() if line.strip()]
     return lines[-1][:200] if lines else ""
 
 
-def _epoch(word: bytes) -> tuple[float | None, float]:
-    """The host's time and its margin of error (busybox date only prints whole seconds)."""
+def _parse_epoch(word: bytes) -> tuple[float | None, float]:
+    """Parse the host's time, such as b"1700000000.25", into (seconds since 1970, margin of error in seconds).
+
+    BusyBox's date prints only whole seconds, so the middle of that second is used. The time is None if it is malformed.
+    """
     match = _EPOCH.fullmatch(word)
     if match is None:
         return None, 0.0
@@ -270,30 +327,32 @@ def _epoch(word: bytes) -> tuple[float | None, float]:
     return float(seconds + b"." + fraction), 0.0
 
 
-def _generation(word: bytes) -> str | None:
+def _parse_generation(word: bytes) -> str | None:
+    """Return the MidoNet generation that the collector detected, "legacy" or "v5", or None if it detected neither."""
     return word.decode("ascii") if word in (b"legacy", b"v5") else None
 
 
-def _started(epoch: float | None, offset_ms: int | None) -> str:
-    if epoch is None or offset_ms is None:
+def _format_start_time(host_epoch_s: float | None, offset_ms: int | None) -> str:
+    """Return the ISO 8601 start time of a command that began `offset_ms` after the collector, or "" if it is unknown or out of range."""
+    if host_epoch_s is None or offset_ms is None:
         return ""
     try:
-        at = datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(seconds=epoch, milliseconds=offset_ms)
+        start_time = datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(seconds=host_epoch_s, milliseconds=offset_ms)
     except OverflowError:
         return ""
-    return at.strftime("%Y-%m-%dT%H:%M:%SZ")
+    return start_time.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
 def _field(fields: list[bytes], index: int) -> bytes:
-    """A field of a marker, or empty if it is missing."""
+    """Return a marker's field, or b"" if the marker has too few fields."""
     return fields[index] if index < len(fields) else b""
 
 
-def _integer(fields: list[bytes], index: int) -> int | None:
-    """A field of a marker as a number, or None if it is missing or malformed."""
+def _integer_field(fields: list[bytes], index: int) -> int | None:
+    """Return a marker's field as an integer, or None if it is missing or malformed."""
     word = _field(fields, index)
     return int(word) if word.isdigit() and len(word) < 16 else None
 
 
-def _text(data: bytes) -> str:
+def _decode_losslessly(data: bytes) -> str:
     return data.decode("utf-8", "surrogateescape")
