@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How a client of the network state database reaches its servers."""
+"""Facts about a host's connections to the network state database (NSDB): ZooKeeper and Cassandra."""
 
 from __future__ import annotations
 
@@ -22,6 +22,8 @@ SessionEvent = Literal["connected", "disconnected", "expired"]
 
 
 class Session(TypedDict):
+    """An established TCP connection to a ZooKeeper server."""
+
     server: Annotated[str, "The server's end as address:port."]
     process: Annotated[str | None, "Name of the program that holds the connection; null if not reported."]
     pid: Annotated[int | None, "Its PID."]
@@ -37,6 +39,8 @@ class Events(TypedDict):
 
 
 class RemoteProbe(TypedDict):
+    """The result of a request from this host to a server on another host."""
+
     target: Annotated[str, "The server as service@address:port."]
     served: Annotated[bool, "Its reply shows that it serves clients."]
 
@@ -68,14 +72,18 @@ _REMOTE_PROBES = "nsdb.remote_probes"
 _LOGS = ("agent.log", "api.log")
 
 _ZOOKEEPER_PORT = 2181
-# By the first word of the message.
+# Session events by the first word of their log message.
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
 @subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOGS], groups=["compute", "gateway", "api"])
 def build(evidence: Evidence) -> Nsdb:
-    """The host's open sessions, its attempts to connect, and the session events that it has logged."""
-    sessions = _sessions(evidence)
+    """Build the host's NSDB facts: open ZooKeeper sessions, results of connection tests, and logged session events.
+
+    Raises:
+        Missing: No data on NSDB connections was collected.
+    """
+    sessions = _read_sessions(evidence)
     zookeeper = daemons.read_connections(evidence, _ZOOKEEPER_CONNECT)
     cassandra = daemons.read_connections(evidence, _CASSANDRA_CONNECT)
     logs_by_command = _read_logs(evidence)
@@ -84,34 +92,37 @@ def build(evidence: Evidence) -> Nsdb:
         sessions=sessions,
         zookeeper=zookeeper,
         cassandra=cassandra,
-        remote_probes=_remote_probes(evidence),
+        remote_probes=_read_remote_probes(evidence),
         event_log=_keeps_event_log(evidence, logs_by_command),
-        events=_events(evidence, logs_by_command),
+        events=_summarise_events(evidence, logs_by_command),
     )
     evidence.require_any(nsdb, "no data on NSDB connections was collected", besides="event_log")
     return nsdb
 
 
-def _remote_probes(evidence: Evidence) -> list[RemoteProbe] | None:
+def _read_remote_probes(evidence: Evidence) -> list[RemoteProbe] | None:
+    """Return the results of this host's round 2 requests to servers that did not respond locally, or None if it sent none."""
     if not evidence.was_collected(_REMOTE_PROBES, round_number=2):
         return None
     results = re.findall(r"^(\S+) (served|failed)$", evidence.stdout(_REMOTE_PROBES, round_number=2), re.MULTILINE)
     return [RemoteProbe(target=target, served=result == "served") for target, result in results]
 
 
-def _sessions(evidence: Evidence) -> list[Session] | None:
+def _read_sessions(evidence: Evidence) -> list[Session] | None:
+    """Return the host's established TCP connections to ZooKeeper ports, or None if the sockets could not be listed."""
     connections = evidence.read_optional(_SESSIONS, parse_sockets)
     if not connections and evidence.error_line(_SESSIONS):
-        # The command always exits with 0, because having no connections is valid. Any error is about the tool.
+        # The command always exits with 0, because having no connections is valid. An error message means that ss or netstat failed.
         evidence.note_error_line(_SESSIONS)
         return None
     if connections is None:
         return None
     ports = _zookeeper_ports(evidence.stdout("agent.config"))
-    return [_session(connection) for connection in connections if connection["established"] and connection["peer_port"] in ports]
+    return [_to_session(connection) for connection in connections if connection["established"] and connection["peer_port"] in ports]
 
 
-def _session(connection: Connection) -> Session:
+def _to_session(connection: Connection) -> Session:
+    """Convert a TCP connection to a ZooKeeper session, with the server as "address:port" and an IPv6 address in brackets."""
     address = connection["peer_address"]
     if ":" in address:
         address = f"[{address}]"
@@ -119,7 +130,10 @@ def _session(connection: Connection) -> Session:
 
 
 def _zookeeper_ports(config_files: str) -> set[int]:
-    """The ports of the configured servers, or the default port if the configuration is unknown."""
+    """Return the ports of the ZooKeeper servers in the agent's configuration, or the default port if none is found.
+
+    `config_files` is the text of the configuration files, with one section for each path.
+    """
     ports: set[int] = set()
     for file in sections(config_files, is_name=is_path):
         servers = _zookeeper_hosts(file)
@@ -133,13 +147,14 @@ def _zookeeper_ports(config_files: str) -> set[int]:
 
 
 def _zookeeper_hosts(file: Section) -> str | None:
+    """Return the raw list of ZooKeeper servers from an agent's environment script or configuration file, or None if it is not set."""
     if file.name.endswith("-env.sh"):
         return shell_variables.parse(file.text).data.get("MIDO_ZOOKEEPER_HOSTS")
     return midolman_conf.parse(file.text).data.get("zookeeper.zookeeper_hosts")
 
 
 def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
-    """The logs of the agent and the API that could be read, by command ID."""
+    """Return the agent's and the API server's parsed logs by command ID, with corrected timestamps; omit unreadable logs."""
     logs_by_command = {}
     for command_id in _LOGS:
         log = evidence.read_if_present(command_id, logs.parse)
@@ -149,6 +164,10 @@ def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
 
 
 def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> bool | None:
+    """Return whether the agent or the API server writes an event log, or None if that is unknown.
+
+    The absence of an event log is certain only if all log files were seen.
+    """
     if not logs_by_command:
         return None
     if any(map(log_summary.has_event_log, logs_by_command.values())):
@@ -157,54 +176,63 @@ def _keeps_event_log(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]
     return False if saw_every_file else None
 
 
-def _events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Events | None:
-    """Session events from the agent's and the API's event logs; None without an event log."""
+def _summarise_events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log]) -> Events | None:
+    """Summarise the ZooKeeper session events in the agent's and the API server's event logs.
+
+    Returns:
+        None if there is no event log. If the end of a log was cut off, the newest events are missing, so all fields are None.
+    """
     event_logs = {command_id: log for command_id, log in logs_by_command.items() if log_summary.has_event_log(log)}
     if not event_logs:
         return None
     if any(log_summary.lacks_end(evidence, command_id) for command_id in event_logs):
         return Events(disconnects_last_hour=None, expirations_last_hour=None, last=None, last_age_s=None)
-    now = None
+    now_s = None
     records: list[logs.Record] = []
     for log in event_logs.values():
-        if now is None:
-            now = log["now_s"]
+        if now_s is None:
+            now_s = log["now_s"]
         records += filter(_is_about_nsdb, log["records"])
-    last = records[-1] if records else None
+    last_record = records[-1] if records else None
     return Events(
-        disconnects_last_hour=_count_last_hour(records, "disconnected", now),
-        expirations_last_hour=_count_last_hour(records, "expired", now),
-        last=_event(last) if last else None,
-        last_age_s=age_s(last["time_s"], now) if last else None,
+        disconnects_last_hour=_count_last_hour(records, "disconnected", now_s),
+        expirations_last_hour=_count_last_hour(records, "expired", now_s),
+        last=_session_event(last_record) if last_record else None,
+        last_age_s=age_s(last_record["time_s"], now_s) if last_record else None,
     )
 
 
 def _is_about_nsdb(record: logs.Record) -> bool:
+    """Return whether a log record comes from MidoNet's logger for NSDB session events."""
     return (record["logger"] or "").endswith(".Nsdb")
 
 
-def _event(record: logs.Record) -> SessionEvent | None:
+def _session_event(record: logs.Record) -> SessionEvent | None:
+    """Return the session event that the first word of a log message names, such as "CONN_EXPIRE", or None if it names none."""
     return _EVENTS.get(record["message"].split(" ", 1)[0])
 
 
-def _count_last_hour(records: list[logs.Record], event: SessionEvent, now: int | None) -> int | None:
-    if now is None:
+def _count_last_hour(records: list[logs.Record], event: SessionEvent, now_s: int | None) -> int | None:
+    """Count the log records of one kind of session event in the hour before `now_s`, or return None if the host's time is unknown."""
+    if now_s is None:
         return None
-    return sum(log_summary.is_in_last_hour(record["time_s"], now) for record in records if _event(record) == event)
+    return sum(log_summary.is_in_last_hour(record["time_s"], now_s) for record in records if _session_event(record) == event)
 
 
 # TCP connections
 
 
 class Connection(TypedDict):
+    """A TCP connection as listed by ss or netstat."""
+
     peer_address: str
-    peer_port: int | None  # None: any
+    peer_port: int | None  # None for a wildcard port
     established: bool
     process: str | None  # the first owner, which the tools show only to root
     pid: int | None
 
 
-# ss -i prints the keys of TCP MD5 before its heading, without a blank.
+# ss -i prints TCP MD5 keys directly before its heading, without a space.
 _HEADER = re.compile(
     r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.TITLE
 )
@@ -212,12 +240,12 @@ _NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|yo
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
 _SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
-# ss leaves the state out when it was asked for only one.
+# ss omits the state column when it filters on a single state.
 _ESTABLISHED = ("ESTABLISHED", "ESTAB", "")
 
 
 def parse_sockets(text: str) -> Parsed[list[Connection]]:
-    """TCP connections as ss and netstat list them, with their owners.
+    """Parse the output of ss or netstat into TCP connections and the processes that own them.
 
     0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",pid=1234,fd=45))     ss -tnp state established
     ESTAB  0      0      10.20.0.15:45212   10.20.0.12:2181   users:(("java",1234,45))     ss of iproute2 3.x
@@ -230,7 +258,7 @@ def parse_sockets(text: str) -> Parsed[list[Connection]]:
         if _HEADER.fullmatch(stripped):
             has_heading = True
             continue
-        connection = _connection(stripped)
+        connection = _parse_connection(stripped)
         # An unterminated line is only complete if it ends with an owner's closing bracket.
         if connection and (line.terminated or stripped.endswith("))")):
             connections.append(connection)
@@ -243,7 +271,8 @@ def parse_sockets(text: str) -> Parsed[list[Connection]]:
     return scan.result(connections, understood=bool(connections) or has_heading)
 
 
-def _connection(line: str) -> Connection | None:
+def _parse_connection(line: str) -> Connection | None:
+    """Parse one row of netstat or ss, or return None if the line is not a TCP connection."""
     if netstat := _NETSTAT.fullmatch(line):
         local_column, peer_column, state, program = netstat.groups("")
         owner = _PROGRAM.fullmatch(program)
