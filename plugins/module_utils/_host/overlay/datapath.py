@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kernel datapath, its ports, counter deltas between the two samples, and how it hands packets to the agent."""
+"""Facts about the kernel datapath: its ports, its counter deltas between two samples, and how it sends upcalls to the agent."""
 
 from __future__ import annotations
 
@@ -25,11 +25,13 @@ class Delta(TypedDict):
     lost: Annotated[int | None, "Packets lost before they reached the agent in that time (count)."]
     misses: Annotated[int | None, "Packets that matched no flow in that time (count)."]
     lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
-    flows: Annotated[int | None, "By how many the installed flows rose or fell (count)."]
+    flows: Annotated[int | None, "Change in the number of installed flows (count)."]
     sent_packets: Annotated[int | None, "Packets that all ports sent in that time (count); null if ports came or went."]
 
 
 class Sample(TypedDict):
+    """The time of one query of the datapath."""
+
     started_s: Annotated[float, "When the query started by the host's clock, in seconds since 1970-01-01 UTC."]
     duration_s: Annotated[float, "How long the query took, in seconds."]
 
@@ -48,87 +50,104 @@ _DATAPATH = "overlay.datapath"
 
 # mm-dpctl's errors for a missing datapath: its own up to 2015.06, the kernel's in 5.x.
 _NO_DATAPATH = re.compile(r"Could not find datapath|No such device|No such datapath|Could not find any installed datapath")
-# The collector did not start mm-dpctl, or mm-dpctl found no such netlink family.
+# Errors for a missing kernel module: the collector declined to start mm-dpctl, or mm-dpctl did not find the netlink family.
 _NO_MODULE = re.compile(r"openvswitch kernel module is not loaded|mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
 
 
 @subsystem("datapath", [_DATAPATH, OPEN_VSWITCH], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Datapath:
-    """The datapath of the first sample that has one, with its growth until the second."""
+    """Build the datapath's facts from the first sample in which it exists, with counter deltas if it exists in both.
+
+    Each of the two collection rounds takes one sample with mm-dpctl. If neither finds a datapath, "exists" is False.
+
+    Raises:
+        Missing: The first sample has no usable output.
+    """
     if _is_absent(evidence, round_number=1):
         # A starting agent recreates the datapath, so it may only exist in the second sample.
         recreated = _second_sample(evidence)
-        if _reports(evidence, _NO_MODULE, round_number=1):
+        if _printed_error(evidence, _NO_MODULE, round_number=1):
             evidence.note_gap(f"{_DATAPATH}: the openvswitch kernel module is not loaded")
         if recreated is None or _is_empty(recreated):
-            return {**blank(Datapath), **read_other_switches(evidence), "exists": False, "samples": _samples(evidence)}
-        return _datapath(evidence, recreated, second=None)
+            return {**blank(Datapath), **read_other_switches(evidence), "exists": False, "samples": _sample_times(evidence)}
+        return _build_datapath(evidence, recreated, second=None)
 
-    first = evidence.read(_DATAPATH, _parse, empty_is_known=False)
+    first = evidence.read(_DATAPATH, _parse_listing, empty_is_known=False)
     if _is_empty(first):
         raise Missing(f"{_DATAPATH} was truncated before any usable output")
     second = _second_sample(evidence)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
-    return _datapath(evidence, first, second)
+    return _build_datapath(evidence, first, second)
 
 
-def _parse(text: str) -> Parsed[Listing]:
-    """Parse the text before the flow totals, which tunnels.py reads."""
+def _parse_listing(text: str) -> Parsed[Listing]:
+    """Parse mm-dpctl's listing of the datapath, ignoring the section of flow totals after it, which tunnels.py reads."""
     return parse_show(text.partition("### tunnels\n")[0])
 
 
 def _second_sample(evidence: Evidence) -> Listing | None:
+    """Return the datapath's listing from round 2, or None if there is no usable output or the datapath did not exist then."""
     if _is_absent(evidence, round_number=2):
         return None
-    return evidence.read_second_sample(_DATAPATH, _parse)
+    return evidence.read_second_sample(_DATAPATH, _parse_listing)
 
 
 def _is_absent(evidence: Evidence, round_number: int) -> bool:
-    return _reports(evidence, _NO_DATAPATH, round_number) or _reports(evidence, _NO_MODULE, round_number)
+    """Return whether the output of a collection round reports that the datapath or the openvswitch module is missing."""
+    return _printed_error(evidence, _NO_DATAPATH, round_number) or _printed_error(evidence, _NO_MODULE, round_number)
 
 
-def _reports(evidence: Evidence, error: Pattern[str], round_number: int) -> bool:
-    """Whether mm-dpctl ran to its end and printed the error on either stream."""
+def _printed_error(evidence: Evidence, error: Pattern[str], round_number: int) -> bool:
+    """Return whether mm-dpctl finished in this round and printed a matching error on standard output or standard error."""
     output = evidence.output(_DATAPATH, round_number)
     if output is None or output.state not in FINISHED:
         return False
     text = (output.stdout or "") + (output.stderr or "")
-    # Much faster than the pattern on the long output of a healthy host.
+    # Each error contains one of these phrases. On the long output of a healthy host, finding them is much faster than the pattern.
     may_match = "No such" in text or "Could not" in text or "not loaded" in text
     return may_match and error.search(text) is not None
 
 
 def _is_empty(sample: Listing) -> bool:
+    """Return whether mm-dpctl's listing has no name, index or ports, as happens when the output is cut off early."""
     return sample["name"] is None and sample["index"] is None and not sample["ports"]
 
 
-def _samples(evidence: Evidence) -> list[Sample]:
-    outputs = (evidence.output(_DATAPATH, round_number) for round_number in (1, 2))
+def _sample_times(evidence: Evidence) -> list[Sample]:
+    """Return the start time and duration of the datapath query in each collection round whose start time is known."""
     samples = []
-    for output in filter(None, outputs):
+    for round_number in (1, 2):
+        output = evidence.output(_DATAPATH, round_number)
+        if output is None:
+            continue
         started_s = epoch_seconds(output.started)
         if started_s is not None:
             samples.append(Sample(started_s=started_s, duration_s=output.duration_ms / 1000))
     return samples
 
 
-def _datapath(evidence: Evidence, first: Listing, second: Listing | None) -> Datapath:
+def _build_datapath(evidence: Evidence, first: Listing, second: Listing | None) -> Datapath:
+    """Build the facts of an existing datapath from its first sample, with counter deltas if there is a second.
+
+    The ports of `first` get their deltas in place. The temporary interfaces of a connectivity test are left out of the result.
+    """
     seconds = evidence.seconds_between(_DATAPATH)
-    later_ports = {_port_identity(port): port for port in _counted_ports(second)} if second else {}
-    for port in _counted_ports(first):
+    later_ports = {_port_identity(port): port for port in _ports_with_counters(second)} if second else {}
+    for port in _ports_with_counters(first):
         port["delta"] = links.counter_delta(port, later_ports.get(_port_identity(port)), seconds)
     return {
         **first,
         **read_other_switches(evidence),
         "exists": True,
         "ports": [port for port in first["ports"] if not is_test_interface(port["name"])],
-        "delta": _delta(first, second, seconds) if second and seconds is not None else None,
-        "samples": _samples(evidence),
+        "delta": _datapath_delta(first, second, seconds) if second and seconds is not None else None,
+        "samples": _sample_times(evidence),
     }
 
 
-def _delta(first: Listing, second: Listing, seconds: float) -> Delta | None:
+def _datapath_delta(first: Listing, second: Listing, seconds: float) -> Delta | None:
+    """Return the change in the datapath's counters between two samples taken `seconds` apart, or None after a counter reset."""
     deltas = counter_deltas(first, second, ("hits", "lost", "misses"))
     if deltas is None:
         return None
@@ -150,20 +169,25 @@ def _delta(first: Listing, second: Listing, seconds: float) -> Delta | None:
 
 
 def _sent_packets(first: Listing, second: Listing) -> int | None:
-    """How many packets all ports sent between two samples; None after a reset."""
-    before, after = ([port["tx_packets"] for port in sample["ports"] if port["tx_packets"] is not None] for sample in (first, second))
+    """Return how many packets all ports sent between two samples, or None if counters are missing or were reset.
+
+    Both samples must list the same ports in the same order.
+    """
+    before = [port["tx_packets"] for port in first["ports"] if port["tx_packets"] is not None]
+    after = [port["tx_packets"] for port in second["ports"] if port["tx_packets"] is not None]
     deltas = [later - earlier for earlier, later in zip(before, after)]
     if not deltas or len(before) != len(after) or min(deltas) < 0:
         return None
     return sum(deltas)
 
 
-def _counted_ports(sample: Listing) -> list[Port]:
-    """The ports that have counters; 5.x can list a port without them."""
+def _ports_with_counters(sample: Listing) -> list[Port]:
+    """Return the ports that have counters; MidoNet 5.x can list a port without them."""
     return [port for port in sample["ports"] if any(port.get(counter) is not None for counter in PORT_COUNTERS)]
 
 
 def _port_identity(port: Port) -> tuple[int, str, str]:
+    """Return the key that identifies a datapath port across samples; its number alone could have been reused."""
     return port["number"], port["name"], port["kind"]
 
 
@@ -178,7 +202,7 @@ class Upcalls(TypedDict):
 
 
 class Features(TypedDict):
-    """A datapath, or only `missing` ("module" or "datapath") if the kernel has none."""
+    """A kernel datapath's feature flags. If there is no datapath, only `missing` is set, to "module" or "datapath"."""
 
     missing: str | None
     name: str | None
@@ -192,17 +216,22 @@ _UPCALLS = "overlay.upcalls"
 
 
 _DATAPATH_NAME = "midonet"
-_DISPATCH_PER_CPU = 8
+_DISPATCH_PER_CPU = 8  # a bit in the datapath's user features
 
 
 @subsystem("upcalls", [_UPCALLS], groups=["compute", "gateway"])
 def build_upcalls(evidence: Evidence) -> Upcalls:
-    """The upcall mode of MidoNet's datapath. Other checks report a missing module or datapath."""
+    """Find how MidoNet's datapath dispatches upcalls (packets that match no flow) to the agent.
+
+    Raises:
+        Missing: The output is unusable, or it is incomplete and does not list the datapath.
+        NotApplicable: The kernel module or the datapath does not exist. Other checks report that.
+    """
     evidence.require_command(_UPCALLS)
     entries = evidence.read(_UPCALLS, parse_datapath_features, empty_is_known=False)
     for entry in entries:
         if entry["name"] == _DATAPATH_NAME:
-            return _upcalls(entry)
+            return _upcall_mode(entry)
     if evidence.gaps or evidence.unparsed:
         raise Missing(f"{_UPCALLS} is incomplete")
     if any(entry["missing"] == "module" for entry in entries):
@@ -210,25 +239,29 @@ def build_upcalls(evidence: Evidence) -> Upcalls:
     raise NotApplicable("the kernel has no datapath named midonet")
 
 
-def _upcalls(entry: Features) -> Upcalls:
+def _upcall_mode(entry: Features) -> Upcalls:
+    """Work out from a datapath's feature flags whether it dispatches upcalls per CPU instead of per port."""
     features = entry["features"] or 0
-    # Kernels before 5.4 store feature bits that they do not implement. The masks cache (5.9) shows that this is not one of them.
+    # Kernels before 5.4 store feature bits that they do not implement. A masks cache (added in 5.9) proves a newer kernel.
     kernel_rejects_unknown_features = bool(entry["has_masks_cache"])
-    requested = bool(features & _DISPATCH_PER_CPU)
-    return Upcalls(user_features=features, per_cpu=requested and kernel_rejects_unknown_features)
+    per_cpu_requested = bool(features & _DISPATCH_PER_CPU)
+    return Upcalls(user_features=features, per_cpu=per_cpu_requested and kernel_rejects_unknown_features)
 
 
 def parse_datapath_features(text: str) -> Parsed[list[Features]]:
-    """The output of roles/overlay/files/datapath_features.py: one line for each kernel datapath, or the reason why there is none.
+    """Parse the output of roles/overlay/files/datapath_features.py.
+
+    It has one line for each kernel datapath, or a line that explains why there is none:
 
     datapath midonet features 9 masks_cache yes
     no datapath
     no module
     """
-    return each_line(text, _features)
+    return each_line(text, _parse_features_line)
 
 
-def _features(line: str) -> Features | None:
+def _parse_features_line(line: str) -> Features | None:
+    """Parse "datapath midonet features 9 masks_cache yes", "no datapath" or "no module"; return None for any other line."""
     missing = _MISSING_LINE.fullmatch(line)
     if missing:
         return Features(missing=missing[1], name=None, features=None, has_masks_cache=None)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A sample of the flows that enter at local ports, as roles/overlay/files/sample_flows.py prints it."""
+"""Parse the sample of datapath flows from local ports that roles/overlay/files/sample_flows.py prints."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ from ..parsing.parsed import Parsed
 
 
 class Ends(TypedDict):
+    """A packet's source and destination."""
+
     source_mac: Annotated[str, "Source MAC address."]
     source: Annotated[str, "Source address."]
     source_port: Annotated[int, "Source port number, or ICMP type."]
@@ -25,8 +27,8 @@ class Ends(TypedDict):
 class Handshakes(TypedDict):
     """The recent TCP handshakes of the flow's conversation; null if it has none, and in older records."""
 
-    completed: Annotated[int, "Those after which the sender went on, so it got an answer (count)."]
-    failed: Annotated[int, "Those in which it only repeated its SYN (count)."]
+    completed: Annotated[int, "Handshakes after which the sender continued, so it got a reply (count)."]
+    failed: Annotated[int, "Handshakes in which the sender only repeated its SYN (count)."]
 
 
 class SampledFlow(TypedDict):
@@ -54,23 +56,31 @@ class FlowSample(TypedDict):
 COMMAND = "overlay.flow_sample"
 
 _ADDRESS = r"[0-9]{1,3}(?:\.[0-9]{1,3}){3}"
-_END = rf"[0-9a-f:]{{17}} {_ADDRESS} [0-9]{{1,5}}"
-_HEAD = re.compile(r"[0-9]{1,10} of ([0-9]{1,20}) flows")
+_ENDPOINT = rf"[0-9a-f:]{{17}} {_ADDRESS} [0-9]{{1,5}}"
+_HEADING = re.compile(r"[0-9]{1,10} of ([0-9]{1,20}) flows")
 _FLOW = re.compile(
     r"in (?P<in_port>[0-9]{1,10}) (?P<state>new|any) (?P<protocol>tcp|udp|icmp|arp) tos (?P<tos>[0-9]{1,3}) ttl (?P<ttl>[0-9]{1,3}) "
-    rf"(?P<received>{_END} > {_END}) (?:drop|(?:out (?P<out_port>[0-9]{{1,10}})|tunnel (?P<peer>{_ADDRESS})) (?P<sent>{_END} > {_END}))"
+    rf"(?P<received>{_ENDPOINT} > {_ENDPOINT}) "
+    rf"(?:drop|(?:out (?P<out_port>[0-9]{{1,10}})|tunnel (?P<peer>{_ADDRESS})) (?P<sent>{_ENDPOINT} > {_ENDPOINT}))"
     r"(?: completed (?P<completed>[0-9]{1,6}) failed (?P<failed>[0-9]{1,6}))?"
 )
 
 
 @subsystem("flow_sample", [COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> FlowSample:
+    """Return the host's sample of the datapath flows that enter at local ports.
+
+    Raises:
+        Missing: The command's output is unusable.
+    """
     evidence.require_command(COMMAND)
     return evidence.read(COMMAND, parse_flow_sample, empty_is_known=False)
 
 
 def parse_flow_sample(text: str) -> Parsed[FlowSample]:
-    """A heading, and a line for each flow. In place of "drop", one may have "out PORT" or "tunnel ADDRESS" and its new headers.
+    """Parse the output of sample_flows.py: a heading with the number of installed flows, and a line for each sampled flow.
+
+    Where this example has "drop", a forwarding flow has "out PORT" or "tunnel ADDRESS", followed by the packet's egress headers:
 
     1 of 41 flows
     in 11 new tcp tos 0 ttl 64 fa:16:3e:46:92:64 10.0.1.11 40952 > fa:16:3e:08:e3:4e 10.0.2.11 22 drop completed 0 failed 2
@@ -80,30 +90,32 @@ def parse_flow_sample(text: str) -> Parsed[FlowSample]:
     flows = []
     for line, stripped in scan.complete_lines():
         if flow := _FLOW.fullmatch(stripped):
-            flows.append(_flow(flow))
-        elif head := _HEAD.fullmatch(stripped):
-            installed = int(head[1])
+            flows.append(_parse_flow(flow))
+        elif heading := _HEADING.fullmatch(stripped):
+            installed = int(heading[1])
         else:
             scan.reject(line)
     return scan.result(FlowSample(installed=installed or 0, flows=flows), understood=installed is not None)
 
 
-def _flow(match: re.Match[str]) -> SampledFlow:
+def _parse_flow(match: re.Match[str]) -> SampledFlow:
+    """Convert a line that _FLOW has matched to a SampledFlow; optional parts that the line lacks become None."""
     return SampledFlow(
         in_port=int(match["in_port"]),
         is_opening=match["state"] == "new",
         protocol=match["protocol"],
         tos=int(match["tos"]),
         ttl=int(match["ttl"]),
-        received=_ends(match["received"]),
-        sent=_ends(match["sent"]) if match["sent"] else None,
+        received=_parse_ends(match["received"]),
+        sent=_parse_ends(match["sent"]) if match["sent"] else None,
         out_port=int(match["out_port"]) if match["out_port"] else None,
         tunnel_to=match["peer"],
         handshakes=Handshakes(completed=int(match["completed"]), failed=int(match["failed"])) if match["failed"] else None,
     )
 
 
-def _ends(text: str) -> Ends:
+def _parse_ends(text: str) -> Ends:
+    """Parse a packet's source and destination from "MAC ADDRESS PORT > MAC ADDRESS PORT"."""
     source_mac, source, source_port, _arrow, destination_mac, destination, destination_port = text.split()
     return Ends(
         source_mac=source_mac,

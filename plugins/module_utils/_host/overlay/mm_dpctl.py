@@ -1,7 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read one datapath and its ports from mm-dpctl; flows/ reads flow dumps. Detects the layouts of 2014.11, 2015.01 to 2015.06 and 5.x,
-and the mixed ones in the printed guide::
+"""Parse mm-dpctl's listing of a datapath and its ports. Flow dumps are parsed in flows/.
+
+The layouts of MidoNet 2014.11, 2015.01 to 2015.06 and 5.x are detected, and so are the mixed ones in the printed guide::
 
     Datapath name   : midonet                     Name: midonet
     Datapath index : 5                            Index: 5
@@ -26,6 +27,8 @@ from ..underlay import links
 
 
 class Port(TypedDict):
+    """A datapath port and its counters."""
+
     number: Annotated[int, "Port number in the datapath."]
     name: Annotated[str, "The port or interface name."]
     kind: Annotated[str, "The port type, such as internal, netdev (an interface), gre or vxlan."]
@@ -41,6 +44,8 @@ class Port(TypedDict):
 
 
 class Header(TypedDict):
+    """A datapath's name, index and counters."""
+
     name: Annotated[str | None, "Its name."]
     index: Annotated[int | None, "Its interface index."]
     flows: Annotated[int | None, "Installed flows (count)."]
@@ -50,6 +55,8 @@ class Header(TypedDict):
 
 
 class Listing(Header):
+    """A datapath and its ports, as listed by mm-dpctl."""
+
     ports: list[Port]
 
 
@@ -73,8 +80,8 @@ _PORT = re.compile(
     re.IGNORECASE,
 )
 _PORT_START = re.compile(r"\s*Port\s*#", re.IGNORECASE)
-# A printed page breaks a port's line in two or three.
-_MAX_PIECES = 4
+# The printed guide wraps a port's line onto two or three lines.
+_MAX_LINES_PER_PORT = 4
 
 # mm-dpctl's name for each counter of Port.
 PORT_COUNTERS = {
@@ -92,7 +99,10 @@ _COUNTER = re.compile(r"(?:^|,)\s*(\w{1,20})\s*=\s*(-?[0-9]{1,20})\s*(?=,|$)")
 
 
 def parse_show(text: str) -> Parsed[Listing]:
-    """One datapath with its ports, which have no delta yet. A value that the text does not show is None."""
+    """Parse the output of ``mm-dpctl --show-dp`` or ``mm-dpctl datapath --show`` into a datapath and its ports.
+
+    Values that the text does not show are None. So is each port's delta, which needs a second sample.
+    """
     scan = Scan(text)
     datapath = Listing(name=None, index=None, flows=None, hits=None, lost=None, misses=None, ports=[])
     understood = False
@@ -117,15 +127,20 @@ def parse_show(text: str) -> Parsed[Listing]:
 
 
 def _is_noise(line: Line) -> bool:
+    """Return whether a line is blank, part of a Java stack trace, or a log message below the warning level."""
     return not line.text.strip() or bool(_STACK.match(line.text) or _LOG.match(line.text))
 
 
 def _is_error(line: Line) -> bool:
+    """Return whether a line is an error message from mm-dpctl, its wrapper script or its logger."""
     return _ERROR.match(line.text.lstrip()) is not None
 
 
 def _read_header(datapath: Listing, line: Line) -> bool:
-    """Read a line about the datapath itself. A truncated one is recognised, but its name or number is ignored."""
+    """Store a header line's name, index or counter in `datapath`, and return whether the line belongs to the header.
+
+    An unterminated line may be truncated, so it is recognised but its value is ignored.
+    """
     if counter := _STAT.fullmatch(line.text):
         if line.terminated:
             datapath[counter[1].lower()] = int(counter[2])  # type: ignore[literal-required]
@@ -140,52 +155,62 @@ def _read_header(datapath: Listing, line: Line) -> bool:
     return True
 
 
-def _add_port(datapath: Listing, first: Line, pending: deque[Line], scan: Scan) -> None:
-    """Add the port that starts on this line, and consume the pieces of it that a printed page put on the next lines."""
-    text = first.text
-    pieces = [first]
-    while _is_unclosed(text) and pending and len(pieces) < _MAX_PIECES and not _ends_port(pending[0]):
-        pieces.append(pending.popleft())
-        text += " " + pieces[-1].text.strip()
-    port = _read_port(text)
+def _add_port(datapath: Listing, first_line: Line, pending: deque[Line], scan: Scan) -> None:
+    """Parse the port that starts on `first_line` and add it to `datapath`.
+
+    Text copied from a printed page may wrap a port onto several lines, which are taken from the front of `pending`. A truncated or
+    malformed port is reported to `scan`.
+    """
+    text = first_line.text
+    port_lines = [first_line]
+    while _is_unclosed(text) and pending and len(port_lines) < _MAX_LINES_PER_PORT and not _ends_port(pending[0]):
+        port_lines.append(pending.popleft())
+        text += " " + port_lines[-1].text.strip()
+    port = _parse_port(text)
     if port is not None:
         datapath["ports"].append(port)
-    elif not pieces[-1].terminated:
+    elif not port_lines[-1].terminated:
         scan.truncated = True
     else:
-        scan.reject(first)
-        # The other lines were not pieces of this port after all.
-        pending.extendleft(reversed(pieces[1:]))
+        scan.reject(first_line)
+        # The following lines did not continue this port after all, so put them back.
+        pending.extendleft(reversed(port_lines[1:]))
 
 
 def _is_unclosed(text: str) -> bool:
-    """Whether a port's text still lacks its end: the brace that closes its counters, or "null" in their place."""
+    """Return whether a port's text still lacks its end: the closing brace of "Stats{...}", or "null" in place of the counters."""
     return "null" not in text[-5:] and "}" not in text
 
 
 def _ends_port(line: Line) -> bool:
+    """Return whether a line cannot continue a wrapped port, because it is blank, starts another port or is an error."""
     return not line.text.strip() or _PORT_START.match(line.text) is not None or _is_error(line)
 
 
-def _read_port(text: str) -> Port | None:
+def _parse_port(text: str) -> Port | None:
+    """Parse a line such as "Port #0 'midonet' Internal Stats{...}", or return None if it is malformed.
+
+    If the line has "null" in place of the statistics, all counters are None.
+    """
     head = _PORT.match(text)
     if head is None:
         return None
     rest = text[head.end() :]
-    counters = dict.fromkeys(PORT_COUNTERS) if rest.strip() == "null" else _counters(rest)
+    counters = dict.fromkeys(PORT_COUNTERS) if rest.strip() == "null" else _parse_counters(rest)
     if counters is None:
         return None
     number, name, kind = head.groups()
     return cast(Port, {"number": int(number), "name": name, "kind": kind.lower(), **counters, "delta": None})
 
 
-def _counters(text: str) -> dict[str, int | None] | None:
-    """Read "Stats{rxPackets=1, …}" into the fields of Port; None unless it holds all counters and nothing else."""
+def _parse_counters(text: str) -> dict[str, int | None] | None:
+    """Parse "Stats{rxPackets=1, …}" into the counter fields of Port, or return None unless it has exactly the expected counters."""
     match = _PORT_STATS.fullmatch(text)
     if match is None:
         return None
-    printed = {name: int(count) for name, count in _COUNTER.findall(match[1])}
-    if printed.keys() != set(PORT_COUNTERS.values()) or match[1].count(",") != len(PORT_COUNTERS) - 1:
+    counts = {name: int(count) for name, count in _COUNTER.findall(match[1])}
+    field_count = match[1].count(",") + 1
+    if counts.keys() != set(PORT_COUNTERS.values()) or field_count != len(PORT_COUNTERS):
         return None
     # Java prints a count above 2^63 as a negative number.
-    return {field: printed[name] if printed[name] >= 0 else None for field, name in PORT_COUNTERS.items()}
+    return {field: counts[name] if counts[name] >= 0 else None for field, name in PORT_COUNTERS.items()}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Datapath flows between two VMs, and their growth between two samples. Only the trace playbook collects them."""
+"""Facts about the datapath flows between two VMs, and their traffic between two samples. Only the trace playbook collects them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ..parsing.sections import Section, sections
 
 
 class Traffic(TypedDict):
-    """What a flow matches, and where it sends it."""
+    """The packets that a flow matches, and where it sends them."""
 
     sources: Annotated[list[str], "Source address (ARP sender) and its translation. Empty: any."]
     destinations: Annotated[list[str], "Destination address (ARP target) and its translation. Empty: any."]
@@ -29,7 +29,7 @@ class Traffic(TypedDict):
     in_port: Annotated[int | None, "Number of the ingress datapath port."]
     tunnel_from: Annotated[str | None, "Tunnel source address; null for local traffic."]
     tunnel_to: Annotated[list[str], "Tunnel destination addresses."]
-    tunnel_keys: Annotated[list[int], "Tunnel keys that the packets are sent with; a key stands for a virtual port."]
+    tunnel_keys: Annotated[list[int], "Tunnel keys that the packets are sent with; a key identifies a virtual port."]
     out_ports: Annotated[list[int], "Output port numbers; empty for dropped traffic."]
 
 
@@ -43,7 +43,7 @@ class PathFlow(Traffic):
 
 
 class Counters(TypedDict):
-    """Growth from before the first sample of flows until after the second."""
+    """An interface's counter deltas, from before the first sample of flows until after the second."""
 
     link: Annotated[str, "The interface."]
     received: Annotated[int, "Packets received, before any filter (count)."]
@@ -55,7 +55,7 @@ class Counters(TypedDict):
 
 
 class PortTotals(TypedDict):
-    """Growth of all flows of one datapath port between the samples. Flows that ended meanwhile are missing."""
+    """Packets in all flows of one datapath port between the samples. Flows that expired meanwhile are not counted."""
 
     number: Annotated[int, "Number of the datapath port."]
     received: Annotated[int, "Packets of the flows that enter there (count)."]
@@ -63,27 +63,27 @@ class PortTotals(TypedDict):
 
 
 class KeyTotals(TypedDict):
-    """Growth of all flows that send with one tunnel key."""
+    """Packets sent with one tunnel key between the samples, by all flows."""
 
     key: Annotated[int, "The tunnel key."]
     sent: Annotated[int, "Packets sent with it (count)."]
 
 
 class PathFlows(TypedDict):
-    """Flows between two virtual machines, in both directions."""
+    """Flows between two VMs, in both directions."""
 
     seconds: Annotated[float, "Time between the two samples, in seconds."]
     window: Annotated[list[float], "Times of the two samples of the counters by the host's clock, in seconds since 1970."]
     counters: Annotated[list[Counters], "Packet counters of the interfaces."]
     flows: Annotated[list[PathFlow] | None, "Flows between the VMs, in both directions; null if they could not be read."]
-    unread: Annotated[str, "Why the flows could not be read; empty if they were, or were left alone."]
+    unread: Annotated[str, "Why the flows could not be read; empty if they were read, or no dump was attempted."]
     ports: Annotated[list[PortTotals], "Totals of all flows by port; empty above 20,000 flows."]
     tunnel_keys: Annotated[list[KeyTotals], "Totals of all flows by the tunnel key that they set; empty above 20,000 flows."]
 
 
 @dataclass
 class _FlowTotals:
-    """The flows of one dump that carry the same traffic."""
+    """The summed counters of the flows in one dump that have the same endpoints, input port and outputs."""
 
     traffic: Traffic
     flows: int = 0
@@ -93,7 +93,7 @@ class _FlowTotals:
 
 
 class _Dump(NamedTuple):
-    """One sample of the flows: its time, and its totals by the values of their traffic."""
+    """One dump of the flows: its time, and its totals keyed by the values of their Traffic as strings."""
 
     at_ms: int
     totals: dict[tuple[str, ...], _FlowTotals]
@@ -106,7 +106,7 @@ _FlowKey = Dict[str, Any]
 _COMMAND = "overlay.path"
 
 
-# Followed by the time of the dump, in hundredths of a second.
+# The name of a dump's section is this prefix and the time of the dump, in hundredths of a second.
 _DUMP_HEADER = "flows "
 _COUNTERS_HEADER = re.compile(r"counters ([0-9]{1,12}(?:\.[0-9]+)?)")
 _FLOW_COUNT = re.compile(r"[0-9]+ flow")
@@ -120,7 +120,15 @@ _ETHER_TYPE_ARP = 0x0806
 
 @subsystem("path_flows", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> PathFlows:
-    """The interface counters, which are read before and after two dumps of the flows, and the flows if they can be read."""
+    """Build the facts about the traffic between two traced VMs on this host.
+
+    The command reads the interface counters, dumps the flows twice, and reads the counters again. If the dumps are unusable, the result
+    still has the counters, and "unread" gives the reason.
+
+    Raises:
+        NotApplicable: The flows were not requested.
+        Missing: The command failed, or its output was truncated.
+    """
     output = evidence.output(_COMMAND, round_number=2)
     if output is None:
         raise NotApplicable("the flows between the VMs were not requested")
@@ -133,15 +141,15 @@ def build(evidence: Evidence) -> PathFlows:
     if not dumps:
         return path_flows
     try:
-        first, second = _read_dumps(dumps, is_cut=any(section.name == "cut" for section in all_sections))
+        first, second = _read_dumps(dumps, is_truncated=any(section.name == "cut" for section in all_sections))
     except Missing as missing:
         path_flows["unread"] = str(missing)
         return path_flows
-    totals = "".join(section.text for section in all_sections if section.name == "ports")
+    totals_text = "".join(section.text for section in all_sections if section.name == "ports")
     path_flows["seconds"] = round((second.at_ms - first.at_ms) / 1000, 3)
-    path_flows["flows"] = _flows(first, second)
-    path_flows["ports"] = _port_totals(totals)
-    path_flows["tunnel_keys"] = _key_totals(totals)
+    path_flows["flows"] = _flows_with_deltas(first, second)
+    path_flows["ports"] = _parse_port_totals(totals_text)
+    path_flows["tunnel_keys"] = _parse_key_totals(totals_text)
     return path_flows
 
 
@@ -149,12 +157,16 @@ def build(evidence: Evidence) -> PathFlows:
 
 
 def _counters_only(samples: list[Section]) -> PathFlows:
+    """Build a result that has the interfaces' counter deltas but no flows yet.
+
+    `samples` are the output sections named "counters <time>". There are no deltas unless there are exactly two.
+    """
     headers = [_COUNTERS_HEADER.match(sample.name) for sample in samples]
     window = [float(header[1]) for header in headers if header]
     return PathFlows(
         seconds=round(window[1] - window[0], 3) if len(window) == 2 else 0.0,
         window=window,
-        counters=_counter_delta(*samples) if len(samples) == 2 else [],
+        counters=_interface_deltas(*samples) if len(samples) == 2 else [],
         flows=None,
         unread="",
         ports=[],
@@ -162,8 +174,8 @@ def _counters_only(samples: list[Section]) -> PathFlows:
     )
 
 
-def _counter_delta(first: Section, second: Section) -> list[Counters]:
-    """The growth of each interface's counters. Leaves out interfaces that appeared, vanished or were reset between the readings."""
+def _interface_deltas(first: Section, second: Section) -> list[Counters]:
+    """Return each interface's counter deltas between two samples, omitting interfaces that appeared, vanished or were reset."""
     before = _counters_by_link(first.text)
     after = _counters_by_link(second.text)
     counters = []
@@ -175,7 +187,10 @@ def _counter_delta(first: Section, second: Section) -> list[Counters]:
 
 
 def _counters_by_link(sample: str) -> dict[str, dict[str, int]]:
-    """The counters by interface and name. Lines with the same interface and counter are added up."""
+    """Parse lines such as "eth0 received 120" into {interface: {counter: value}}.
+
+    Lines for the same interface and counter are added up. A counter without a line is 0.
+    """
     links: dict[str, dict[str, int]] = {}
     for link, name, count in _COUNTER_LINE.findall(sample):
         counters = links.setdefault(link, dict.fromkeys(_COUNTER_NAMES, 0))
@@ -183,7 +198,8 @@ def _counters_by_link(sample: str) -> dict[str, dict[str, int]]:
     return links
 
 
-def _port_totals(text: str) -> list[PortTotals]:
+def _parse_port_totals(text: str) -> list[PortTotals]:
+    """Parse lines of the form "PORT received|sent PACKETS" into totals for each datapath port, sorted by port number."""
     ports: dict[int, PortTotals] = {}
     for number, direction, packets in _PORT_TOTAL_LINE.findall(text):
         port = ports.setdefault(int(number), PortTotals(number=int(number), received=0, sent=0))
@@ -194,39 +210,50 @@ def _port_totals(text: str) -> list[PortTotals]:
     return [ports[number] for number in sorted(ports)]
 
 
-def _key_totals(text: str) -> list[KeyTotals]:
+def _parse_key_totals(text: str) -> list[KeyTotals]:
+    """Parse lines of the form "KEY tunnel PACKETS" into the number of packets sent with each tunnel key."""
     return [KeyTotals(key=int(key), sent=int(packets)) for key, packets in sorted(_KEY_TOTAL_LINE.findall(text))]
 
 
 # The two dumps
 
 
-def _read_dumps(dumps: list[Section], is_cut: bool) -> list[_Dump]:
-    """Both dumps. Raises Missing unless there are two whole ones and every flow is understood."""
+def _read_dumps(dumps: list[Section], is_truncated: bool) -> list[_Dump]:
+    """Parse the two flow dumps, given their output sections and whether the collector reported cutting one off.
+
+    Raises:
+        Missing: There are not exactly two complete dumps, or a flow was not understood.
+    """
     # A failed dump does not even have a flow count.
     if len(dumps) != 2 or not all(dump.text.strip() for dump in dumps):
         raise Missing(f"{_COMMAND}: the flows could not be read twice")
     if not all(map(_is_flow_list, dumps)):
         raise Missing(f"{_COMMAND}: mm-dpctl printed no list of flows")
-    if is_cut:
+    if is_truncated:
         raise Missing(f"{_COMMAND}: a dump of the flows was cut off")
     return [_read_dump(dump) for dump in dumps]
 
 
 def _is_flow_list(dump: Section) -> bool:
+    """Return whether a section is a valid flow dump: it is named "flows <time>", and its text starts with the flow count."""
     has_time = dump.name[len(_DUMP_HEADER) :].isdecimal()
     return has_time and _FLOW_COUNT.match(dump.text.strip()) is not None
 
 
 def _read_dump(dump: Section) -> _Dump:
-    """Add up the flows that carry the same traffic."""
+    """Parse one flow dump, and sum the counters of flows that have the same endpoints, input port and outputs.
+
+    Raises:
+        Missing: A flow was not understood.
+    """
     _count_line, _newline, flow_lines = dump.text.partition("\n")
     totals_by_traffic: dict[tuple[str, ...], _FlowTotals] = {}
     for flow in flow_parser.flows(flow_lines):  # type: ignore[no-untyped-call]
         if flow["unknown"] or flow["actions"] is None:
             raise Missing(f"{_COMMAND}: a flow was not understood")
         traffic = traffic_of(flow)
-        totals = totals_by_traffic.setdefault(tuple(map(str, traffic.values())), _FlowTotals(traffic))
+        traffic_key = tuple(map(str, traffic.values()))  # strings, because lists are not hashable
+        totals = totals_by_traffic.setdefault(traffic_key, _FlowTotals(traffic))
         totals.flows += 1
         totals.packets += max(0, flow["packets"] or 0)
         totals.bytes += max(0, flow["bytes"] or 0)
@@ -235,12 +262,22 @@ def _read_dump(dump: Section) -> _Dump:
     return _Dump(at_ms=10 * centiseconds, totals=totals_by_traffic)
 
 
-def _flows(first: _Dump, second: _Dump) -> list[PathFlow]:
+def _flows_with_deltas(first: _Dump, second: _Dump) -> list[PathFlow]:
+    """Return each group of flows in the second dump, with the traffic that it has carried since the first."""
     return [_path_flow(first.totals.get(key), second.totals[key], first.at_ms) for key in sorted(second.totals, key=str)]
 
 
 def _path_flow(before: _FlowTotals | None, after: _FlowTotals, first_dump_ms: int) -> PathFlow:
-    """Add the growth since the first sample. A recreated flow restarts at zero, and the packet that creates a flow is not counted."""
+    """Work out how much traffic a group of equivalent flows carried between two dumps.
+
+    A recreated flow restarts at zero, so if the counters of a single flow fell, all its packets are new. The packet that creates a flow is
+    not counted, so a new flow is active even without packets.
+
+    Args:
+        before: The group's totals in the first dump, or None if it had no flows yet.
+        after: Its totals in the second dump.
+        first_dump_ms: The time of the first dump, for comparison with the flows' last-used time.
+    """
     new_packets = after.packets
     new_bytes = after.bytes
     if before is not None and before.packets <= after.packets and before.bytes <= after.bytes:
@@ -262,42 +299,48 @@ def _path_flow(before: _FlowTotals | None, after: _FlowTotals, first_dump_ms: in
 
 
 def traffic_of(flow: _Flow) -> Traffic:
-    """What a flow matches and where it sends it. The flow's match takes precedence over its keys."""
+    """Describe which packets a datapath flow matches and where it sends them, independently of the MidoNet version.
+
+    `flow` comes from flow_parser.flows(), and its actions must have been parsed. MidoNet 5.x prints the packet's fields as a FlowMatch
+    ("match"), which takes precedence; older releases print the kernel's flow keys ("keys").
+    """
     match = flow["match"] or {}
     mask = Mask(flow)  # type: ignore[no-untyped-call]
     keys, masks = mask.keys, mask.masks
     rewrites = [action["key"] for action in flow["actions"] if action["action"] == "SetKey"]
     tunnels = [key for key in rewrites if key["key"] == "Tunnel"]
 
-    def matched(match_field: str, key_name: str, key_field: str) -> Any:
+    def header_value(match_field: str, key_name: str, key_field: str) -> Any:
+        """Return a packet field from the FlowMatch of MidoNet 5.x, or else from the named kernel flow key; None if neither has it."""
         return match.get(match_field, keys.get(key_name, {}).get(key_field))
 
-    is_arp = matched("EtherType", "EtherType", "type") == _ETHER_TYPE_ARP
-    layer, source, destination = ("ARP", "sip", "tip") if is_arp else ("IPv4", "src", "dst")
+    is_arp = header_value("EtherType", "EtherType", "type") == _ETHER_TYPE_ARP
+    layer, source_field, destination_field = ("ARP", "sip", "tip") if is_arp else ("IPv4", "src", "dst")
     address_mask = masks.get(layer, {})
     traffic = Traffic(
-        sources=_addresses(matched("NetworkSrc", layer, source), source, address_mask, rewrites),
-        destinations=_addresses(matched("NetworkDst", layer, destination), destination, address_mask, rewrites),
-        from_mac=matched("EthSrc", "Ethernet", "src"),
-        to_mac=matched("EthDst", "Ethernet", "dst"),
-        protocol=matched("NetworkProto", layer, "proto"),
+        sources=_addresses(header_value("NetworkSrc", layer, source_field), source_field, address_mask, rewrites),
+        destinations=_addresses(header_value("NetworkDst", layer, destination_field), destination_field, address_mask, rewrites),
+        from_mac=header_value("EthSrc", "Ethernet", "src"),
+        to_mac=header_value("EthDst", "Ethernet", "dst"),
+        protocol=header_value("NetworkProto", layer, "proto"),
         from_port=_transport_port(match.get("SrcPort"), "src", keys, masks),
         to_port=_transport_port(match.get("DstPort"), "dst", keys, masks),
         arp=is_arp,
-        in_port=matched("InputPortNumber", "InPort", "port"),
-        tunnel_from=matched("TunnelSrc", "Tunnel", "ipv4_src"),
+        in_port=header_value("InputPortNumber", "InPort", "port"),
+        tunnel_from=header_value("TunnelSrc", "Tunnel", "ipv4_src"),
         tunnel_to=sorted({str(tunnel["ipv4_dst"]) for tunnel in tunnels}),
         tunnel_keys=sorted({tunnel["tun_id"] for tunnel in tunnels}),
         out_ports=_output_ports(flow),
     )
-    ignores_addresses = all(address_mask.get(field, _WILDCARD_MASK) == _WILDCARD_MASK for field in (source, destination))
+    ignores_addresses = all(address_mask.get(field, _WILDCARD_MASK) == _WILDCARD_MASK for field in (source_field, destination_field))
     if traffic["tunnel_from"] and masks and ignores_addresses:
-        # The agent only matches on the tunnel key. The other fields come from the first packet.
+        # For traffic from a tunnel, the agent matches only on the tunnel key. The other fields merely describe the first packet.
         return _without_packet_fields(traffic)
     return traffic
 
 
 def _without_packet_fields(traffic: Traffic) -> Traffic:
+    """Return a copy of `traffic` that matches any packet headers, and keeps only the datapath ports and the tunnel fields."""
     return {
         **traffic,
         "sources": [],
@@ -312,24 +355,40 @@ def _without_packet_fields(traffic: Traffic) -> Traffic:
 
 
 def _addresses(address: str | None, field: str, mask: _FlowKey, rewrites: list[_FlowKey]) -> list[str]:
-    """The address before and after rewriting; empty if it is wildcarded."""
+    """Return a flow's source or destination address together with its NAT translations, or an empty list if any address matches.
+
+    Args:
+        address: The address that the flow shows, if any.
+        field: The address's name in a flow key: "src" or "dst", or for ARP "sip" or "tip".
+        mask: The mask of the flow's IPv4 or ARP key.
+        rewrites: The keys that the flow's SetKey actions write.
+    """
     if address is None or mask.get(field) == _WILDCARD_MASK:
         return []
     translations = {str(key[field]) for key in rewrites if key["key"] == "IPv4"}
     return sorted({address, *translations})
 
 
-def _transport_port(matched: int | None, field: str, keys: dict[str, _FlowKey], masks: dict[str, _FlowKey]) -> int | None:
-    """A TCP, UDP or SCTP port, unless it is wildcarded."""
-    protocol = next((name for name in ("TCP", "UDP", "SCTP") if name in keys or name in masks), None)
-    if protocol is None:
+def _transport_port(match_port: int | None, field: str, keys: dict[str, _FlowKey], masks: dict[str, _FlowKey]) -> int | None:
+    """Return the TCP, UDP or SCTP port that a flow matches, or None if it has no ports or the port is wildcarded.
+
+    Args:
+        match_port: The port in the FlowMatch of MidoNet 5.x. Older releases have it in `keys` instead.
+        field: "src" or "dst".
+        keys: The flow's keys by name, such as "TCP".
+        masks: The flow's masks by name. A mask of 0 matches any port.
+    """
+    protocols = [name for name in ("TCP", "UDP", "SCTP") if name in keys or name in masks]
+    if not protocols:
         return None
+    protocol = protocols[0]
     if protocol in masks and not masks[protocol][field]:
         return None
-    if matched is not None:
-        return matched
+    if match_port is not None:
+        return match_port
     return keys.get(protocol, {}).get(field)
 
 
 def _output_ports(flow: _Flow) -> list[int]:
+    """Return the sorted numbers of the datapath ports that a flow outputs to."""
     return sorted({action["port"] for action in flow["actions"] if action["action"] == "Output"})

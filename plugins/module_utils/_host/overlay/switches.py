@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Other switches on a host, which may take interfaces away from the datapath: Linux bridges and Open vSwitch."""
+"""Facts about Linux bridges and Open vSwitch, which may take interfaces away from MidoNet's datapath."""
 
 from __future__ import annotations
 
@@ -15,16 +15,22 @@ from ..parsing.strings import unquote
 
 
 class LinuxBridge(TypedDict):
+    """A Linux bridge and its interfaces."""
+
     name: Annotated[str, "Its name."]
     ports: Annotated[list[str], "Names of its interfaces."]
 
 
 class InterfaceError(TypedDict):
+    """An error that Open vSwitch reports for an interface."""
+
     interface: Annotated[str, "The interface."]
     error: Annotated[str, "The error from Open vSwitch."]
 
 
 class OpenVswitchBridge(TypedDict):
+    """An Open vSwitch bridge and its ports."""
+
     name: Annotated[str, "Its name."]
     ports: Annotated[list[str], "Names of its ports."]
     errors: Annotated[list[InterfaceError], "Interfaces that could not be opened."]
@@ -38,6 +44,8 @@ class OpenVswitch(TypedDict):
 
 
 class OtherSwitches(TypedDict):
+    """The software switches on a host besides MidoNet's datapath."""
+
     linux_bridges: Annotated[list[LinuxBridge] | None, "Linux bridges; null if not requested, or if brctl or the bridge module is missing."]
     open_vswitch: OpenVswitch | None
 
@@ -46,15 +54,18 @@ OPEN_VSWITCH = "overlay.open_vswitch"
 
 
 def read_other_switches(evidence: Evidence) -> OtherSwitches:
-    """Each is None, without a gap, if its tool was not run or is not installed."""
+    """Return the host's Linux bridges (from brctl) and its Open vSwitch bridges (from ovs-vsctl).
+
+    Each is None if its tool was not run or is not installed, which is not reported as missing data.
+    """
     switches = OtherSwitches(linux_bridges=None, open_vswitch=None)
     if not evidence.was_collected(OPEN_VSWITCH):
         return switches
     listings = sections_by_name(evidence.text_optional(OPEN_VSWITCH, accept=None) or "")
     switches["linux_bridges"] = evidence.parse_section_if_any(OPEN_VSWITCH, listings.get("linux_bridges"), parse_brctl)
     if "bridges" in listings:
-        shown = evidence.parse_section_if_any(OPEN_VSWITCH, listings["bridges"], parse_ovs_vsctl)
-        switches["open_vswitch"] = shown or OpenVswitch(version=None, bridges=None)
+        open_vswitch = evidence.parse_section_if_any(OPEN_VSWITCH, listings["bridges"], parse_ovs_vsctl)
+        switches["open_vswitch"] = open_vswitch or OpenVswitch(version=None, bridges=None)
     return switches
 
 
@@ -66,14 +77,14 @@ _BRIDGE = re.compile(r"(\S{1,64})\s+[0-9a-f]{4}\.[0-9a-f]{12}\s+(?:yes|no)(?:\s+
 
 
 def parse_brctl(text: str) -> Parsed[list[LinuxBridge]]:
-    """Read ``brctl show``: the kernel's bridges with their interfaces.
+    """Parse ``brctl show`` into the Linux bridges and their interfaces.
 
     bridge name     bridge id               STP enabled     interfaces
     br0             8000.08002731ddfd       no              eth1
                                                             tap14f2c21a-0b
     docker0         8000.0242d4cf2112       no
 
-    The bridges in order. An unterminated last line is rejected.
+    The bridges keep their order. An unterminated last line is rejected.
     """
     scan = Scan(text)
     bridges: list[LinuxBridge] = []
@@ -86,15 +97,15 @@ def parse_brctl(text: str) -> Parsed[list[LinuxBridge]]:
             name, first_port = row.groups()
             ports = [first_port] if first_port else []
             bridges.append(LinuxBridge(name=name, ports=ports))
-        elif bridges and _is_further_port(line):
+        elif bridges and _is_extra_port_line(line):
             bridges[-1]["ports"].append(stripped)
         else:
             scan.reject(line)
     return scan.table_result(bridges, has_heading)
 
 
-def _is_further_port(line: Line) -> bool:
-    """Whether the line is one indented word."""
+def _is_extra_port_line(line: Line) -> bool:
+    """Return whether a non-blank line is one indented word, which is how brctl lists a bridge's second and later interfaces."""
     word = line.text.strip()
     return line.text[0].isspace() and " " not in word and "\t" not in word
 
@@ -111,14 +122,14 @@ _PARENT_KIND = {"Controller": "Bridge", "Port": "Bridge", "Interface": "Port"}
 
 
 class _Block(NamedTuple):
-    """A heading, such as: Port vxlan0."""
+    """The heading of an indented block in ``ovs-vsctl show``, such as "Port vxlan0"."""
 
     kind: str
     name: str
 
 
 def parse_ovs_vsctl(text: str) -> Parsed[OpenVswitch]:
-    """Read ``ovs-vsctl show``: the bridges of Open vSwitch with their ports.
+    """Parse ``ovs-vsctl show`` into the version of Open vSwitch and its bridges, with their ports and interface errors.
 
     8606af85-dde2-49f0-8d41-11f1ee4c1956
         Manager "ptcp:6640:127.0.0.1"
@@ -150,12 +161,12 @@ def parse_ovs_vsctl(text: str) -> Parsed[OpenVswitch]:
 
 
 def _is_final_line(line: str) -> bool:
-    """Whether this is the version line, complete with its closing quote."""
+    """Return whether this is the version line that ends ``ovs-vsctl show``, complete with its closing quote."""
     return line.startswith("    ovs_version: ") and line.endswith('"')
 
 
 class _BlockReader:
-    """Reads the indented blocks line by line."""
+    """A line-by-line parser for the indented blocks of ``ovs-vsctl show``, which collects `version` and `bridges`."""
 
     def __init__(self) -> None:
         self.version: str | None = None
@@ -163,7 +174,7 @@ class _BlockReader:
         self._open_blocks: dict[int, _Block] = {}  # by the indentation of their headings
 
     def read(self, line: str) -> bool:
-        """Read a line. Returns False if it is not recognised."""
+        """Parse one line of ``ovs-vsctl show`` (a block heading, a setting or the leading UUID), and return whether it was recognised."""
         if heading := _BLOCK_HEADING.fullmatch(line):
             spaces, kind, name = heading.groups()
             return len(spaces) == _INDENTATION[kind] and self._start_block(kind, _unquote(name))
@@ -173,8 +184,13 @@ class _BlockReader:
         return _UUID.fullmatch(line) is not None
 
     def _start_block(self, kind: str, name: str) -> bool:
+        """Open a block such as "Port vxlan0", after closing all blocks at the same or a deeper level, and store a new bridge or port.
+
+        Returns:
+            False if the block is not inside the right parent, such as a Port outside a Bridge.
+        """
         indentation = _INDENTATION[kind]
-        self._open_blocks = {outer: block for outer, block in self._open_blocks.items() if outer < indentation}
+        self._open_blocks = {block_indentation: block for block_indentation, block in self._open_blocks.items() if block_indentation < indentation}
         parent = self._open_blocks.get(indentation - _INDENT, _Block("", ""))
         if parent.kind != _PARENT_KIND.get(kind, ""):
             return False
@@ -186,6 +202,11 @@ class _BlockReader:
         return True
 
     def _read_setting(self, indentation: int, name: str, value: str) -> bool:
+        """Process a "name: value" line, keeping only the Open vSwitch version and the errors of interfaces.
+
+        Returns:
+            Whether the setting is expected here: it is a known top-level setting, or is directly inside an open block.
+        """
         if indentation == _INDENT:
             if name == "ovs_version":
                 self.version = _unquote(value)
