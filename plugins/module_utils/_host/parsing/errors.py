@@ -56,7 +56,7 @@ _ERRORS = re.compile(
     r"|RTNETLINK answers: .*|Dump (?:terminated|was interrupted).*"
     r"|Device \".*\" does not exist.*|Cannot find device .*|(?:Object|Command|Option) \".*\" is unknown, try .*"
     r"|Command line is not complete\..*|Command \"?.*\"? is unknown.*|Garbage instead of arguments.*|Not enough information: .*"
-    # usage, of all kinds
+    # usage messages
     r"|(?i:usage|aufruf|verwendung|utilisation|uso|syntaxe?|использование|użycie|gebruik) ?: .*|使い方[:：].*|使用法[:：].*|用法[:：].*"
     r"|BusyBox v.* multi-call binary.*|.*: (?:unrecognized|invalid|illegal|unknown) option.*|.*: option .* requires an argument.*"
     r"|.*: bad usage.*|Try [`'\u2018].* --?help['\u2019].*"
@@ -87,11 +87,14 @@ TRACEBACK = "Traceback (most recent call last):"
 
 
 def error_message(text: str, prefixes: Sequence[str] = ()) -> str | None:
-    """The error message if the text starts with one, otherwise None.
+    """Return the error message at the start of a command's output, or None if the output does not start with one.
 
-    Returns the last line of a Python traceback or the first of a Java stack trace, limited to 300 characters.
+    Harmless warnings before the error are skipped. The message is one line of at most 300 characters: for a Python traceback the final
+    exception, otherwise (as for a Java stack trace) the first line.
 
-    prefixes  additional error prefixes for this tool
+    Args:
+        text: The command's output.
+        prefixes: Additional line prefixes that mark an error of this particular tool.
     """
     head = [line.strip()[:_MAX_LENGTH] for line in text.split("\n", _MAX_LINES)[:_MAX_LINES]]
     lines = [line for line in head if not _HARMLESS.fullmatch(line)]
@@ -99,7 +102,10 @@ def error_message(text: str, prefixes: Sequence[str] = ()) -> str | None:
         return None
     first = lines[0]
     if first == TRACEBACK:
-        return next(filter(_PYTHON_EXCEPTION.match, reversed(lines)), first)
+        for line in reversed(lines):
+            if _PYTHON_EXCEPTION.match(line):
+                return line
+        return first
     if _ERRORS.fullmatch(first) or first.startswith(tuple(prefixes)):
         return first
     return None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lines of several files as `grep -H` prints them.
+"""Split the output of `grep -H` into the contents of its files.
 
 /proc/stat:cpu  426223 76 85118 464734
 /sys/class/net/eth0/carrier_changes:2
@@ -18,7 +18,10 @@ _FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive 
 
 @memoised
 def files(text: str) -> dict[str, str]:
-    """Map each path to its lines. An unterminated last line may be truncated, so it is dropped."""
+    """Split `grep -H` output ("PATH:LINE") into each file's text, keyed by absolute path.
+
+    An unterminated last line may be truncated, so it is dropped.
+    """
     if "\r" in text:
         text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
     runs_by_path: dict[str, list[str]] = {}
