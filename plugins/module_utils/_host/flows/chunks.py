@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Cut a stream into regions of whole flows, in bounded memory."""
+"""Split a flow dump into regions of whole flows while it is being read, in bounded memory."""
 
 from __future__ import absolute_import, division, print_function
 
@@ -10,81 +10,95 @@ __metaclass__ = type
 
 # Region types.
 FLOWS = "flows"  # ends right before a "Flow" line
-LINES = "lines"  # ends at any line end: no flow begins in it, or none that is spelled as mm-dpctl spells it
+LINES = "lines"  # whole lines that contain no "Flow" line in mm-dpctl's exact format
 LONG = "long"  # the beginning of a line that is longer than any region
-REST = "rest"  # the end of the dump, from the last "Flow" line on; maybe without a line end
+REST = "rest"  # the end of the dump, from the last "Flow" line on; may lack a final newline
 
 # The maximum size of a region without a "Flow" line. A flow takes one or two kilobytes.
 MAX_LINE_LENGTH = 1 << 20
-# Stop expecting flows if there are none before this offset.
-_UNDECIDED = 1 << 16
+# Read ahead this far to detect the layout before yielding the first region.
+_LAYOUT_DETECTION_BYTES = 1 << 16
 
 
 class Regions:
-    """Iterates over (kind, data, start, end): a region is data[start:end]. `layout` is that of the dump as far as it was seen.
+    """An iterable over the regions of a flow dump in a binary stream.
 
-    Buffers are yielded without copying, except for the flow that spans two of them. Joining or trimming buffers would cost as much as
-    reading them.
+    Buffers are yielded without copying, except for a flow that spans two of them. Joining or trimming buffers would cost as much as reading
+    them.
+
+    Attributes:
+        read_size: The number of bytes to read at once.
+        max_length: The number of bytes to buffer while waiting for the next flow or the end of a line.
+        layout: The dump's layout (see layouts.py), or None until it has been detected.
     """
 
-    def __init__(self, stream, size, longest=MAX_LINE_LENGTH):
+    def __init__(self, stream, read_size, max_length=MAX_LINE_LENGTH):
         self.stream = stream
-        self.size = size
-        self.longest = longest
+        self.read_size = read_size
+        self.max_length = max_length
         self.layout = None
 
     def __iter__(self):
+        """Read the dump and yield (kind, data, start, end) for each region, whose bytes are data[start:end].
+
+        The dump's layout is detected first, because it determines the "Flow" line at which the dump can be split. The kind is FLOWS for
+        whole flows, LINES for other whole lines, LONG for the start of an overlong line, and REST for the final region.
+        """
         data = b""  # read but not yet yielded
-        more = True
-        while more and self.layout is None and len(data) < _UNDECIDED:
-            piece = self.stream.read(self.size)
-            more = bool(piece)
+        has_more = True
+        while has_more and self.layout is None and len(data) < _LAYOUT_DETECTION_BYTES:
+            piece = self.stream.read(self.read_size)
+            has_more = bool(piece)
             data += piece
             self.layout = layout_of(data)
-        while more:
+        while has_more:
             # The tool's log output may have delayed the first flow beyond that limit.
             self.layout = self.layout or layout_of(data)
             flow_line = FLOW_LINES.get(self.layout)
-            kind, cut = self._cut(data, flow_line)
-            if cut:
-                yield kind, data, 0, cut
-                data = data[cut:]
-            elif len(data) > self.longest:
+            kind, region_end = self._next_region(data, flow_line)
+            if region_end:
+                yield kind, data, 0, region_end
+                data = data[region_end:]
+            elif len(data) > self.max_length:
                 yield LONG, data, 0, 1000
-                data = self._after_line(data)
-            piece = self.stream.read(self.size)
-            more = bool(piece)
-            first = 0 if flow_line is None else piece.find(flow_line) + 1
+                data = self._skip_long_line(data)
+            piece = self.stream.read(self.read_size)
+            has_more = bool(piece)
+            first_flow_start = 0 if flow_line is None else piece.find(flow_line) + 1
             # While each new piece has a "Flow" line: yield the flow that it completes, then its whole flows, and keep its last flow.
-            while first:
-                data += piece[:first]
+            while first_flow_start:
+                data += piece[:first_flow_start]
                 yield FLOWS, data, 0, len(data)
-                last = piece.rfind(flow_line) + 1
-                if last > first:
-                    yield FLOWS, piece, first, last
-                data = piece[last:]
-                piece = self.stream.read(self.size)
-                more = bool(piece)
-                first = piece.find(flow_line) + 1
+                last_flow_start = piece.rfind(flow_line) + 1
+                if last_flow_start > first_flow_start:
+                    yield FLOWS, piece, first_flow_start, last_flow_start
+                data = piece[last_flow_start:]
+                piece = self.stream.read(self.read_size)
+                has_more = bool(piece)
+                first_flow_start = piece.find(flow_line) + 1
             data += piece
         # Split the last buffer again, so that the remainder holds only the last flow.
-        kind, cut = self._cut(data, FLOW_LINES.get(self.layout))
-        if cut:
-            yield kind, data, 0, cut
-        yield REST, data, cut, len(data)
+        kind, region_end = self._next_region(data, FLOW_LINES.get(self.layout))
+        if region_end:
+            yield kind, data, 0, region_end
+        yield REST, data, region_end, len(data)
 
-    def _cut(self, data, flow_line):
-        """The (kind, length) of the region that can be split off the start of the data. The length is 0 if more must be read first."""
+    def _next_region(self, data, flow_line):
+        """Return (kind, length) for the region that can be split off the start of `data`; the length is 0 if more must be read.
+
+        The region ends before the last `flow_line`, the line that starts each flow. If that line is unknown (None), or does not occur
+        although the buffer is full, the region ends at the last newline instead.
+        """
         if flow_line is not None:
-            cut = data.rfind(flow_line) + 1
-            if cut:
-                return FLOWS, cut
-            if len(data) <= self.longest:
+            region_end = data.rfind(flow_line) + 1
+            if region_end:
+                return FLOWS, region_end
+            if len(data) <= self.max_length:
                 return FLOWS, 0
         return LINES, data.rfind(b"\n") + 1
 
-    def _after_line(self, data):
-        """Drop the rest of a line that is too long to keep."""
+    def _skip_long_line(self, data):
+        """Discard input up to the next newline, reading more if necessary, and return the buffered bytes after it."""
         while data and b"\n" not in data:
-            data = self.stream.read(self.size)
+            data = self.stream.read(self.read_size)
         return data[data.find(b"\n") + 1 :]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The endpoints of a parsed flow, independent of the dump's layout."""
+"""Extract the addresses, ports and tunnel endpoints of a parsed flow, whatever the dump's layout."""
 
 from __future__ import absolute_import, division, print_function
 
@@ -10,21 +10,32 @@ from .totals import Row
 __metaclass__ = type
 
 _TRANSPORT = ("TCP", "UDP", "SCTP")
-_PROTOCOLS_WITH_PORTS = (6, 17, 132)
+_PROTOCOLS_WITH_PORTS = (6, 17, 132)  # TCP, UDP, SCTP
+_ETHERTYPE_ARP = 0x0806
 
 
 class FlowEndpoints:
     """The endpoints of a flow's packets on arrival, before its actions rewrite them.
 
-    shown: a set of (kind, side, value), where the side is "src" or "dst". The kinds are address (inner addresses; of ARP sender and
-    target), mac (of Ethernet), port (TCP, UDP, SCTP), tunnel_key (that it arrives with or is sent with), in_port and out_port.
-    Sets of values: peers, outputs.
-    Single values or None: in_port, ethertype, tunnel_source.
-    These are the values of the flow's first packet; `mask` says which others take it too.
+    The values are those of the packet that created the flow.
+
+    Attributes:
+        shown: The values that the dump shows, as a set of (kind, side, value). The side is "src" or "dst". The kinds are "address" (inner
+            IP addresses, or ARP's sender and target), "mac" (Ethernet), "port" (TCP, UDP, SCTP), "tunnel_key" (received or sent), "in_port"
+            and "out_port".
+        peers: The set of tunnel addresses that the flow sends to.
+        outputs: The set of datapath ports that it outputs to.
+        in_port: The ingress datapath port, or None.
+        ethertype: The EtherType as a number, or None.
+        tunnel_source: The tunnel address that the packets come from, or None.
+        mask: The flow's Mask, which decides which other packets match too.
     """
 
     def __init__(self, flow):
-        self.shown, self.peers, self.outputs = set(), set(), set()
+        """Collect the addresses, ports and tunnel keys from the match and the actions of a flow from flow_parser.flows()."""
+        self.shown = set()
+        self.peers = set()
+        self.outputs = set()
         self.in_port = self.ethertype = self.tunnel_source = None
         self.mask = Mask(flow)
         self._read_keys(flow["keys"] or ())
@@ -40,6 +51,7 @@ class FlowEndpoints:
                 self.peers.add(action["key"]["ipv4_dst"])
 
     def _read_keys(self, keys):
+        """Collect the endpoints from the kernel flow keys that MidoNet prints before 5.x, including those in a VLAN tag ("Encap")."""
         for key in keys:
             name = key["key"]
             if name == "InPort" and self.in_port is None:
@@ -61,33 +73,38 @@ class FlowEndpoints:
                 self.tunnel_source = key.get("ipv4_src")
 
     def _read_match(self, match):
+        """Collect the endpoints from the fields of a FlowMatch, which is how MidoNet 5.x prints a flow's match."""
         self.in_port = match.get("InputPortNumber")
         self.ethertype = match.get("EtherType")
         self.tunnel_source = match.get("TunnelSrc")
         self.shown.add(("tunnel_key", "src", match.get("TunnelKey")))
         self._add_pair("address", match, "NetworkSrc", "NetworkDst")
         self._add_pair("mac", match, "EthSrc", "EthDst")
-        # The ICMP type and code use the same fields.
-        if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != 0x0806:
+        # FlowMatch reuses the port fields for the ICMP type and code, and NetworkProto for the ARP operation.
+        if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != _ETHERTYPE_ARP:
             self._add_pair("port", match, "SrcPort", "DstPort")
 
-    def _add_pair(self, kind, fields, source, destination):
-        self.shown.add((kind, "src", fields.get(source)))
-        self.shown.add((kind, "dst", fields.get(destination)))
+    def _add_pair(self, kind, fields, source_field, destination_field):
+        """Add the source and destination values in the dict `fields` to `shown`, under a kind such as "mac" or "port"."""
+        self.shown.add((kind, "src", fields.get(source_field)))
+        self.shown.add((kind, "dst", fields.get(destination_field)))
 
 
-def row(flow, view):
-    """The flow as a row for totals.Tally."""
+def row(flow, endpoints):
+    """Convert a parsed flow and its FlowEndpoints to a totals.Row for summing.
+
+    A flow without actions counts as a drop only if all its lines were understood, because an unparsed line might be an action.
+    """
     packets = flow["packets"] or 0
-    used = flow["last_used_ms"]
+    last_used_ms = flow["last_used_ms"]
     return Row(
-        tunnel_source=view.tunnel_source,
-        in_port=view.in_port,
-        ethertype=None if view.mask.matches_any_ethertype else view.ethertype,
-        peers=sorted(view.peers),
-        outputs=sorted(view.outputs, key=str),
+        tunnel_source=endpoints.tunnel_source,
+        in_port=endpoints.in_port,
+        ethertype=None if endpoints.mask.matches_any_ethertype else endpoints.ethertype,
+        peers=sorted(endpoints.peers),
+        outputs=sorted(endpoints.outputs, key=str),
         dropped=flow["actions"] == [] and not flow["unknown"],
         packets=packets,
         size=flow["bytes"] or 0,
-        never_used=used == 0 or (used is None and packets == 0),
+        never_used=last_used_ms == 0 or (last_used_ms is None and packets == 0),
     )

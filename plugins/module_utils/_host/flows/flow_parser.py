@@ -1,16 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Parse mm-dpctl flows into typed dictionaries.
+"""Parse every field of the flows in an mm-dpctl dump into dictionaries. Start at flows().
 
-Runs on any Python from 2.7 on. A flow has
-
-keys, masks_per_key   the match as the kernel's keys, and for each its mask (None where none is printed); None in 5.x
-match, mask           the match as FlowMatch's fields, and the keys of its FlowMask; None before 5.x
-actions               in order; an empty list drops the packet; None when they could not be read
-packets, bytes        numbers since the flow was made
-tcp_flags, tcp_flag_names
-last_used_ms          milliseconds of the kernel's monotonic clock; 0: never used
-unknown               the lines that were not understood
+Runs on Python 2.7 and newer.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -27,26 +19,32 @@ _LABEL = re.compile(r"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?u
 _DELIMITER = re.compile(r"[{}\[\]]|, ")
 # Real dumps nest four levels deep.
 _MAX_DEPTH = 16
-# The cache size per kind. Masks, ports and tunnel endpoints repeat often.
+# The number of results that each cached parser keeps. Masks, ports and tunnel endpoints repeat often.
 _CACHE_SIZE = 4096
 _MAX_CACHED_LENGTH = 2000
 
 
-def _inside(text, name, brackets="{}"):
-    """The text between the braces of name{...}."""
+def _unwrap(text, name, brackets="{}"):
+    """Return the text between the brackets of "name{...}", or raise ValueError if the text has another form."""
     start = name + brackets[0]
     if not text.startswith(start) or not text.endswith(brackets[1]):
         raise ValueError("not " + name)
     return text[len(start) : -1]
 
 
-def _parts(text):
-    """Split at commas outside brackets."""
+def _split_items(text):
+    """Split text at the commas outside brackets: "a, b{c, d}" becomes ["a", "b{c, d}"].
+
+    Raises:
+        ValueError: The brackets are unbalanced or nested too deeply.
+    """
     if not text:
         return []
     if "{" not in text and "[" not in text:
         return text.split(", ")
-    parts, depth, start = [], 0, 0
+    parts = []
+    depth = 0
+    start = 0
     for matched in _DELIMITER.finditer(text):
         delimiter = matched.group()
         if delimiter in "{[":
@@ -64,19 +62,21 @@ def _parts(text):
     return parts
 
 
-def _list(text):
-    return _parts(_inside(text, "", "[]"))
+def _split_list(text):
+    """Split a printed Java list such as "[a, b]" into its items, or raise ValueError if it is malformed."""
+    return _split_items(_unwrap(text, "", "[]"))
 
 
-_PAIR = (("src", v.unsigned16), ("dst", v.unsigned16))
+_PORT_FIELDS = (("src", v.unsigned16), ("dst", v.unsigned16))
 
-# By class: the name in the result, and its fields in order; a class that prints one bare value (InPort{3}) has one field.
-_BARE = {
+# Keys that print a single unnamed value, such as InPort{3}. Printed name: (name in the result, field name, converter).
+_SINGLE_VALUE_KEYS = {
     "InPort": ("InPort", "port", v.signed32),
     "Priority": ("Priority", "priority", v.signed32),
     "EtherType": ("EtherType", "type", v.hexadecimal16),
     "VLAN": ("VLAN", "tci", v.unsigned16),
 }
+# Keys with named fields. Printed name: (name in the result, (field name, converter) pairs in the printed order).
 _KEYS = {
     "Ethernet": ("Ethernet", (("src", v.mac), ("dst", v.mac))),
     "KeyIPv4": (
@@ -96,9 +96,9 @@ _KEYS = {
         ),
     ),
     "KeyARP": ("ARP", (("sip", v.ipv4), ("tip", v.ipv4), ("op", v.unsigned16), ("sha", v.mac), ("tha", v.mac))),
-    "TCP": ("TCP", _PAIR),
-    "UDP": ("UDP", _PAIR),
-    "SCTP": ("SCTP", _PAIR),
+    "TCP": ("TCP", _PORT_FIELDS),
+    "UDP": ("UDP", _PORT_FIELDS),
+    "SCTP": ("SCTP", _PORT_FIELDS),
     "ICMP": ("ICMP", (("type", v.hexadecimal8), ("code", v.unsigned8))),
     "ICMPEcho": ("ICMPEcho", (("type", v.hexadecimal8), ("code", v.unsigned8), ("id", v.unsigned16))),
     "ICMPv6": ("ICMPv6", (("type", v.unsigned8), ("code", v.unsigned8))),
@@ -121,7 +121,7 @@ _ACTIONS = {
     "PushVLAN": (("tpid", v.unsigned16), ("tci", v.unsigned16)),
     "ToUserspace": (("socket", v.signed32), ("data", lambda text: None if text == "null" else v.signed64(text))),
 }
-_MATCH = {
+_MATCH_CONVERTERS = {
     "InputPortNumber": v.signed32,
     "TunnelKey": v.signed64,
     "TunnelSrc": v.ipv4,
@@ -131,7 +131,7 @@ _MATCH = {
     "EthSrc": v.mac,
     "EthDst": v.mac,
     "EtherType": v.four_digits,
-    "VlanId": lambda text: [v.unsigned16(element) for element in _list(text)],
+    "VlanId": lambda text: [v.unsigned16(element) for element in _split_list(text)],
     "NetworkSrc": v.address,
     "NetworkDst": v.address,
     "NetworkProto": v.protocol,
@@ -142,132 +142,180 @@ _MATCH = {
     "SrcPort": v.unsigned16,
     "DstPort": v.unsigned16,
     "IcmpId": v.unsigned16,
-    "IcmpData": lambda text: [v.unsigned8(element) for element in _list(text)],
+    "IcmpData": lambda text: [v.unsigned8(element) for element in _split_list(text)],
     "UserspaceMark": v.signed32,
 }
 
 
-def _form(fields):
-    """Compile (name, converter) pairs into the form that _fields() takes: (pattern for "a=1, b=2", names, converters)."""
-    pattern = re.compile(", ".join(name + "=([^,]*)" for name, _read in fields) + r"\Z")
-    return pattern, [name for name, _read in fields], [read for _name, read in fields]
+def _compile_format(fields):
+    """Compile (field name, converter) pairs into a format for _parse_fields(): (pattern for "a=1, b=2", names, converters)."""
+    pattern = re.compile(", ".join(name + "=([^,]*)" for name, _convert in fields) + r"\Z")
+    return pattern, [name for name, _convert in fields], [convert for _name, convert in fields]
 
 
-_KEY_FORMS = {printed: (result_name, _form(fields)) for printed, (result_name, fields) in _KEYS.items()}
-_ACTION_FORMS = {name: _form(fields) for name, fields in _ACTIONS.items()}
-_STATS_FORM = _form((("packets", v.signed64), ("bytes", v.signed64)))
-_SAMPLE_FORM = _form((("probability", v.signed32),))
-_ICMP_ERROR_FORM = _form((("type", v.hexadecimal8), ("code", v.unsigned8)))
+_KEY_FORMATS = {printed: (result_name, _compile_format(fields)) for printed, (result_name, fields) in _KEYS.items()}
+_ACTION_FORMATS = {name: _compile_format(fields) for name, fields in _ACTIONS.items()}
+_STATS_FORMAT = _compile_format((("packets", v.signed64), ("bytes", v.signed64)))
+_SAMPLE_FORMAT = _compile_format((("probability", v.signed32),))
+_ICMP_ERROR_FORMAT = _compile_format((("type", v.hexadecimal8), ("code", v.unsigned8)))
 
 
-def _fields(text, form):
-    pattern, names, readers = form
+def _parse_fields(text, field_format):
+    """Parse text such as "src=80, dst=443" into a dict of converted values, using a format from _compile_format().
+
+    Raises:
+        ValueError: The text has other fields than the format, or a value is invalid.
+    """
+    pattern, names, converters = field_format
     matched = pattern.match(text)
     if not matched:
         raise ValueError("other fields")
-    return {name: read(value) for name, read, value in zip(names, readers, matched.groups())}
+    return {name: convert(value) for name, convert, value in zip(names, converters, matched.groups())}
 
 
-def _cached(read):
-    """Cache the function's results for the last few thousand texts. Equal texts share one result object."""
+def _cached(parse):
+    """Decorate a parser of one string with a bounded cache.
+
+    Equal texts share one result object, so callers must not modify it.
+    """
     cache = {}
 
-    def cached_read(text):
+    def cached_parse(text):
+        """Return the cached result or parse the text; long texts are not cached, and a full cache is emptied."""
         try:
             return cache[text]
         except KeyError:
-            value = read(text)
+            value = parse(text)
             if len(text) <= _MAX_CACHED_LENGTH:
                 if len(cache) >= _CACHE_SIZE:
                     cache.clear()
                 cache[text] = value
             return value
 
-    cached_read.__doc__ = read.__doc__
-    return cached_read
+    cached_parse.__doc__ = parse.__doc__
+    return cached_parse
 
 
 @_cached
 def key(text):
-    """One key or mask: KeyIPv4{src=10.0.13.69, ...}. ValueError when it is not understood."""
+    """Parse a flow key, or a key's mask, into a dict of its fields with its name under "key".
+
+    For example, "TCP{src=80, dst=443}" becomes {"key": "TCP", "src": 80, "dst": 443}. "Encap" holds the keys inside a VLAN tag.
+
+    Raises:
+        ValueError: The key is unknown or malformed.
+    """
     name = text.partition("{")[0]
-    inside = _inside(text, name)
-    if name in _BARE:
-        result_name, field, convert = _BARE[name]
-        return {"key": result_name, field: convert(inside)}
-    if name in _KEY_FORMS:
-        result_name, form = _KEY_FORMS[name]
-        result = _fields(inside, form)
+    body = _unwrap(text, name)
+    if name in _SINGLE_VALUE_KEYS:
+        result_name, field, convert = _SINGLE_VALUE_KEYS[name]
+        return {"key": result_name, field: convert(body)}
+    if name in _KEY_FORMATS:
+        result_name, field_format = _KEY_FORMATS[name]
+        result = _parse_fields(body, field_format)
         result["key"] = result_name
         return result
     if name == "Encap":
-        return {"key": "Encap", "keys": [key(element) for element in _list(inside[len("keys=") :] if inside.startswith("keys=") else "")]}
+        key_list = body[len("keys=") :] if body.startswith("keys=") else ""
+        return {"key": "Encap", "keys": [key(element) for element in _split_list(key_list)]}
     if name == "ICMPError":
-        start, _data, data = inside.partition(", data=")
-        return dict(_fields(start, _ICMP_ERROR_FORM), key=name, data=[v.unsigned8(element) for element in _list(data)])
+        type_and_code, _separator, data = body.partition(", data=")
+        return dict(_parse_fields(type_and_code, _ICMP_ERROR_FORMAT), key=name, data=[v.unsigned8(element) for element in _split_list(data)])
     if name == "TCPFlags":
-        if len(inside) < 2 or inside[0] != "'" or inside[-1] != "'":
+        if len(body) < 2 or body[0] != "'" or body[-1] != "'":
             raise ValueError("TCP flags are not quoted")
-        names = v.flag_names(inside[1:-1])
+        names = v.flag_names(body[1:-1])
         return {"key": "TCPFlags", "flags": v.flag_bits(names), "names": names}
     raise ValueError("not a flow key")
 
 
 @_cached
 def action(text):
-    """One action. ValueError when it is not understood."""
+    """Parse a flow action into a dict: "Output{port=3}" becomes {"action": "Output", "port": 3}.
+
+    Raises:
+        ValueError: The action is unknown or malformed.
+    """
     name = text.partition("{")[0]
-    inside = _inside(text, name)
-    if name in _ACTION_FORMS:
-        return dict(_fields(inside, _ACTION_FORMS[name]), action=name)
+    body = _unwrap(text, name)
+    if name in _ACTION_FORMATS:
+        return dict(_parse_fields(body, _ACTION_FORMATS[name]), action=name)
     if name == "SetKey":
-        return {"action": "SetKey", "key": key(inside)}
+        return {"action": "SetKey", "key": key(body)}
     if name == "Sample":
-        number, actions = _parts(inside)
-        inner = None if actions == "actions=null" else [action(element) for element in _list(actions.partition("=")[2])]
-        return dict(_fields(number, _SAMPLE_FORM), action="Sample", actions=inner)
+        probability, actions = _split_items(body)
+        nested_actions = None
+        if actions != "actions=null":
+            nested_actions = [action(element) for element in _split_list(actions.partition("=")[2])]
+        return dict(_parse_fields(probability, _SAMPLE_FORMAT), action="Sample", actions=nested_actions)
     raise ValueError("not an action")
 
 
 def match(text):
-    """FlowMatch[InputPortNumber=3, ...]: the fields that are set. ValueError when it is not understood."""
+    """Parse MidoNet 5.x's "FlowMatch[InputPortNumber=3, ...]" into a dict of the fields that are set.
+
+    Raises:
+        ValueError: A field is unknown or malformed.
+    """
     result = {}
-    for part in _parts(_inside(text, "FlowMatch", "[]")):
+    for part in _split_items(_unwrap(text, "FlowMatch", "[]")):
         name, _equals, value = part.partition("=")
-        if name not in _MATCH:
+        if name not in _MATCH_CONVERTERS:
             raise ValueError("not a field of FlowMatch")
-        # The operation of ARP is where FlowMatch keeps it.
-        result["NetworkProto" if name == "ArpOp" else name] = _MATCH[name](value)
+        # FlowMatch prints the ARP operation as ArpOp, but stores it in NetworkProto.
+        result["NetworkProto" if name == "ArpOp" else name] = _MATCH_CONVERTERS[name](value)
     return result
 
 
 @_cached
 def mask(text):
-    """FlowMask[KEY, KEY]: its keys. ValueError when it is not understood."""
-    return [key(element) for element in _parts(_inside(text, "FlowMask", "[]"))]
+    """Parse MidoNet 5.x's "FlowMask[KEY, KEY]" into a list of masks in the form that key() returns.
+
+    Raises:
+        ValueError: A mask is unknown or malformed.
+    """
+    return [key(element) for element in _split_items(_unwrap(text, "FlowMask", "[]"))]
 
 
 def flows(text):
-    """Parse the flows in a text, assuming that all are complete."""
+    """Parse the flows in the text of an mm-dpctl dump, assuming that none is truncated.
+
+    Each flow starts at a "Flow" line. Labels such as "actions:" open a section, whose items follow on indented lines.
+
+    Returns:
+        A list with a dict for each flow. Values that the dump does not show are None.
+
+        keys, masks_per_key: The match as the kernel's flow keys, and each key's mask (None if not printed). Both are None in 5.x.
+        match, mask: The fields of the FlowMatch, and the keys of the FlowMask. Both are None before 5.x.
+        actions: The actions in order. An empty list drops the packet; None means that they could not be read.
+        packets, bytes: The counters since the flow was created.
+        tcp_flags, tcp_flag_names: The TCP flags that the flow has seen, as bits and as names.
+        last_used_ms: The time of last use by the kernel's monotonic clock; 0 if the flow was never used.
+        unknown: The lines that were not understood.
+    """
     result = []
     flow = section = None
     for line in text.split("\n"):
-        if section is not None and _read_usual(flow, section, line):
+        if section is not None and _try_fast_path(flow, section, line):
             continue
-        name, text = _split_label(line)
-        if name is None and _FLOW.match(text):
+        label, text = _split_label(line)
+        if label is None and _FLOW.match(text):
             flow = _new_flow()
             result.append(flow)
             section = None
-        elif flow is not None and (name or text):
-            section = _read_line(flow, section, name, text, line)
+        elif flow is not None and (label or text):
+            section = _read_line(flow, section, label, text, line)
     for flow in result:
-        _drop_unread_keys(flow)
+        _drop_unparsed_keys(flow)
     return result
 
 
-def _read_usual(flow, section, line):
-    """Fast path for a key, mask or action at its usual indentation. Returns False for any other line."""
+def _try_fast_path(flow, section, line):
+    """Add a key, mask or action to `flow` if the line has mm-dpctl's standard indentation, and return whether it was added.
+
+    Keys and actions are indented by six spaces, and a key's mask by eight. `section` is "keys" or "actions". Errors are ignored here,
+    because the caller then passes the line to the slower, general parser.
+    """
     try:
         if line.startswith("      ") and not line.startswith("       "):
             if section == "actions":
@@ -286,6 +334,7 @@ def _read_usual(flow, section, line):
 
 
 def _new_flow():
+    """Return a flow in which nothing is set yet; flows() describes the fields."""
     return {
         "keys": None,
         "masks_per_key": None,
@@ -303,7 +352,10 @@ def _new_flow():
 
 @_cached
 def _split_label(line):
-    """Split a line into its label, if any, and the rest."""
+    """Split a line of a dump into (label, remaining text), without terminal escape codes.
+
+    The label is in lower case without spaces: "TCP flags: SYN" gives ("tcpflags", "SYN"). It is None if the line has none.
+    """
     text = _ANSI.sub("", line).rstrip("\r") if "\x1b" in line or "\r" in line else line
     label = _LABEL.match(text)
     if not label:
@@ -311,24 +363,40 @@ def _split_label(line):
     return label.group(1).lower().replace(" ", ""), text[label.end() :].strip()
 
 
-def _read_line(flow, section, name, text, line):
-    """Read a line, split into its label `name` and `text`, into the flow. Returns the next line's section: "keys", "actions" or None."""
+def _read_line(flow, section, label, text, line):
+    """Parse one line into `flow`, and return the section that the next line is in.
+
+    Args:
+        flow: The flow being built.
+        section: The list that unlabelled lines currently belong to: "keys", "actions" or None.
+        label: The line's normalised label, such as "stats", or None.
+        text: The line without its label.
+        line: The original line, which is added to flow["unknown"] if it cannot be parsed.
+    """
     try:
-        if name is None:
+        if label is None:
             _read_unlabelled(flow, section, text)
         else:
-            section = {"matchkeys": "keys", "actions": "actions"}.get(name)
-            if text in ("empty", "[]") or (name == "mask" and not text.startswith("FlowMask")):
-                section = "keys" if name == "mask" else None
-            _read_labelled(flow, name, text)
+            if label == "mask" and not text.startswith("FlowMask"):
+                section = "keys"  # this is the mask of a single key, so more keys may follow
+            elif text in ("empty", "[]"):
+                section = None
+            else:
+                section = {"matchkeys": "keys", "actions": "actions"}.get(label)
+            _read_labelled(flow, label, text)
     except (ValueError, TypeError, IndexError):
         flow["unknown"].append(_ANSI.sub("", line).strip()[:300])
-        if name == "actions":
+        if label == "actions":
             section = None
     return section
 
 
 def _read_unlabelled(flow, section, text):
+    """Add a line without a label to the flow's keys or actions, depending on the current section.
+
+    Raises:
+        ValueError: The line is malformed, or is in neither section.
+    """
     if section == "keys":
         if flow["keys"] is None:
             flow["keys"], flow["masks_per_key"] = [], []
@@ -342,32 +410,38 @@ def _read_unlabelled(flow, section, text):
         raise ValueError("no line of a flow")
 
 
-def _read_labelled(flow, name, rest):
-    if name == "matchkeys":
+def _read_labelled(flow, label, rest):
+    """Store a "label: rest" line in `flow`, or raise ValueError if the text after the label is malformed.
+
+    "matchkeys" and "actions" only start a list, whose items follow on later lines. "mask" is either the FlowMask of the whole flow (MidoNet
+    5.x) or the mask of the preceding key (2015).
+    """
+    if label == "matchkeys":
         flow["keys"], flow["masks_per_key"] = [], []
         if rest not in ("", "empty"):
             raise ValueError("text after the label")
-    elif name == "match":
+    elif label == "match":
         flow["match"] = match(rest)
-    elif name == "mask" and rest.startswith("FlowMask"):
+    elif label == "mask" and rest.startswith("FlowMask"):
         flow["mask"] = mask(rest)
-    elif name == "mask":
+    elif label == "mask":
         flow["masks_per_key"][-1] = key(rest)
-    elif name == "actions":
+    elif label == "actions":
         flow["actions"] = []
         if rest not in ("", "empty", "[]"):
             flow["actions"] = None
             raise ValueError("text after the label")
-    elif name == "stats":
-        flow.update(_fields(_inside(rest, "FlowStats"), _STATS_FORM))
-    elif name == "tcpflags":
+    elif label == "stats":
+        flow.update(_parse_fields(_unwrap(rest, "FlowStats"), _STATS_FORMAT))
+    elif label == "tcpflags":
         names = v.byte_flag_names(rest)
         flow["tcp_flags"], flow["tcp_flag_names"] = v.flag_bits(names), names
     else:  # the only label left is "lastusedtime"
         flow["last_used_ms"] = v.signed64(rest)
 
 
-def _drop_unread_keys(flow):
+def _drop_unparsed_keys(flow):
+    """Remove the None placeholders for keys that could not be parsed from a flow, together with their masks."""
     if flow["keys"] is not None and None in flow["keys"]:
         flow["masks_per_key"] = [key_mask for flow_key, key_mask in zip(flow["keys"], flow["masks_per_key"]) if flow_key is not None]
         flow["keys"] = [flow_key for flow_key in flow["keys"] if flow_key is not None]

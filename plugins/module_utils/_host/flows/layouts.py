@@ -18,13 +18,13 @@ MASKED = "2015.01-2015.06"  # a mask under each key
 NEW = "5.x"
 OVS = "ovs"  # the format of Open vSwitch, which is only recognised so that it can be refused
 
-# The line before which a dump can be cut without cutting a flow.
+# The line that starts each flow. A dump can safely be split before it.
 FLOW_LINES = {OLD: b"\n  Flow:\n", MASKED: b"\n  Flow:\n", NEW: b"\n  Flow\n"}
-# The same with the beginning of the next line: as good for counting whole flows, and faster to find because it is longer.
+# That line and the start of the next. Flows are counted by this text, because a longer string is faster to search for.
 FLOW_HEADS = {OLD: b"\n  Flow:\n    match keys:", MASKED: b"\n  Flow:\n    match keys:", NEW: b"\n  Flow\n    Match: FlowMatch["}
-# Only the layout of 2015 has this.
+# Only the 2015 releases print a mask under each key.
 MASK_LINE = b"\n        mask: "
-# 2014.11 has this in some flows only.
+# 2014.11 prints the last-used time for some flows only.
 USED_LINE = re.compile(br"\n    lastUsedTime: -?[0-9]{1,20}\n")
 OVS_LINE = re.compile(br"packets:[0-9]{1,20}, bytes:[0-9]{1,20}, used:[^,\n]{1,40},[^\n]* actions:")
 
@@ -33,17 +33,21 @@ _NUMBER = br"[0-9]{1,20}"
 _ADDRESS = br"[0-9.]{7,15}"
 _PORT = br"([0-9]{1,10})"
 # Floating-point sums of tens of thousands of such numbers are exact; see summary.py.
-_EXACT = br"([0-9]{1,11})"
-_COUNTED = br"FlowStats\{packets=(?:0, bytes=0|" + _EXACT + br", bytes=" + _EXACT + br")\}\n"
-_NOT_COUNTED = br"FlowStats\{packets=0, bytes=0\}\n"
-# One digit is enough to show that it is not 0.
-_USED = br"(?:0|([1-9])[0-9]{0,19})\n"
+_COUNTER = br"([0-9]{1,11})"
+_STATS = br"FlowStats\{packets=(?:0, bytes=0|" + _COUNTER + br", bytes=" + _COUNTER + br")\}\n"
+_ZERO_STATS = br"FlowStats\{packets=0, bytes=0\}\n"
+# Only the first digit of the last-used time is captured, which is enough to show that it is not 0.
+_LAST_USED = br"(?:0|([1-9])[0-9]{0,19})\n"
 _ANY_ETHERTYPE = br"EtherType\{0x0\}"
 _ANY_LINE = br"|([^\n]*\n)"
 
 
-def _actions(label, empty):
-    """The pattern for a flow's actions: none, or some that end in one output. It captures the tunnel destination and the output port."""
+def _actions_pattern(label, empty):
+    """Return the regular expression for a common flow's actions: none, or optional header rewrites and then a single output.
+
+    It captures the tunnel destination and the output port. `label` and `empty` are the patterns for this layout's heading ("actions") and
+    for its way of printing an empty list.
+    """
     return (
         br"    " + label + br": (?:\n      "
         br"(?:(?:(?:SetKey\{(?!Tunnel)|PushVLAN\{|PopVLAN\{)[^\n]*\}\n      )*?"
@@ -52,59 +56,76 @@ def _actions(label, empty):
     )  # fmt: skip
 
 
-def _keys(mask):
-    """The pattern for the match keys up to 2015.06. It captures tunnel source, input port, EtherType, and EtherType in a VLAN tag."""
+def _keys_pattern(mask_pattern):
+    """Return the regular expression for a common flow's "match keys" block, as printed up to MidoNet 2015.06.
 
-    def line(content):
-        return br"      " + content + br"\}\n" + mask
+    It captures the tunnel source, the input port, the EtherType (unless IPv4) and the EtherType inside a VLAN tag. `mask_pattern` matches
+    the mask line under each key, and is empty for a layout without masks.
+    """
+
+    def key_line(content):
+        """Return the pattern for an indented flow key and its mask line, given the key's pattern up to its closing brace."""
+        return br"      " + content + br"\}\n" + mask_pattern
 
     transport = (
-        br"(?:" + line(br"(?:TCP|UDP|ICMP|ICMPv6)\{[^\n]*")
-        + br"(?:" + line(br"(?:TCPFlags|ND)\{[^\n]*") + br"|)|)"
+        br"(?:" + key_line(br"(?:TCP|UDP|ICMP|ICMPv6)\{[^\n]*")
+        + br"(?:" + key_line(br"(?:TCPFlags|ND)\{[^\n]*") + br"|)|)"
     )  # fmt: skip
     return (
         br"    match keys:\n"
-        + br"(?:" + line(br"Priority\{[^\n]*") + br"|)"
-        + br"(?:" + line(br"Tunnel\{tun_id=" + _NUMBER + br", ipv4_src=(" + _ADDRESS + br"), [^\n]*") + br"|)"
-        + line(br"InPort\{" + _PORT)
-        + line(br"Ethernet\{[^\n]*")
+        + br"(?:" + key_line(br"Priority\{[^\n]*") + br"|)"
+        + br"(?:" + key_line(br"Tunnel\{tun_id=" + _NUMBER + br", ipv4_src=(" + _ADDRESS + br"), [^\n]*") + br"|)"
+        + key_line(br"InPort\{" + _PORT)
+        + key_line(br"Ethernet\{[^\n]*")
         # Flows that match any EtherType are rare up to 2015.06, and are left to line_reader.py.
         + br"(?![^\n]*\n        mask: " + _ANY_ETHERTYPE + br")"
-        + line(br"EtherType\{0x(?:800|([0-9a-f]{1,8}))")
-        + br"(?:" + line(br"(?:KeyIPv4|IPv6|KeyARP)\{[^\n]*") + transport
-        + br"|" + line(br"VLAN\{-?[0-9]{1,6}") + line(br"Encap\{keys=\[EtherType\{0x([0-9a-f]{1,8})\}, [^\n]*\]")
+        + key_line(br"EtherType\{0x(?:800|([0-9a-f]{1,8}))")
+        + br"(?:" + key_line(br"(?:KeyIPv4|IPv6|KeyARP)\{[^\n]*") + transport
+        + br"|" + key_line(br"VLAN\{-?[0-9]{1,6}") + key_line(br"Encap\{keys=\[EtherType\{0x([0-9a-f]{1,8})\}, [^\n]*\]")
         + br"|)"
     )  # fmt: skip
 
 
 _UNMASKED_END = (
-    br"(?:    stats: " + _COUNTED + br"(?:    tcpFlags: [^\n]*\n|)    lastUsedTime: " + _USED
-    + br"|(?:    stats: " + _NOT_COUNTED + br"|)(?:    tcpFlags: [^\n]*\n|)(?=  Flow:\n|\Z))(?=  Flow:\n|\Z)"
+    br"(?:    stats: " + _STATS + br"(?:    tcpFlags: [^\n]*\n|)    lastUsedTime: " + _LAST_USED
+    + br"|(?:    stats: " + _ZERO_STATS + br"|)(?:    tcpFlags: [^\n]*\n|)(?=  Flow:\n|\Z))(?=  Flow:\n|\Z)"
 )  # fmt: skip
-_MASKED_END = br"    stats: " + _COUNTED + br"    tcpFlags: [^\n]*\n    lastUsedTime: " + _USED + br"(?=  Flow:\n|\Z)"
+_MASKED_END = br"    stats: " + _STATS + br"    tcpFlags: [^\n]*\n    lastUsedTime: " + _LAST_USED + br"(?=  Flow:\n|\Z)"
 
-# Groups of each pattern: peer, input port, EtherType (empty: IPv4), EtherType in a VLAN tag, peer that it is sent to, output port
-# (empty: no actions), packets (empty: none), bytes, time of last use (empty: never), one line that is no part of a flow. NEW has
-# the input port before the peer, and in place of the EtherType in a VLAN tag a 0 if the flow matches any.
+# Each pattern captures these groups:
+#    1, 2  the tunnel source and the input port; NEW has them in the opposite order
+#    3     the EtherType; empty for IPv4
+#    4     the EtherType inside a VLAN tag; in NEW, "0" if the flow matches any EtherType
+#    5, 6  the tunnel destination and the output port; the port is empty if there are no actions
+#    7, 8  packets and bytes; empty if there were none
+#    9     the first digit of the last-used time; empty if the flow was never used
+#    10    a single line, if no whole flow matched
 # The most common values are not captured, because creating a string costs as much as matching it.
 FLOWS = {
-    OLD: re.compile(br"  Flow:\n" + _keys(b"") + _actions(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
-    MASKED: re.compile(br"  Flow:\n" + _keys(br"        mask: [^\n]*\}\n") + _actions(br"actions", br"empty") + _MASKED_END + _ANY_LINE),
+    OLD: re.compile(br"  Flow:\n" + _keys_pattern(b"") + _actions_pattern(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
+    MASKED: re.compile(
+        br"  Flow:\n" + _keys_pattern(br"        mask: [^\n]*\}\n")
+        + _actions_pattern(br"actions", br"empty") + _MASKED_END + _ANY_LINE
+    ),
     NEW: re.compile(
         br"  Flow\n    Match: FlowMatch\[InputPortNumber=" + _PORT
         + br"(?:, TunnelKey=" + _NUMBER + br", TunnelSrc=(" + _ADDRESS + br"), TunnelDst=" + _ADDRESS
         + br"(?:, TunnelTOS=-?[0-9]{1,3}, TunnelTTL=-?[0-9]{1,3}|)|)"
         + br", EthSrc=.{17}, EthDst=.{17}, EtherType=(?:0800|([0-9A-F]{4}))(?:, [^\n]*|)\]\n"
         + br"    Mask:  FlowMask\[(?:[^\n]*EtherType\{0x(0)\}|)[^\n]*\]\n"
-        + _actions(br"Actions", br"\[\]")
-        + br"    Stats: " + _COUNTED + br"    TCP flags: [^\n]*\n    Last used time: " + _USED + br"(?=  Flow\n|\Z)" + _ANY_LINE
+        + _actions_pattern(br"Actions", br"\[\]")
+        + br"    Stats: " + _STATS + br"    TCP flags: [^\n]*\n    Last used time: " + _LAST_USED + br"(?=  Flow\n|\Z)" + _ANY_LINE
     ),
 }  # fmt: skip
 BYTES_GROUP = 8
 
 
 def layout_of(region):
-    """The layout of a part of a dump that holds at least one flow, None when it shows none."""
+    """Detect a flow dump's layout from some of its bytes.
+
+    Returns:
+        OLD (MidoNet 2014.11), MASKED (2015), NEW (5.x) or OVS (Open vSwitch); None if the bytes contain no flow.
+    """
     if b"  Flow:\n" in region:
         return MASKED if MASK_LINE in region else OLD
     if b"  Flow\n" in region:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read an mm-dpctl dump line by line for a summary. Handles any layout, order or damage.
 
-The patterns in layouts.py are a fast path for this reader. It only extracts each line's class and the summed values; flow_parser.py
+The patterns in layouts.py are a fast path for this reader. It only extracts each line's type and the summed values; flow_parser.py
 parses everything.
 """
 
@@ -25,10 +25,10 @@ _KEYS = (
     ("other", re.compile(br"(?:Priority|Ethernet|VLAN|KeyIPv4|IPv6|KeyARP|TCP(?:Flags)?|UDP|SCTP|ICMP(?:v6|Echo|Error)?|ND)\{.*\}\Z")),
     ("in_port", re.compile(br"InPort\{(-?[0-9]{1,10})\}\Z")),
     ("ethertype", re.compile(br"EtherType\{0x([0-9a-fA-F]{1,16})\}\Z")),
-    ("source", re.compile(_TUNNEL + br"\Z")),
-    ("inside", re.compile(br"Encap\{keys=\[.*\]\}\Z")),
+    ("tunnel_source", re.compile(_TUNNEL + br"\Z")),
+    ("inner_ethertype", re.compile(br"Encap\{keys=\[.*\]\}\Z")),
 )
-_INSIDE = re.compile(br"EtherType\{0x([0-9a-fA-F]{1,16})\}")
+_INNER_ETHERTYPE = re.compile(br"EtherType\{0x([0-9a-fA-F]{1,16})\}")
 _ANY_ETHERTYPE = b"EtherType{0x0}"
 _OUTPUT = re.compile(br"Output\{port=(-?[0-9]{1,10})\}\Z")
 _SET_TUNNEL = re.compile(br"SetKey\{" + _TUNNEL + br"\}\Z")
@@ -36,9 +36,9 @@ _ACTION = re.compile(br"(?:SetKey\{(?!Tunnel)|PushVLAN\{|PopVLAN\{|ToUserspace\{
 
 _MATCH = re.compile(br"FlowMatch\[(.*)\]\Z", re.DOTALL)
 _FIELD = re.compile(br"(?:(Eth(?:Src|Dst))=(.{17})|([A-Za-z]+)=(\[[^\]]*\]|[^,\]]*))(?:, |\Z)")
-_FIELDS = {
+_SUMMED_FIELDS = {
     b"InputPortNumber": ("in_port", re.compile(br"-?[0-9]{1,10}\Z")),
-    b"TunnelSrc": ("source", re.compile(br"[0-9.]{7,15}\Z")),
+    b"TunnelSrc": ("tunnel_source", re.compile(br"[0-9.]{7,15}\Z")),
     b"EtherType": ("ethertype", re.compile(br"[0-9A-Fa-f]{4}\Z")),
 }
 _OTHER_FIELDS = frozenset(
@@ -48,14 +48,20 @@ _OTHER_FIELDS = frozenset(
 _STATS = re.compile(br"FlowStats\{packets=(-?[0-9]{1,20}), bytes=(-?[0-9]{1,20})\}\Z")
 _TIME = re.compile(br"-?[0-9]{1,20}\Z")
 
-# Enough to show a flow in full; one that is longer is still counted.
-_MAX_RECORD_LENGTH = 65536
+# The most bytes of a flow's text that are kept for showing it in full. A longer flow is still counted.
+_MAX_FLOW_TEXT_LENGTH = 65536
 _MAX_QUOTES = 5
 _MAX_QUOTE_LENGTH = 200
 
 
 class Unknown:
-    """The lines that were not understood: how many, and the first few."""
+    """Statistics on the lines of a dump that were not understood.
+
+    Attributes:
+        lines: The number of such lines.
+        flows: The number of flows that contain any.
+        quotes: The first few lines, shortened.
+    """
 
     def __init__(self):
         self.lines = 0
@@ -63,41 +69,57 @@ class Unknown:
         self.quotes = []
 
     def add(self, line):
-        """Count a line."""
+        """Count a line (bytes) that was not understood, and keep the first few as examples."""
         self.lines += 1
         if len(self.quotes) < _MAX_QUOTES:
             self.quotes.append(_ANSI.sub(b"", line[:_MAX_QUOTE_LENGTH]).strip().decode("utf-8", "replace"))
 
 
 class Reader:
-    """Reads lines and passes each complete flow to `sink(row, text)`. The row is a totals.Row."""
+    """A line-by-line reader of a flow dump, which passes each complete flow to a callback.
+
+    Attributes:
+        sink: The callback. It gets a totals.Row and the flow's text as bytes, or None for a text that was too long to keep.
+        unknown: The Unknown that counts the lines that are not understood.
+        announced: The flow count in the dump's header, or None.
+        flows: The number of flows passed to the sink.
+        layout: The layout detected so far, or None.
+        prints_last_used: This dump's flows are expected to end with a last-used time.
+        flow: The flow being read, or None.
+    """
 
     def __init__(self, sink, unknown):
         self.sink = sink
         self.unknown = unknown
         self.announced = None
-        self.flows = 0  # how many were passed to the sink
-        self.layout = None  # as detected from the lines so far
-        self.always_ends = False  # this layout prints a last-used time for every flow
+        self.flows = 0
+        self.layout = None
+        self.prints_last_used = False
         self.flow = None
 
     def read(self, line):
-        """Read one complete line."""
+        """Process one complete line (bytes) of the dump.
+
+        A "Flow" line finishes the current flow and starts the next. Outside a flow, only the header with the flow count is expected.
+        """
         text = _strip_codes(line)
         if not text.strip():
             return
         if _FLOW.match(text):
             self.close()
             self.flow = _Flow()
-            self.flow.keep(line)
+            self.flow.keep_line(line)
             return
         if self.flow is not None:
-            self.flow.keep(line)
+            self.flow.keep_line(line)
             if self.flow.read(text):
-                self.always_ends = self.always_ends or self.flow.ended
-                self.layout = self.flow.layout if self.layout in (None, OLD) else self.layout
+                if self.flow.ended:
+                    self.prints_last_used = True
+                # OLD is provisional: a 2015 dump looks the same until its first mask.
+                if self.layout in (None, OLD):
+                    self.layout = self.flow.layout
             else:
-                self.flow.unknown = True
+                self.flow.has_unknown_lines = True
                 self.unknown.add(text)
             return
         count = _COUNT.match(text) if self.announced is None else None
@@ -107,42 +129,51 @@ class Reader:
             self.unknown.add(text)
 
     def close(self):
-        """Finish the current flow."""
-        flow, self.flow = self.flow, None
+        """Finish the current flow, if there is one, and pass it to the sink."""
+        flow = self.flow
+        self.flow = None
         if flow is not None:
             self.flows += 1
-            self.unknown.flows += flow.unknown
-            self.sink(flow.row(), b"".join(flow.lines) if flow.length <= _MAX_RECORD_LENGTH else None)
+            if flow.has_unknown_lines:
+                self.unknown.flows += 1
+            text = b"".join(flow.lines) if flow.length <= _MAX_FLOW_TEXT_LENGTH else None
+            self.sink(flow.row(), text)
 
-    def end(self, rest, before):
-        """Finish the dump. `rest` is the text after its last newline, and `before` the number of flows that other readers handled.
+    def end(self, partial_line, fast_path_flows):
+        """Finish the dump, and return whether it ends between flows rather than inside one.
 
-        Returns True if the dump ends between flows. A truncated flow is not counted. 2014.11 omits lines, so only the count in its
-        header shows whether the last flow is complete.
+        A truncated flow is not counted. A flow normally ends with its last-used time. MidoNet 2014.11 may omit that line, and then only the
+        count in the header shows whether the last flow is complete.
+
+        Args:
+            partial_line: The bytes after the dump's last newline.
+            fast_path_flows: The number of flows that bypassed this reader.
         """
         if self.flow is None:
-            if rest.strip() and self.announced is None:
-                count = _COUNT.match(_strip_codes(rest))
-                # The word after the number shows that the number is whole.
+            if partial_line.strip() and self.announced is None:
+                count = _COUNT.match(_strip_codes(partial_line))
+                # A header such as "12 flows" is usable without its newline: the word proves that the number is not truncated.
                 self.announced = int(count.group(1)) if count else None
-            return not rest.strip()
-        is_last_announced = not self.always_ends and self.announced == before + self.flows + 1 and self.flow.actions is not None
-        complete = not rest.strip() and (self.flow.ended or is_last_announced)
+            return not partial_line.strip()
+        is_last_announced = self.announced == fast_path_flows + self.flows + 1
+        complete_by_count = not self.prints_last_used and is_last_announced and self.flow.action_count is not None
+        complete = not partial_line.strip() and (self.flow.ended or complete_by_count)
         if complete or self.flow.ended:
-            # What follows the last line of a flow is the beginning of the next one.
+            # Any partial line after a flow's final line belongs to the next flow, so this flow still counts.
             self.close()
         self.flow = None
         return complete
 
 
 def _strip_codes(line):
+    """Remove ANSI escape codes and the line ending from a line of bytes."""
     if b"\x1b" in line:
         line = _ANSI.sub(b"", line)
     return line.rstrip(b"\r\n")
 
 
-def _masks_out_ethertype(mask):
-    """Whether the mask of a whole flow (5.x), or of one key (2015), lets any EtherType through."""
+def _wildcards_ethertype(mask):
+    """Return whether the printed mask of a whole flow (MidoNet 5.x), or of one key (2015), matches any EtherType."""
     return mask == _ANY_ETHERTYPE or (mask.startswith(b"FlowMask") and _ANY_ETHERTYPE in mask)
 
 
@@ -154,36 +185,44 @@ class _Flow:
         self.length = 0
         self.layout = None
         self.section = b""
-        self.values = {}
-        self.actions = None  # the number of actions, known or not
+        self.values = {}  # raw bytes for "in_port", "tunnel_source", "ethertype" and "inner_ethertype"
+        self.action_count = None  # includes unrecognised actions; None until a valid "actions" label is read
         self.peers = []
         self.outputs = []
         self.packets = 0
         self.size = 0
-        self.used = None
+        self.last_used_ms = None
         self.any_ethertype = False
         self.ended = False  # its last-used time, which is its final line, has been read
-        self.unknown = False
+        self.has_unknown_lines = False
 
-    def keep(self, line):
-        """Remember the text."""
+    def keep_line(self, line):
+        """Append a line to the flow's saved text, unless the text has exceeded its size limit."""
         self.length += len(line)
-        if self.length <= _MAX_RECORD_LENGTH:
+        if self.length <= _MAX_FLOW_TEXT_LENGTH:
             self.lines.append(line)
 
     def read(self, text):
-        """Read one line. Returns False if it is not understood."""
+        """Parse one line of the flow, and return whether it was understood.
+
+        A line either has a label, such as "stats:", or is an item in the list of keys or actions that the last label opened.
+        """
         label = _LABEL.match(text)
         if label:
             return self._read_labelled(label.group(1).lower().replace(b" ", b""), label.group(2))
         if self.section == b"keys":
             return self._read_key(text.strip())
         if self.section == b"actions":
-            self.actions += 1
+            self.action_count += 1
             return self._read_action(text.strip())
         return False
 
     def _read_labelled(self, label, rest):
+        """Parse a "label: rest" line of the flow, and return whether it was understood.
+
+        The label is in lower case without spaces. It decides which section any unlabelled lines after it belong to, and reveals the layout:
+        "match" is MidoNet 5.x, "matchkeys" is older, and a mask under a single key is 2015.
+        """
         self.section = b""
         if label == b"matchkeys":
             self.layout = OLD
@@ -193,17 +232,17 @@ class _Flow:
             self.layout = NEW
             return self._read_match(rest)
         if label == b"mask":
-            self.any_ethertype = self.any_ethertype or _masks_out_ethertype(rest)
+            self.any_ethertype = self.any_ethertype or _wildcards_ethertype(rest)
             if not rest.startswith(b"FlowMask"):
                 self.layout = MASKED
                 self.section = b"keys"
                 return rest.endswith(b"}")
             return rest.endswith(b"]")
         if label == b"actions":
-            self.actions = 0
+            self.action_count = 0
             self.section = b"actions" if rest == b"" else b""
             if rest not in (b"", b"empty", b"[]"):
-                self.actions = None
+                self.action_count = None
                 return False
             return True
         if label == b"stats":
@@ -214,25 +253,31 @@ class _Flow:
         if label.startswith(b"tcp"):
             return True
         if _TIME.match(rest):  # the only label left is "lastusedtime"
-            self.used = int(rest)
+            self.last_used_ms = int(rest)
             self.ended = True
             return True
         return False
 
     def _read_key(self, text):
+        """Parse a flow key such as "InPort{3}", and return whether it was recognised.
+
+        Only the values that flows are summed by are stored: the input port, the tunnel source, and the EtherTypes outside and inside a VLAN
+        tag.
+        """
         for name, pattern in _KEYS:
             key = pattern.match(text)
             if key:
-                if name == "inside":
-                    inside = _INSIDE.search(text)
-                    if inside:
-                        self.values[name] = inside.group(1)
+                if name == "inner_ethertype":
+                    inner_ethertype = _INNER_ETHERTYPE.search(text)
+                    if inner_ethertype:
+                        self.values[name] = inner_ethertype.group(1)
                 elif name != "other":
                     self.values.setdefault(name, key.group(1))
                 return True
         return False
 
     def _read_action(self, text):
+        """Store an action's output port or tunnel destination, if it has one, and return whether the action was recognised."""
         output = _OUTPUT.match(text)
         if output:
             self.outputs.append(int(output.group(1)))
@@ -244,29 +289,35 @@ class _Flow:
         return _ACTION.match(text) is not None
 
     def _read_match(self, rest):
-        """Store the input port, tunnel source and EtherType of a 5.x "FlowMatch[...]". Returns False if it is not understood."""
+        """Store the input port, tunnel source and EtherType of MidoNet 5.x's "FlowMatch[...]", and return whether it was understood.
+
+        Nothing is stored if a field is unknown or one of these three values is malformed.
+        """
         match = _MATCH.match(rest)
         if not match:
             return False
         # The fields have a fixed order, and none after the EtherType is summed, so stop there.
-        values, offset, fields = {}, 0, match.group(1)
+        fields = match.group(1)
+        values = {}
+        offset = 0
         while offset < len(fields):
             field = _FIELD.match(fields, offset)
             if not field:
                 return False
-            printed = field.group(1) or field.group(3)
-            name, form = _FIELDS.get(printed, (None, None))
-            if form is not None and form.match(field.group(4)):
+            # Group 1 is the name of a MAC address field. Groups 3 and 4 are the name and value of any other field.
+            field_name = field.group(1) or field.group(3)
+            name, value_pattern = _SUMMED_FIELDS.get(field_name, (None, None))
+            if value_pattern is not None and value_pattern.match(field.group(4)):
                 values.setdefault(name, field.group(4))
-            elif form is not None or printed not in _OTHER_FIELDS:
+            elif value_pattern is not None or field_name not in _OTHER_FIELDS:
                 return False
             offset = len(fields) if name == "ethertype" else field.end()
         self.values.update(values)
         return True
 
     def row(self):
-        """The flow as a row for totals.Tally."""
-        source = self.values.get("source")
+        """Convert the values read from the flow to a totals.Row for summing."""
+        source = self.values.get("tunnel_source")
         port = self.values.get("in_port")
         return Row(
             tunnel_source=None if source is None else source.decode("ascii"),
@@ -274,15 +325,18 @@ class _Flow:
             ethertype=self._ethertype(),
             peers=sorted(set(self.peers)),
             outputs=sorted(set(self.outputs)),
-            dropped=self.actions == 0,
+            dropped=self.action_count == 0,
             packets=self.packets,
             size=self.size,
-            never_used=self.used == 0 or (self.used is None and self.packets == 0),
+            never_used=self.last_used_ms == 0 or (self.last_used_ms is None and self.packets == 0),
         )
 
     def _ethertype(self):
-        """The EtherType inside any VLAN tag; None if the flow matches any."""
-        digits = self.values.get("inside") or self.values.get("ethertype")
+        """Return the flow's EtherType, preferring the one inside a VLAN tag, or None if it is absent or wildcarded.
+
+        Java prints the value sign-extended (0xffff86dd), so only the low 16 bits count.
+        """
+        digits = self.values.get("inner_ethertype") or self.values.get("ethertype")
         if digits is None or self.any_ethertype:
             return None
         return (int(digits, 16) & 0xFFFF) or None

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which packets a flow applies to.
+"""Decide which packets a wildcarded flow matches.
 
-A dump shows the packet that created each flow, but the kernel only compares the bits of the flow's mask. A flow out of a tunnel
+A dump shows the packet that created each flow, but the kernel only compares the bits of the flow's mask. A flow from a tunnel
 matches little more than the tunnel's key and addresses, and carries everything that one peer sends to one port.
 """
 
@@ -18,13 +18,17 @@ _EVERY_BIT, _NO_BIT = -1, 0
 
 
 class Mask:
-    """The mask of a parsed flow (see flow_parser.py), which says whether packets with other values take the flow too.
+    """The mask of a parsed flow, which decides whether packets other than the one shown in the dump match the flow too.
 
-    Each method takes a side, "src" or "dst", and a value. A dump without masks has exact flows.
-    `keys` and `masks` are by name. 5.x prints its masks in a list of their own, older releases below each key.
+    MidoNet 5.x prints its masks in a list of their own, and older releases below each key. In a dump without masks, all flows are exact.
+
+    Attributes:
+        keys: The flow's keys by name, such as "IPv4"; empty in 5.x.
+        masks: The masks by the name of their key.
     """
 
     def __init__(self, flow):
+        """Index the keys and masks of a flow from flow_parser.flows()."""
         self._flow = flow
         self.keys = _by_name(flow["keys"] or ())
         self.masks = _by_name(flow["mask"] or flow["masks_per_key"] or ())
@@ -33,73 +37,100 @@ class Mask:
 
     @property
     def matches_any_ethertype(self):
-        """Whether the flow carries IP and ARP alike."""
+        """Whether the EtherType is wildcarded, so that the flow carries IP and ARP alike."""
         return self.masks.get("EtherType", {}).get("type") == _NO_BIT
 
     def admits_mac(self, side, mac):
-        """Whether packets with this MAC address may take the flow."""
+        """Return whether packets with this MAC address on the given side ("src" or "dst") can match the flow."""
         return self._admits("Ethernet", side, "Eth" + side.title(), mac)
 
     def admits_address(self, side, address):
-        """Whether packets with this IP address, or ARP packets about it, may take the flow."""
+        """Return whether IP or ARP packets with this address on the given side ("src" or "dst") can match the flow.
+
+        An IPv6 address must have all eight groups.
+        """
         if self.matches_any_ethertype:
             return True
-        layer = self._layer()
-        if layer is None or (layer == "IPv6") != (":" in address):
+        layer = self._network_layer()
+        if layer is None:
             return False
+        is_ipv6_address = ":" in address
+        if is_ipv6_address != (layer == "IPv6"):
+            return False
+        # ARP keys call their addresses "sip" and "tip".
         field = _ADDRESS_FIELDS.get(layer, {}).get(side, side)
         return self._admits(layer, field, "Network" + side.title(), address)
 
     def admits_port(self, side, port):
-        """Whether TCP, UDP or SCTP packets with this port may take the flow."""
+        """Return whether TCP, UDP or SCTP packets with this port on the given side ("src" or "dst") can match the flow.
+
+        A flow that ignores the EtherType or the IP protocol matches every port.
+        """
         if self.matches_any_ethertype:
             return True
-        layer = self._layer()
+        layer = self._network_layer()
         if layer not in ("IPv4", "IPv6"):
             return False
-        protocol = self._printed(layer, "proto", "NetworkProto")
-        if protocol is None or self._bits(layer, "proto") == _NO_BIT:
+        protocol = self._flow_value(layer, "proto", "NetworkProto")
+        if protocol is None or self._mask_bits(layer, "proto") == _NO_BIT:
             return True
         return protocol in _TRANSPORTS and self._admits(_TRANSPORTS[protocol], side, side.title() + "Port", port)
 
-    def _layer(self):
-        return _LAYERS.get(self._printed("EtherType", "type", "EtherType"))
+    def _network_layer(self):
+        """Return "IPv4", "IPv6" or "ARP" according to the flow's EtherType, or None for any other EtherType."""
+        return _LAYERS.get(self._flow_value("EtherType", "type", "EtherType"))
 
     def _admits(self, key, field, match_field, wanted):
-        """Whether `wanted` equals the flow's value in every bit that the mask compares. True if the dump shows no value."""
-        printed, bits = self._printed(key, field, match_field), self._bits(key, field)
-        if printed is None or bits == _NO_BIT:
-            return True
-        return (_number(printed) ^ _number(wanted)) & bits == 0
+        """Return whether `wanted` equals the flow's value in every bit that the mask compares; True if the dump shows no value.
 
-    def _printed(self, key, field, match_field):
-        """A value of the flow's first packet: `match_field` in 5.x, `field` of `key` before. None if the dump leaves it out."""
+        `key` and `field` name the value in the kernel's flow keys, such as "TCP" and "src". `match_field` is its name in the FlowMatch of
+        MidoNet 5.x, such as "SrcPort".
+        """
+        flow_value = self._flow_value(key, field, match_field)
+        bits = self._mask_bits(key, field)
+        if flow_value is None or bits == _NO_BIT:
+            return True
+        return (_to_integer(flow_value) ^ _to_integer(wanted)) & bits == 0
+
+    def _flow_value(self, key, field, match_field):
+        """Return a header field of the packet that created the flow, or None if the dump omits it.
+
+        MidoNet 5.x prints the value as `match_field` in a FlowMatch, and older releases as `field` in the flow key named `key`.
+        """
         if self._flow["match"]:
             return self._flow["match"].get(match_field)
         return self.keys.get(key, {}).get(field)
 
-    def _bits(self, key, field):
+    def _mask_bits(self, key, field):
+        """Return the bits that the kernel compares in one field of a flow key, as an integer.
+
+        If no mask is printed for the field, it is an exact match before MidoNet 5.x, and a wildcard in 5.x.
+        """
         bits = self.masks.get(key, {}).get(field)
         if bits is not None:
-            return _number(bits)
+            return _to_integer(bits)
         return _EVERY_BIT if self._unmasked_keys_are_exact else _NO_BIT
 
 
 def _by_name(keys):
-    """Keys or masks by name. Those inside a VLAN tag replace those around it."""
-    named = {}
+    """Index parsed flow keys or masks by name; those inside a VLAN tag ("Encap") replace the outer ones."""
+    keys_by_name = {}
     for key in keys:
-        if key is not None:
-            named.update(_by_name(key["keys"]) if key["key"] == "Encap" else {key["key"]: key})
-    return named
+        if key is None:
+            continue
+        if key["key"] == "Encap":
+            keys_by_name.update(_by_name(key["keys"]))
+        else:
+            keys_by_name[key["key"]] = key
+    return keys_by_name
 
 
-def _number(value):
-    """A port, or an IPv4, IPv6 or MAC address in its full form, as a number."""
+def _to_integer(value):
+    """Convert an IPv4, uncompressed IPv6 or MAC address to an integer; return a number, such as a port, unchanged."""
     if not hasattr(value, "split"):
         return value
     if "." in value:
         return int("".join("%02x" % int(part) for part in value.split(".")), 16)
     parts = value.split(":")
-    width = 2 if len(parts) == 6 else 4
+    width = 2 if len(parts) == 6 else 4  # a MAC address has six groups, an IPv6 address eight
     return int("".join(part.zfill(width) for part in parts), 16)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flow filters.
+"""Filter the flows of a dump by address, port or tunnel key.
 
 A flow matches if it shows the wanted values, or if its mask lets packets with these values through (masks.py).
 
@@ -19,8 +19,8 @@ from .masks import Mask
 __metaclass__ = type
 
 
-def _address(value):
-    """Normalise an IPv4 or IPv6 address to the form used in parsed flows."""
+def _parse_address(value):
+    """Normalise a user's IPv4 or IPv6 address to the form used in parsed flows, or raise ValueError if it is invalid."""
     text = str(value).strip()
     try:
         if ":" not in text:
@@ -30,15 +30,18 @@ def _address(value):
         raise ValueError("not an IP address: " + text[:60])
 
 
-def _mac(value):
+def _parse_mac(value):
+    """Normalise a user's MAC address to lower case, or raise ValueError if it is invalid."""
     try:
         return values.mac(str(value).strip())
     except ValueError:
         raise ValueError("not a MAC address: " + str(value)[:60])
 
 
-def _number_between(low, high):
-    def number(value):
+def _integer_parser(low, high):
+    """Return a function that parses an integer, and raises ValueError unless it is between `low` and `high` inclusive."""
+    def parse_integer(value):
+        """Parse an integer such as "80" or "0x50", or raise ValueError if it is malformed or out of range."""
         try:
             result = int(str(value).strip(), 0)
         except ValueError:
@@ -47,11 +50,11 @@ def _number_between(low, high):
             raise ValueError("out of range: " + str(value)[:60])
         return result
 
-    return number
+    return parse_integer
 
 
 _SRC, _DST, _EITHER = ("src",), ("dst",), ("src", "dst")
-# By option: its kind of value, and the sides that this may be on (see View).
+# (option name, kind of value, sides on which the value may appear); see FlowEndpoints.shown.
 # The first option given is the one searched for, so the most selective come first.
 CRITERIA = (
     ("address", "address", _EITHER),
@@ -69,18 +72,18 @@ CRITERIA = (
 )
 
 _PARSERS = {
-    "address": _address,
-    "mac": _mac,
-    "tunnel_key": _number_between(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF),
-    "port": _number_between(0, 0xFFFF),
-    "in_port": _number_between(-0x80000000, 0xFFFFFFFF),
-    "out_port": _number_between(-0x80000000, 0xFFFFFFFF),
+    "address": _parse_address,
+    "mac": _parse_mac,
+    "tunnel_key": _integer_parser(-0x8000000000000000, 0xFFFFFFFFFFFFFFFF),
+    "port": _integer_parser(0, 0xFFFF),
+    "in_port": _integer_parser(-0x80000000, 0xFFFFFFFF),
+    "out_port": _integer_parser(-0x80000000, 0xFFFFFFFF),
 }
 
-# The kinds that a mask can leave open, and the method of Mask that tests each.
-_MASKED = {"address": Mask.admits_address, "mac": Mask.admits_mac, "port": Mask.admits_port}
+# The kinds of value that a mask can wildcard, and the method of Mask that tests each.
+_MASK_TESTS = {"address": Mask.admits_address, "mac": Mask.admits_mac, "port": Mask.admits_port}
 
-# The context in which a value can appear, by kind. mm-dpctl prints it after "=" or "{".
+# What mm-dpctl prints before each kind of value: (literal prefix to search for, pattern that also checks the field name).
 _CONTEXTS = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
     "mac": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=EthSrc)|(?<=EthDst))="),
@@ -93,7 +96,7 @@ _CONTEXTS = {
 
 
 def _as_printed(value):
-    """The value in mm-dpctl's text: IPv6 groups have no leading zeros."""
+    """Return a value as the bytes that mm-dpctl prints for it, which omit the leading zeros in the groups of an IPv6 address."""
     text = str(value)
     if text.count(":") == 7:
         text = ":".join(group.lstrip("0") or "0" for group in text.split(":"))
@@ -101,63 +104,80 @@ def _as_printed(value):
 
 
 class FlowFilter:
-    """Matches flows that meet all criteria. Raises ValueError, with a one-line message, for an invalid value.
+    """A filter that accepts the flows that meet all of its criteria. It is false if it has none."""
 
-    wildcards  also match flows that show other values, but whose mask lets the wanted ones through
-    """
+    def __init__(self, wildcards=False, **options):
+        """Validate and normalise the criteria.
 
-    def __init__(self, wildcards=False, **wanted):
-        self.wanted = []  # for each option, its (kind, side, value) on each side that would do
+        Args:
+            wildcards: Also accept flows that show other values, but whose mask lets the wanted values through.
+            **options: The wanted values by their names in CRITERIA, such as dst_port=22. None is ignored.
+
+        Raises:
+            ValueError: A name is unknown or a value is invalid. The message is one line.
+        """
+        self.criteria = []  # for each criterion, a list of (kind, side, value) alternatives, of which one must match
         for name, kind, sides in CRITERIA:
-            value = wanted.pop(name, None)
+            value = options.pop(name, None)
             if value is not None:
                 try:
-                    self.wanted.append([(kind, side, _PARSERS[kind](value)) for side in sides])
-                except ValueError as problem:
-                    raise ValueError("%s: %s" % (name, problem))
-        if wanted:
-            raise ValueError("no such criterion: " + ", ".join(sorted(wanted)))
-        self._maskable = set(_MASKED) if wildcards else set()  # the kinds that a flow need not show
-        self._shown = [(kind, value) for option in self.wanted for kind, _side, value in option if kind not in self._maskable]
+                    self.criteria.append([(kind, side, _PARSERS[kind](value)) for side in sides])
+                except ValueError as error:
+                    raise ValueError("%s: %s" % (name, error))
+        if options:
+            raise ValueError("no such criterion: " + ", ".join(sorted(options)))
+        self._wildcard_kinds = set(_MASK_TESTS) if wildcards else set()  # the kinds that a flow need not show
+        self._literal_values = []  # the (kind, value) pairs that must appear in a matching flow's text, the most selective first
+        for alternatives in self.criteria:
+            self._literal_values += [(kind, value) for kind, _side, value in alternatives if kind not in self._wildcard_kinds]
         self._patterns = {}
 
     def __bool__(self):
-        return bool(self.wanted)
+        return bool(self.criteria)
 
     __nonzero__ = __bool__  # Python 2
 
-    def accepts(self, view):
-        """Whether this View's flow meets the criteria."""
-        return all(view.shown.intersection(option) or self._is_admitted(view.mask, option) for option in self.wanted)
+    def accepts(self, endpoints):
+        """Return whether a flow, given as FlowEndpoints, meets every criterion by showing its value or, if enabled, by a wildcard."""
+        return all(endpoints.shown.intersection(alternatives) or self._matches_by_wildcard(endpoints.mask, alternatives) for alternatives in self.criteria)
 
-    def _is_admitted(self, mask, option):
-        return any(_MASKED[kind](mask, side, value) for kind, side, value in option if kind in self._maskable)
+    def _matches_by_wildcard(self, mask, alternatives):
+        """Return whether a flow's mask lets any of a criterion's (kind, side, value) alternatives through; False if wildcards are off."""
+        return any(_MASK_TESTS[kind](mask, side, value) for kind, side, value in alternatives if kind in self._wildcard_kinds)
 
-    def is_shown_by(self, view):
-        """Whether the dump shows the wanted values for this flow, as opposed to a mask that merely lets them through."""
-        return all(view.shown.intersection(option) for option in self.wanted)
+    def is_shown_by(self, endpoints):
+        """Return whether a flow, given as FlowEndpoints, shows all the wanted values itself rather than matching by a wildcard."""
+        return all(endpoints.shown.intersection(alternatives) for alternatives in self.criteria)
 
     def _search_terms(self, layout):
-        """The bytes to look for, and the pattern that their surroundings must match."""
+        """Return (bytes, pattern) for finding the filter's most selective value in a dump with this layout.
+
+        The bytes allow a fast literal search. The pattern then confirms that a hit is the whole value of a suitable field.
+        """
         if layout not in self._patterns:
-            kind, value = self._shown[0]
-            before, pattern = _CONTEXTS.get(kind + " " + layout) or _CONTEXTS[kind]
+            kind, value = self._literal_values[0]
+            prefix, pattern = _CONTEXTS.get(kind + " " + layout) or _CONTEXTS[kind]
             text = _as_printed(value)
-            self._patterns[layout] = (before + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))
+            self._patterns[layout] = (prefix + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))
         return self._patterns[layout]
 
-    def candidates(self, data, line, start, end, layout):
-        """The (start, end) offsets of runs of candidate flows in data[start:end]. Each flow begins with `line`."""
-        if not self._shown:
+    def candidates(self, data, flow_line, start, end, layout):
+        """Yield the (start, end) offsets of the flows in data[start:end] that may match and are worth parsing.
+
+        These are the flows whose text contains the filter's most selective value. If there is no value to search for, the whole range is
+        yielded. `flow_line` is the line that starts each flow in this layout, with the newline before it.
+        """
+        if not self._literal_values:
             yield start, end
             return
         text, pattern = self._search_terms(layout)
         offset = data.find(text, start, end)
         while offset >= 0:
             if pattern.match(data, offset):
-                first = max(start, data.rfind(line, start, offset) + 1)
-                following = data.find(line, offset, end) + 1 or end
-                yield first, following
-                offset = data.find(text, following, end)
+                flow_start = max(start, data.rfind(flow_line, start, offset) + 1)
+                next_flow = data.find(flow_line, offset, end)
+                flow_end = end if next_flow < 0 else next_flow + 1
+                yield flow_start, flow_end
+                offset = data.find(text, flow_end, end)
             else:
                 offset = data.find(text, offset + 1, end)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sums over flows in bounded memory."""
+"""Sum the counters of flows by port, tunnel peer and EtherType, in bounded memory."""
 
 from __future__ import absolute_import, division, print_function
 
@@ -10,17 +10,17 @@ from collections import namedtuple
 __metaclass__ = type
 
 # A host has a few hundred ports and peers. Keys beyond this limit go to "others", to bound memory on hostile input.
-TRACKED = 4096
+MAX_KEYS = 4096
 
-# One flow, as far as it is summed.
+# The fields of one flow that the totals need.
 Row = namedtuple(
     "Row",
     [
         "tunnel_source",  # the peer that it came from, or None
-        "in_port",  # or None
+        "in_port",  # the ingress datapath port, or None
         "ethertype",  # None if it matches any
-        "peers",  # that it is sent to
-        "outputs",
+        "peers",  # the tunnel addresses that it sends to
+        "outputs",  # datapath port numbers
         "dropped",
         "packets",
         "size",  # in bytes
@@ -30,7 +30,7 @@ Row = namedtuple(
 
 
 class _Total:
-    """Flows, packets and bytes."""
+    """Running counts of flows, packets and bytes (`size`)."""
 
     __slots__ = ("flows", "packets", "size")
 
@@ -42,24 +42,36 @@ class _Total:
 
 
 class Sums:
-    """Flows, packets and bytes for each of the first TRACKED keys, plus one total for the rest."""
+    """A table of flow, packet and byte counts for the first `max_keys` keys, with one shared total for all further keys."""
 
-    def __init__(self, tracked=TRACKED):
+    def __init__(self, max_keys=MAX_KEYS):
         self.entries = {}
         self.others = _Total()
-        self.tracked = tracked
+        self.max_keys = max_keys
 
     def add(self, key, flows, packets, size):
-        """Add flows, packets and bytes to a key."""
+        """Add counts of flows, packets and bytes (`size`) to a key's total, or to `others` if the key is new and the table is full."""
         total = self.entries.get(key)
         if total is None:
-            total = self.entries.setdefault(key, _Total()) if len(self.entries) < self.tracked else self.others
+            if len(self.entries) < self.max_keys:
+                total = _Total()
+                self.entries[key] = total
+            else:
+                total = self.others
         total.flows += flows
         total.packets += packets
         total.size += size
 
     def largest(self, keep, describe_key):
-        """Return the entries with the most bytes as dictionaries, and the sum of the rest (None if there are no others)."""
+        """Return the entries with the most bytes, and the sum of all other entries.
+
+        Args:
+            keep: The number of entries to return.
+            describe_key: A function that turns a key into the fields that identify its entry, such as {"port": 3}.
+
+        Returns:
+            (list of entries, sum of the rest or None if there is no rest). Each is a dict with "flows", "packets" and "bytes".
+        """
         ranked = sorted(self.entries.items(), key=_rank)
         largest = [dict(describe_key(key), **total.as_dict()) for key, total in ranked[:keep]]
         rest = _Total()
@@ -71,79 +83,89 @@ class Sums:
 
 
 def _rank(entry):
+    """Return the sort key for a (key, total) entry: most bytes first, then most flows, then by key.
+
+    The key's type is compared before the key, because None, names and numbers cannot be compared with each other.
+    """
     key, total = entry
-    # Most bytes first, then most flows, then by key. The type comes before the key, because None, names and numbers cannot be compared.
     return -total.size, -total.flows, str(type(key)), key if key is not None else 0
 
 
 class Top:
-    """The k records with the most bytes. Earlier records win ties."""
+    """The `limit` records (texts of flows) with the most bytes of traffic. Earlier records win ties."""
 
     def __init__(self, limit):
         self.limit = limit
         self.heap = []
-        self.seen = 0
-        self.least = 0 if limit > 0 else float("inf")  # bytes that a record must exceed to get in
+        self.sequence = 0
+        self.threshold = 0 if limit > 0 else float("inf")  # bytes that a record must exceed to be kept
 
     def offer(self, size, record):
-        """Keep the record when it is among the largest so far."""
-        if size <= self.least:
+        """Keep a record if its byte count (`size`) is among the `limit` largest so far, evicting the smallest if necessary."""
+        if size <= self.threshold:
             return
-        self.seen += 1
-        entry = (size, -self.seen, record)
+        self.sequence += 1
+        # The heap evicts its smallest entry. Negating the sequence number makes that the later of two equal records.
+        entry = (size, -self.sequence, record)
         if len(self.heap) < self.limit:
             heapq.heappush(self.heap, entry)
         else:
             heapq.heapreplace(self.heap, entry)
         if len(self.heap) == self.limit:
-            self.least, _order, _record = self.heap[0]
+            self.threshold, _order, _record = self.heap[0]
 
     def records(self):
-        """The records, the largest first."""
+        """Return the kept records, the one with the most bytes first."""
         return [record for _size, _order, record in sorted(self.heap, reverse=True)]
 
 
 class Tally:
-    """Everything that is summed over the flows of a dump."""
+    """The totals of a flow dump: overall, and by input port, output port, tunnel peer and EtherType. Drops are by input port."""
 
-    def __init__(self, tracked=TRACKED):
+    def __init__(self, max_keys=MAX_KEYS):
         self.flows = 0
         self.packets = 0
         self.size = 0
         self.never_used = 0
-        self.in_ports = Sums(tracked)
-        self.out_ports = Sums(tracked)
-        self.peers = Sums(tracked)
-        self.ethertypes = Sums(tracked)
-        self.drops = Sums(tracked)
+        self.in_ports = Sums(max_keys)
+        self.out_ports = Sums(max_keys)
+        self.peers = Sums(max_keys)
+        self.ethertypes = Sums(max_keys)
+        self.drops = Sums(max_keys)
 
     def add(self, row):
-        """Count one flow, given as a Row."""
+        """Add one flow, given as a Row, to all totals."""
         self.never_used += row.never_used
-        self.matched(row.tunnel_source, row.in_port, row.ethertype, 1, row.packets, row.size)
-        self.sent(row.peers, row.outputs, 1, row.packets, row.size)
+        self.add_ingress(row.tunnel_source, row.in_port, row.ethertype, 1, row.packets, row.size)
+        self.add_egress(row.peers, row.outputs, 1, row.packets, row.size)
         if row.dropped:
             self.drops.add(row.in_port, 1, row.packets, row.size)
 
-    def matched(self, source, port, ethertype, flows, packets, size):
-        """Count flows by what they match."""
+    def add_ingress(self, tunnel_source, in_port, ethertype, flows, packets, size):
+        """Add counts of flows, packets and bytes (`size`) to the overall totals and to those by input port, EtherType and source.
+
+        `tunnel_source` is None for local traffic, and `ethertype` is None for flows that match any.
+        """
         self.flows += flows
         self.packets += packets
         self.size += size
-        self.in_ports.add(port, flows, packets, size)
+        self.in_ports.add(in_port, flows, packets, size)
         self.ethertypes.add(ethertype, flows, packets, size)
-        if source is not None:
-            self.peers.add((source, "from"), flows, packets, size)
+        if tunnel_source is not None:
+            self.peers.add((tunnel_source, "from"), flows, packets, size)
 
-    def sent(self, peers, outputs, flows, packets, size):
-        """Count flows by where they go: once for each peer and each port."""
+    def add_egress(self, peers, outputs, flows, packets, size):
+        """Add counts of flows, packets and bytes (`size`) to each tunnel peer and each output port that the flows send to."""
         for peer in peers:
             self.peers.add((peer, "to"), flows, packets, size)
         for port in outputs:
             self.out_ports.add(port, flows, packets, size)
 
     def result(self, keep):
-        """The totals as plain data, with the `keep` largest entries of each table."""
+        """Return the totals as a dict of plain data, with the `keep` largest entries of each table.
+
+        "others" holds the sum of the omitted entries by table. summary.reduce() describes all keys.
+        """
         tables = {
             "in_ports": (self.in_ports, lambda port: {"port": port}),
             "out_ports": (self.out_ports, lambda port: {"port": port}),

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Convert values in dumps to plain types. Each function raises ValueError for invalid input.
+"""Convert the values in flow dumps to plain types. Each parser raises ValueError for invalid input.
 
-8 and 16-bit numbers, which Java prints signed, come out unsigned; 32 and 64-bit ones as printed.
+Java prints numbers as signed. 8-bit and 16-bit numbers are converted to unsigned; 32-bit and 64-bit numbers are returned as printed.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -31,7 +31,8 @@ _PROTOCOLS = {
 }  # fmt: skip
 
 
-def _ranged(text, low, high):
+def _parse_in_range(text, low, high):
+    """Parse a decimal integer, or raise ValueError if it is malformed or not between `low` and `high` inclusive."""
     if not _INTEGER.match(text):
         raise ValueError("not a number")
     value = int(text)
@@ -40,90 +41,91 @@ def _ranged(text, low, high):
     return value
 
 
-# unsigned8() as a table: there are few of them, and they are most of what is read.
+# A lookup table for unsigned8(), because most values in a dump are 8-bit numbers and there are few distinct ones.
 _BYTES = {str(value): value & 0xFF for value in range(-0x80, 0x100)}
 
 
 def unsigned8(text):
-    """An 8-bit number, printed signed or unsigned: -1 is 255."""
-    return _BYTES[text] if text in _BYTES else _ranged(text, -0x80, 0xFF) & 0xFF
+    """Parse an 8-bit number that Java may have printed as signed: "-1" becomes 255."""
+    return _BYTES[text] if text in _BYTES else _parse_in_range(text, -0x80, 0xFF) & 0xFF
 
 
 def unsigned16(text):
-    """A 16-bit number, printed signed or unsigned: -32512 is 0x8100."""
-    return _ranged(text, -0x8000, 0xFFFF) & 0xFFFF
+    """Parse a 16-bit number that Java may have printed as signed: "-32512" becomes 0x8100."""
+    return _parse_in_range(text, -0x8000, 0xFFFF) & 0xFFFF
 
 
 def signed32(text):
-    """A 32-bit number."""
-    return _ranged(text, -0x80000000, 0xFFFFFFFF)
+    """Parse a signed or unsigned 32-bit number, keeping the sign as printed."""
+    return _parse_in_range(text, -0x80000000, 0xFFFFFFFF)
 
 
 def signed64(text):
-    """A 64-bit number."""
-    return _ranged(text, -0x8000000000000000, 0xFFFFFFFFFFFFFFFF)
+    """Parse a signed or unsigned 64-bit number, keeping the sign as printed."""
+    return _parse_in_range(text, -0x8000000000000000, 0xFFFFFFFFFFFFFFFF)
 
 
-def _hexadecimal(text):
+def _parse_hexadecimal(text):
+    """Parse a number such as "0x86dd", or raise ValueError if it is malformed."""
     if not _HEXADECIMAL.match(text):
         raise ValueError("not a hexadecimal number")
     return int(text, 16)
 
 
 def hexadecimal8(text):
-    """The low byte of a sign-extended number: 0xffffff80 is 128."""
-    return _hexadecimal(text) & 0xFF
+    """Parse a hexadecimal byte that Java may have sign-extended: "0xffffff80" becomes 128."""
+    return _parse_hexadecimal(text) & 0xFF
 
 
 def hexadecimal16(text):
-    """The low 16 bits of a sign-extended number: 0xffff86dd is 0x86dd."""
-    return _hexadecimal(text) & 0xFFFF
+    """Parse a hexadecimal 16-bit number that Java may have sign-extended: "0xffff86dd" becomes 0x86dd."""
+    return _parse_hexadecimal(text) & 0xFFFF
 
 
 def four_digits(text):
-    """Four hexadecimal digits without a prefix: 0800 is 0x0800."""
+    """Parse four hexadecimal digits without a prefix, as in the EtherType "0800"."""
     if len(text) != 4:
         raise ValueError("not four digits")
-    return _hexadecimal("0x" + text)
+    return _parse_hexadecimal("0x" + text)
 
 
 def ipv4(text):
-    """A dotted address, unchanged."""
+    """Validate a dotted IPv4 address and return it unchanged."""
     if not _IPV4.match(text):
         raise ValueError("not an IPv4 address")
     return text
 
 
 def ipv6(text):
-    """An uncompressed address, as eight groups of four digits."""
+    """Normalise an uncompressed IPv6 address (without "::") to eight groups of four lower-case digits."""
     if not _IPV6.match(text):
         raise ValueError("not an IPv6 address")
     return ":".join([group.rjust(4, "0") for group in text.lower().split(":")])
 
 
 def any_ipv6(text):
-    """An address in any form, as eight groups of four digits."""
+    """Normalise an IPv6 address in any notation to eight groups of four lower-case digits."""
     try:
         digits = binascii.hexlify(socket.inet_pton(socket.AF_INET6, text)).decode("ascii")
     except (socket.error, ValueError, UnicodeError):
         raise ValueError("not an IPv6 address")
-    return ":".join([digits[at : at + 4] for at in range(0, 32, 4)])
+    return ":".join([digits[offset : offset + 4] for offset in range(0, 32, 4)])
 
 
 def address(text):
-    """An address of either family."""
+    """Validate an IPv4 or uncompressed IPv6 address and return it in normalised form."""
     return ipv6(text) if ":" in text else ipv4(text)
 
 
 def mac(text):
-    """A hardware address in lower case."""
+    """Validate a colon-separated MAC address and return it in lower case."""
     if not _MAC.match(text):
         raise ValueError("not a MAC address")
     return text.lower()
 
 
 def flag_names(text):
-    """The TCP flag names in a text such as SYN|ACK."""
+    """Split text such as "SYN|ACK" into a list of valid TCP flag names; empty text gives an empty list."""
     names = text.split("|") if text else []
     for name in names:
         if name not in _FLAG_BITS:
@@ -132,23 +134,26 @@ def flag_names(text):
 
 
 def byte_flag_names(text):
-    """Names of the TCP flags that a flow has seen. They are stored in a byte, so NS is only Java's sign extension of CWR."""
+    """Parse the TCP flags that a flow has seen, such as "SYN|ACK", and drop a spurious NS.
+
+    The flags are stored in a byte whose top bit is CWR. When that bit is set, Java's sign extension also sets NS, the ninth bit.
+    """
     names = flag_names(text)
     return [name for name in names if name != "NS"] if "CWR" in names else names
 
 
 def flag_bits(names):
-    """The names as bits of the TCP header."""
+    """Convert TCP flag names to their bits in the TCP header: ["SYN", "ACK"] becomes 0x12."""
     return sum(_FLAG_BITS[name] for name in set(names))
 
 
 def protocol(text):
-    """An IP protocol number, from its name or a signed byte: tcp is 6, -1 is 255."""
+    """Parse an IP protocol number from its name or a signed byte: "tcp" becomes 6, and "-1" becomes 255."""
     return _PROTOCOLS[text] if text in _PROTOCOLS else unsigned8(text)
 
 
 def fragment(text):
-    """A fragment type of FlowMatch, unchanged."""
+    """Validate the IP fragment type of a FlowMatch and return it unchanged."""
     if text not in ("None", "First", "Later"):
         raise ValueError("not a fragment type")
     return text

@@ -141,7 +141,7 @@ def test_sums_are_exact_however_large(name):
     data = (ROOT / "tests" / "golden" / "data" / name).read_bytes()
     flow = re.search(rb"  Flow:?\n(?:(?!  Flow)[^\n]*\n)*?[^\n]*packets=[^\n]*\n[^\n]*\n[^\n]*\n", data)[0]
     assert summary.reduce(io.BytesIO(flow))["flows"] == 1
-    numbers = [10**11 - 1] * (summary._SUMMED + 100) + [10**12 - 3, 2**63 - 1, 10**11 - 1]
+    numbers = [10**11 - 1] * (summary._FLOWS_PER_FLUSH + 100) + [10**12 - 3, 2**63 - 1, 10**11 - 1]
     dump = b"%d flows\n" % len(numbers)
     dump += b"".join(re.sub(rb"packets=[0-9]+, bytes=[0-9]+", b"packets=%d, bytes=%d" % (one, one), flow) for one in numbers)
     result = summary.reduce(io.BytesIO(dump))
