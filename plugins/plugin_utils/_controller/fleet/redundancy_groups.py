@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which hosts provide each function of the cloud, and which of them stand in for each other."""
+"""Find the hosts that provide each function of the cloud, and the groups of hosts that can take over from each other."""
 
 from __future__ import annotations
 
@@ -13,12 +13,16 @@ from .agent import metadata
 from .agent.software import writes_to_cassandra
 from .bgp.daemons import are_sessions_known, count_working_sessions, daemons_of, has_peers
 from .cassandra.ring import build_ring
+from .hosts import Host
 from .index import Fleet
 from .zookeeper.ensemble import build_ensemble, build_ensemble_states
 
 
 def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
-    """By function, the hosts of this run that provide it or may. None if the topology or the settings show that the cloud has none."""
+    """Map each cloud function, such as "dhcp", to the hosts of this run that provide it or may provide it.
+
+    The value is None if the topology or the settings show that the cloud does not have the function, like tunnels on a single host.
+    """
     agents = [host.name for host in fleet.agents]
     is_single_host = len(agents) == 1 and len(fleet.topology.hosts) == 1
     computes = fleet.in_group("compute")
@@ -35,7 +39,11 @@ def providers(fleet: Fleet) -> dict[Function, list[str] | None]:
 
 
 def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
-    """The servers of each kind, all gateways, and the gateways of each edge router or external network."""
+    """Yield the groups of hosts that can take over from each other, with the state of each member.
+
+    There is one group each for the ZooKeeper voters, the Cassandra nodes, the API servers and all gateways. The gateways of each edge
+    router or external network form a further group.
+    """
     states, _about = build_ensemble_states(fleet)
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble:
@@ -43,105 +51,138 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
         yield _group("zookeeper", voters, ensemble.quorum_needed)
     nodes = {host.name: host.cassandra["native_answers"] for host in fleet.in_group("cassandra")}
     yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)))
-    yield _group("api", {host.name: host.api["answers"] and host.api["reads_database"] is not False for host in fleet.in_group("api")})
+    yield _group("api", {host.name: _is_api_serving(host) for host in fleet.in_group("api")})
 
-    exits = _exits(fleet)
-    without_exit = {host.name: False if fleet.topology.ports.was_read else None for host in fleet.in_group("gateway")}
+    exit_ports = _exit_ports(fleet)
+    # A gateway without an exit port counts as down. The states of those that have one override this default.
+    default_states = {host.name: False if fleet.topology.ports.was_read else None for host in fleet.in_group("gateway")}
     plain_routers = {host.name: None for host in fleet.hosts if host.is_plain_router}
-    yield _group("gateway", {**without_exit, **plain_routers, **_gateway_states(fleet, exits)})
-    for of_device in group_by(exits, lambda port: port.device_id).values():
-        yield _group("gateway", _gateway_states(fleet, of_device))
+    yield _group("gateway", {**default_states, **plain_routers, **_gateway_states(fleet, exit_ports)})
+    for device_exits in group_by(exit_ports, lambda port: port.device_id).values():
+        yield _group("gateway", _gateway_states(fleet, device_exits))
+
+
+def _is_api_serving(host: Host) -> bool | None:
+    """Return whether the API responds and is not known to have lost its database; None if it is unknown whether it responds."""
+    if not host.api["answers"]:
+        return host.api["answers"]
+    return host.api["reads_database"] is not False
 
 
 def _needed_cassandra_nodes(fleet: Fleet, node_count: int) -> int:
-    if set(map(writes_to_cassandra, fleet.agents)) - {None} == {False}:
+    """Return how many Cassandra nodes must be up; 0 if all agents with known settings keep their flow state out of Cassandra."""
+    known_settings = set(map(writes_to_cassandra, fleet.agents)) - {None}
+    if known_settings == {False}:
         return 0
     # With three replicas, any two nodes may be the majority for some keys.
     return node_count - 1 if node_count > 2 else node_count
 
 
-def _group(kind: str, serves: Mapping[str, bool | None], needed: int = 1) -> RedundancyGroup:
-    serving = [host for host in serves if serves[host]]
-    down = [host for host in serves if serves[host] is False]
-    return RedundancyGroup(kind, list(serves), serving, down, needed)
+def _group(kind: str, is_serving: Mapping[str, bool | None], needed: int = 1) -> RedundancyGroup:
+    """Build a redundancy group from each host's state: True if it serves, False if it is down, None if unknown."""
+    serving = [host for host in is_serving if is_serving[host]]
+    down = [host for host in is_serving if is_serving[host] is False]
+    return RedundancyGroup(kind, list(is_serving), serving, down, needed)
 
 
-def _gateway_states(fleet: Fleet, exits: Sequence[Port]) -> dict[str, bool | None]:
-    by_host = group_by(exits, lambda port: fleet.member(port.host_id or ""))
+def _gateway_states(fleet: Fleet, exit_ports: Sequence[Port]) -> dict[str, bool | None]:
+    """Map each inventory host that has one of these exit ports to whether traffic is still routed to it (None if unknown)."""
+    by_host = group_by(exit_ports, lambda port: fleet.member(port.host_id or ""))
     return {host: _attracts_traffic(fleet, host, ports) for host, ports in by_host.items() if host}
 
 
-def _attracts_traffic(fleet: Fleet, gateway: str, exits: Sequence[Port]) -> bool | None:
-    """Whether traffic is still routed to a gateway, so that its faults hurt VMs. One that has withdrawn leaves it to the others."""
-    usable = [port for port in exits if False not in (port.active, port.admin_up) and not fleet.is_dead(port.host_id or "")]
+def _attracts_traffic(fleet: Fleet, gateway: str, exit_ports: Sequence[Port]) -> bool | None:
+    """Return whether external traffic is still routed to a gateway, so that its faults affect VMs; None if unknown.
+
+    The gateway needs a usable exit port and, if it uses BGP, a working session. Otherwise the other gateways take over its traffic.
+
+    Args:
+        exit_ports: The gateway's virtual ports through which traffic leaves the cloud.
+    """
+    usable = [port for port in exit_ports if False not in (port.active, port.admin_up) and not fleet.is_dead(port.host_id or "")]
     if not usable:
         return False
     daemons = daemons_of(fleet.by_name[gateway])
     if daemons is None:
         return None
-    needs_bgp = daemons or all(port.is_uplink and has_peers(fleet, port.device_id) for port in usable)
+    needs_bgp = bool(daemons) or all(port.is_uplink and has_peers(fleet, port.device_id) for port in usable)
     if not needs_bgp or any(map(count_working_sessions, daemons)):
         return True
     return False if all(map(are_sessions_known, daemons)) else None
 
 
 def _lacks_dhcp(fleet: Fleet) -> bool:
+    """Return whether the cloud is known to have no subnet with DHCP enabled."""
     subnets = fleet.topology.subnets
-    if not subnets.was_read or fleet.test_hosts:  # the test brings a subnet of its own
+    if not subnets.was_read or fleet.test_hosts:  # the connectivity test creates its own DHCP subnet
         return False
     return all(subnet.enabled is False for subnet in subnets.known)
 
 
 def _gateways(fleet: Fleet) -> list[str] | None:
-    """The hosts with a router's uplink, or with a physical network bound to an external one."""
+    """Return the names of the hosts that connect the cloud to the outside, or None if the cloud has no such connection.
+
+    These are the hosts with an exit port, and the gateways without an agent. If no ports were read, the inventory group is used instead.
+    """
     plain_routers = [host.name for host in fleet.hosts if host.is_plain_router]
     if not fleet.topology.ports.was_read:
         return [*(host.name for host in fleet.in_group("gateway")), *plain_routers]
-    exits = _exits(fleet)
-    if not exits:
+    exit_ports = _exit_ports(fleet)
+    if not exit_ports:
         return plain_routers or None
-    return sorted({fleet.member(port.host_id or "") for port in exits}.union(plain_routers) - {""})
+    return sorted({fleet.member(port.host_id or "") for port in exit_ports}.union(plain_routers) - {""})
 
 
-def _exits(fleet: Fleet) -> list[Port]:
-    """The virtual ports by which traffic leaves the cloud."""
+def _exit_ports(fleet: Fleet) -> list[Port]:
+    """Return the virtual ports through which traffic leaves the cloud: router uplinks, and physical ports of external networks."""
     return [port for port in fleet.topology.ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
 
 
 def _is_physical_on_external(neutron: NeutronObjects, port: Port) -> bool:
-    """Whether the port connects an external network to a physical one: it is bound, but Neutron did not create it."""
+    """Return whether the port connects an external network to a physical one: it is bound, but Neutron did not create it."""
     return port.is_bound and port.device_id in neutron.external_networks and neutron.ports.lacks(port.id)
 
 
-# --- members that a run did not ask
+# --- members that the run did not collect from
 
 
 def unconfirmed_members(fleet: Fleet, group: str, left_out: Sequence[str]) -> Sequence[str]:
-    """The members of a redundancy group that the run did not ask, and that no other member reports as working.
+    """Return the members of a redundancy group that were not collected from, and that no other member reports as working.
 
-    left_out: the group's hosts in the inventory that were not asked. The cloud itself may know of further members.
+    Args:
+        group: The inventory group, such as "zookeeper".
+        left_out: The group's inventory hosts that the run did not collect from.
+
+    Returns:
+        Inventory names. If left_out is empty, the addresses or names of further members that only the Cassandra ring or NSDB lists.
     """
     if group == "zookeeper":
         return [] if _all_voters_serve(fleet) else left_out
     if group == "cassandra":
         return _not_up_in_ring(fleet, left_out)
     if group == "gateway":
-        # NSDB cannot vouch for a gateway, because it does not show what the gateway announces.
+        # NSDB cannot confirm that a gateway works, because it does not show what the gateway announces.
         return left_out or _other_gateways(fleet)
     return left_out
 
 
 def _all_voters_serve(fleet: Fleet) -> bool:
+    """Return whether a ZooKeeper ensemble has several voters and all of them serve, by their own reports or by the leader's."""
     states, _about = build_ensemble_states(fleet)
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble is None or ensemble.alone or ensemble.voters < 2:
         return False
-    with_leader = 1 + (ensemble.followers_synced or 0)
-    return max(ensemble.serving_count, with_leader) >= ensemble.voters
+    synced_voters = 1 + (ensemble.followers_synced or 0)
+    return max(ensemble.serving_count, synced_voters) >= ensemble.voters
 
 
 def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
-    """The unasked Cassandra nodes that may be down. The addresses of left_out are unknown, so it is returned whole or not at all."""
+    """Return the uncollected Cassandra nodes that the ring does not show as up and normal.
+
+    Args:
+        left_out: The inventory names of the uncollected nodes. Their addresses are unknown, so they cannot be matched to the ring: all are
+            returned if any node is in doubt. If there are none, the ring's addresses are returned instead.
+    """
     ring, _about = build_ring(fleet)
     if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
         return left_out
@@ -153,7 +194,7 @@ def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
 
 
 def _other_gateways(fleet: Fleet) -> list[str]:
-    """The hosts outside the run that share a router's uplinks with a host of the run."""
+    """Return the names of the hosts outside this run that have an uplink on the same router as a host of the run."""
     topology = fleet.topology
     others: set[str] = set()
     for uplinks in topology.uplinks.values():

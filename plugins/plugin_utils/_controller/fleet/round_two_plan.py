@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan each host's second round."""
+"""Plan the second collection round: the peers that each host pings, and the servers that it tries to connect to."""
 
 from __future__ import annotations
 
@@ -24,15 +24,17 @@ from .zookeeper.ensemble import election_address, other_voters
 
 @fleet_fact("round_two")
 def build_round_two(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Built[dict[str, RoundTwo]]:
-    """By host, the parameters of the second round."""
+    """List the parameters of the second collection round, by host."""
     return parameters_by_host(fleet, endpoint_by_host), about()
 
 
 def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: bool = False) -> dict[str, RoundTwo]:
-    """The parameters of each host that has any.
+    """Return the second round's command parameters by inventory name, omitting hosts with nothing to probe.
 
-    endpoints  by host, for those with a tunnel address
-    sliced     the hosts are only a part of the fleet: each pings its share of the fleet-wide plan, not just hosts of this run
+    Args:
+        endpoints: The tunnel endpoint of each host that has a tunnel address.
+        sliced: The run covers only a slice of the fleet. Each host then pings its share of the fleet-wide plan, which includes hosts
+            outside this run.
     """
     peers = pings.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
     round_two: dict[str, RoundTwo] = {}
@@ -51,26 +53,30 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
 
 
 def _drop_invalid(parameters: RoundTwo) -> RoundTwo:
-    """Drop invalid addresses, so that one misconfigured host cannot end the run, and then the parameters that are empty."""
+    """Remove the values that the collector script would reject, and any parameters that are then empty.
+
+    The addresses come from the hosts' configurations, and one misconfigured host must not abort the run.
+    """
     valid: dict[str, object] = {}
     for name, value in cast(Mapping[str, Any], parameters).items():
         if isinstance(value, list):
-            words = list(filter(is_word, value))
-            if words:
-                valid[name] = words
+            valid_values = list(filter(is_word, value))
+            if valid_values:
+                valid[name] = valid_values
         elif value and is_word(value):
             valid[name] = value
     return cast(RoundTwo, valid)
 
 
 def _peer_addresses(endpoints: Mapping[str, Endpoint]) -> dict[str, list[str]]:
-    """By host, the tunnel addresses that it pings."""
+    """Map each host to the tunnel addresses that it should ping."""
     addresses = {name: str(endpoint.address) for name, endpoint in endpoints.items()}
     peers_by_host = pings.plan_probes(endpoints)
     return {name: [addresses[peer] for peer in peers] for name, peers in peers_by_host.items()}
 
 
 def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
+    """Return the parameters for pinging the peers' tunnel addresses from an endpoint; empty if it cannot ping or has no peers."""
     # ping cannot use a source address that the host does not have.
     if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
@@ -82,7 +88,7 @@ def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
 
 
 def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
-    """The servers that a host connects to: as a client, and as a voter of ZooKeeper."""
+    """Return the parameters that list the servers a host should try to connect to, as a client and as a ZooKeeper voter."""
     parameters = RoundTwo()
     if host.is_agent or host.is_in("api"):
         parameters["zookeeper_servers"] = _zookeeper_servers(host)
@@ -95,12 +101,18 @@ def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
 
 
 def _zookeeper_servers(host: Host) -> list[str]:
-    """The ZooKeeper servers that the host is configured with, or else connected to. Another host's list may be wrong."""
+    """Return the ZooKeeper servers in the host's configuration, or else the servers that it is connected to.
+
+    Another host's list is never used as a fallback, because it may be wrong.
+    """
     return host.servers("zookeeper") or sorted({session["server"] for session in host.nsdb["sessions"] or ()})
 
 
 def _api_addresses(fleet: Fleet) -> Iterator[str]:
-    """One address of each API server, preferably on its network towards ZooKeeper, which the agents must reach too."""
+    """Yield one address of each API server for the agents to ping.
+
+    The source address towards ZooKeeper is preferred, because the agents must be able to reach that network too.
+    """
     for host in fleet.in_group("api"):
         zookeeper_address = next(map(host_of, _zookeeper_servers(host)), "")
         address = egress(host, zookeeper_address).source or _first_address(host)
@@ -109,7 +121,7 @@ def _api_addresses(fleet: Fleet) -> Iterator[str]:
 
 
 def _first_address(host: Host) -> str:
-    """The host's first IPv4 address that other hosts can use; empty if there is none."""
+    """Return the host's first IPv4 address that other hosts can use, or "" if it has none."""
     for assigned in host.addresses:
         if assigned["family"] == "inet" and not is_host_local(assigned["address"], ""):
             return assigned["address"]

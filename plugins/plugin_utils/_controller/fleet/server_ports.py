@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The ports that ZooKeeper, Cassandra and the API listen on: as configured, or else their defaults."""
+"""Look up the TCP ports that ZooKeeper, Cassandra and the MidoNet API listen on."""
 
 from __future__ import annotations
 
@@ -18,30 +18,34 @@ _API_PORT = 8181
 
 
 class EnsemblePorts(Struct, frozen=True):
-    """Where a ZooKeeper server listens for the other servers."""
+    """The TCP ports on which a ZooKeeper server listens for its peers: for replication, and for leader election."""
 
     peer: int
     election: int
 
 
 def zookeeper_port(host: Host) -> int:
+    """Return ZooKeeper's client port on this host, as configured or else 2181."""
     return host.zookeeper_config["client_port"] or DEFAULT_CLIENT_PORTS["zookeeper"]
 
 
 def cassandra_port(host: Host) -> int:
+    """Return Cassandra's native transport (CQL) port on this host, as configured or else 9042."""
     return host.cassandra_config["native_transport_port"] or DEFAULT_CLIENT_PORTS["cassandra"]
 
 
 def gossip_port(host: Host) -> int:
+    """Return the port on which Cassandra listens for other nodes: its storage_port, or else 7000."""
     return host.cassandra_config["storage_port"] or _DEFAULT_GOSSIP_PORT
 
 
 def api_port(host: Host) -> int:
+    """Return the default API port of the host's MidoNet generation: 8080 before 5.0, otherwise 8181."""
     return _LEGACY_API_PORT if host.info["generation"] == "legacy" else _API_PORT
 
 
 def ensemble_ports(host: Host) -> EnsemblePorts:
-    """The ports in the server's own line of zoo.cfg."""
+    """Return the peer and election ports in the host's own server.N line of zoo.cfg, or else 2888 and 3888."""
     server = own_line(host)
     if server is None:
         return EnsemblePorts(_DEFAULT_PEER_PORT, _DEFAULT_ELECTION_PORT)

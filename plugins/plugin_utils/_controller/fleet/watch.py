@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What each host samples during a watch, and the outages: how often, on which host, and what else happened at those moments."""
+"""Plan what each host samples during a watch, and analyse the outages that the samples show.
+
+A watch samples paths, tunnels, links and services about once a second. An episode is a run of bad samples. The analysis finds how often
+episodes recur, which host they have in common, and what else failed at the same time.
+"""
 
 from __future__ import annotations
 
@@ -23,6 +27,8 @@ from .index import Fleet
 
 
 class Watched(PairEntry, kw_only=True):
+    """The result of watching one host, path, link or service."""
+
     kind: Annotated[str, "What was watched: host (all its paths), path, tunnel, full_size, link, process, zookeeper, quorum, session, bgp."]
     name: Annotated[str, "The address, interface or program; empty if the host has only one of the kind."]
     label: Annotated[str | None, "What it is, in words."] = None
@@ -41,12 +47,12 @@ class Watched(PairEntry, kw_only=True):
 
 
 class _Timeline(Struct):
-    """The samples of one watched thing, with the host that took them and the peer they concern, if any."""
+    """The samples of one watched path, link or service, with the host that took them and the peer at the other end, if any."""
 
     host: str
     peer: str
     series: Series
-    worked_before: bool = False  # in the connectivity test that preceded the watch
+    worked_before: bool = False  # it passed the connectivity test that preceded the watch
 
     @property
     def kind(self) -> str:
@@ -54,25 +60,29 @@ class _Timeline(Struct):
 
     @property
     def outages(self) -> list[BadEpisode]:
-        """The episodes (runs of bad samples) that count as outages: not single lost pings, and none if no sample was ever good."""
+        """The episodes (runs of bad samples) that count as outages.
+
+        A single lost ping does not count. A target that never had a good sample has no outages.
+        """
         if self.series["bad_samples"] == self.series["samples"]:
             return []
-        least = _PINGS_IN_A_ROW if self.kind in _BETWEEN_HOSTS else 1
-        return [episode for episode in self.series["episodes"] if episode["samples"] >= least]
+        min_samples = _MIN_CONSECUTIVE_LOSSES if self.kind in _HOST_TO_HOST_KINDS else 1
+        return [episode for episode in self.series["episodes"] if episode["samples"] >= min_samples]
 
     @property
     def label(self) -> str:
+        """The name of the watched target in messages."""
         return t(f"watched.{self.kind}", host=self.host, name=self.peer or self.series["name"])
 
 
-_THROUGH_TUNNELS = ("tunnel", "full_size")
-_BETWEEN_HOSTS = ("path", *_THROUGH_TUNNELS)
-_PINGS_IN_A_ROW = 2
-# Samples are a second apart, and the hosts' clocks are compared over SSH.
+_TUNNEL_KINDS = ("tunnel", "full_size")
+_HOST_TO_HOST_KINDS = ("path", *_TUNNEL_KINDS)
+_MIN_CONSECUTIVE_LOSSES = 2
+# The tolerance when comparing times: samples are a second apart, and clock offsets are only measured over SSH.
 _SLACK_S = 1.5
 _PERIOD_TOLERANCE = 0.15
-_MAX_NAMED = 3
-_LAST_SECOND = 253_402_300_799  # that datetime can show
+_MAX_NAMED = 3  # simultaneous outages to name in a message
+_LAST_SECOND = 253_402_300_799  # the latest Unix time that datetime can represent
 
 # What is watched on the hosts of a group, besides their paths and links.
 _KINDS_OF_GROUP = {
@@ -84,23 +94,30 @@ _KINDS_OF_GROUP = {
 
 @fleet_fact("watched")
 def build_watched(fleet: Fleet) -> Built[list[Watched] | None]:
-    """Everything that a watch sampled; null without a watch."""
+    """List everything that a watch sampled; null without a watch."""
     watched_hosts = list(filter(_was_watched, fleet.hosts))
     if not watched_hosts:
         return None, about("not_applicable", "needs a watch, which did not run", [COMMAND])
     timelines = [_timeline(fleet, host, series) for host in watched_hosts for series in host.facts["watch"] or ()]
     timelines += _host_timelines([timeline for timeline in timelines if timeline.kind == "path"])
-    events = [timeline for timeline in timelines if timeline.kind not in _BETWEEN_HOSTS and timeline.outages]
-    entries = [_entry(timeline, events) for timeline in timelines]
+    possible_causes = [timeline for timeline in timelines if timeline.kind not in _HOST_TO_HOST_KINDS and timeline.outages]
+    entries = [_summarise_timeline(timeline, possible_causes) for timeline in timelines]
     for host in watched_hosts:
         entries += _unknown_entries(host) if _watch_failed(host) else _unwatched_tunnels(fleet, host)
     return entries, about(evidence=[COMMAND, TUNNEL_COMMAND] if fleet.test_hosts else [COMMAND])
 
 
 def outages(host: str, all_series: Iterable[Series]) -> list[str]:
-    """A line for the beginning of each outage that one host has seen, oldest first. It stays the same while the outage lasts."""
+    """Return one line of text for each outage that a host has seen, oldest first.
+
+    A line describes only the start of its outage, so it does not change while the outage lasts.
+    """
     timelines = [_Timeline(host, "", series) for series in all_series]
-    beginnings = sorted((episode["start_s"], timeline.label, episode["state"]) for timeline in timelines for episode in timeline.outages)
+    beginnings = []
+    for timeline in timelines:
+        for episode in timeline.outages:
+            beginnings.append((episode["start_s"], timeline.label, episode["state"]))
+    beginnings.sort()
     return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
 
 
@@ -109,38 +126,47 @@ def _was_watched(host: Host) -> bool:
 
 
 def _watch_failed(host: Host) -> bool:
+    """Return whether a watch was attempted on the host but produced no usable samples."""
     return host.state("watch") == "unknown" and "watch" in host.about
 
 
 def _timeline(fleet: Fleet, host: Host, series: Series) -> _Timeline:
-    if series["kind"] in _THROUGH_TUNNELS:
+    """Wrap a host's series of samples, resolving the target address of a path or tunnel to the peer's inventory name."""
+    if series["kind"] in _TUNNEL_KINDS:
         return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
     peer = fleet.named(series["name"]) if series["kind"] == "path" else ""
     return _Timeline(host.name, peer, series)
 
 
-def _probes_of(host: Host) -> list[Probe]:
-    """The host's connectivity test probes that went to other hosts."""
+def _remote_probes(host: Host) -> list[Probe]:
+    """Return the probes that the host sent to other hosts in the connectivity test."""
     test = host.facts["connectivity"]
-    return [probe for probe in (test and test["probes"]) or () if probe["flows"]]
+    if not test:
+        return []
+    return [probe for probe in test["probes"] or () if probe["flows"]]
 
 
 def _passed_the_test(host: Host, series: Series) -> bool:
-    """Whether this tunnel answered in the connectivity test without loss. After a loss, FIRST_BATCH would not be the last batch."""
+    """Return whether a watched tunnel carried the preceding connectivity test's packets without loss.
+
+    The test sends a second batch of flows only after a loss, so a probe with exactly FIRST_BATCH flows lost nothing.
+    """
     key = "udp_ms" if series["kind"] == "tunnel" else "full_size_ms"
-    lossless = (probe for probe in _probes_of(host) if probe["address"] == series["name"] and probe["flows"] == FIRST_BATCH)
+    lossless = (probe for probe in _remote_probes(host) if probe["address"] == series["name"] and probe["flows"] == FIRST_BATCH)
     return any(probe["times"].get(key) is not None for probe in lossless)
 
 
 def _unwatched_tunnels(fleet: Fleet, host: Host) -> Iterator[Watched]:
+    """Yield an entry without results for each tunnel that the host probed in the connectivity test but did not watch."""
     watched = {series["name"] for series in host.facts["watch"] or () if series["kind"] == "tunnel"}
-    for probe in _probes_of(host):
+    for probe in _remote_probes(host):
         if probe["address"] not in watched:
             peer = fleet.test_hosts.get(probe["address"], "")
             yield Watched(host=host.name, peer=peer, kind="tunnel", name=probe["address"], reason=host.why("watch"))
 
 
 def _unknown_entries(host: Host) -> Iterator[Watched]:
+    """Yield an entry without results for each kind of target that the host's failed watch should have sampled."""
     kinds = ["host", "path", "link"]
     for group in host.groups:
         kinds += _KINDS_OF_GROUP.get(group, ())
@@ -152,7 +178,10 @@ def _unknown_entries(host: Host) -> Iterator[Watched]:
 
 
 def _host_timelines(paths: Sequence[_Timeline]) -> list[_Timeline]:
-    """For each host that pinged others, the times at which it was the one that dropped off the network."""
+    """Derive from the ping timelines one timeline for each host, showing when that host itself dropped off the network.
+
+    Paths that never worked are ignored, and ping targets outside the inventory get no timeline.
+    """
     paths_by_end: dict[str, list[_Timeline]] = {}
     for path in paths:
         if path.series["samples"] > path.series["bad_samples"]:
@@ -164,6 +193,7 @@ def _host_timelines(paths: Sequence[_Timeline]) -> list[_Timeline]:
 
 
 def _ends(path: _Timeline) -> tuple[str, str]:
+    """Return a ping path's (source host, target). The target is an inventory name if it has one, and otherwise an address."""
     return path.host, path.peer or path.series["name"]
 
 
@@ -173,24 +203,30 @@ def _other_end(path: _Timeline, end: str) -> str:
 
 
 def _host_timeline(host: str, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> _Timeline:
-    """A track of the path outages that are this host's fault. It has no episodes unless most outages on its paths are."""
+    """Build a timeline of the ping outages that this host caused. It has no episodes unless the host caused most outages on its paths.
+
+    Args:
+        paths_by_end: The ping timelines that start or end at each host.
+    """
     paths = paths_by_end[host]
     outages = [(_other_end(path, host), outage) for path in paths for outage in path.outages]
-    own_outages = [outage for partner, outage in outages if _is_centre(host, partner, outage, paths_by_end)]
+    caused_by_host = [outage for partner, outage in outages if _is_caused_by_host(host, partner, outage, paths_by_end)]
     # When a network loses packets at random, some losses coincide at one host by chance.
-    episodes = _merged(own_outages) if 2 * len(own_outages) > len(outages) else []
+    episodes = _merge_overlapping(caused_by_host) if 2 * len(caused_by_host) > len(outages) else []
     start_s = min(path.series["start_s"] for path in paths)
     end_s = max(path.series["end_s"] for path in paths)
     bad_samples = sum(episode["samples"] for episode in episodes)
-    samples = max(bad_samples + 1, *(path.series["samples"] for path in paths))  # each of these paths worked at some time
+    # Each of these paths worked at some time, so the host has at least one good sample.
+    samples = max(bad_samples + 1, *(path.series["samples"] for path in paths))
     series = Series(kind="host", name="", start_s=start_s, end_s=end_s, samples=samples, bad_samples=bad_samples, episodes=episodes)
     return _Timeline(host, "", series)
 
 
-def _is_centre(host: str, partner: str, outage: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> bool:
-    """Whether a path's outage is the fault of the host rather than of its partner at the other end.
+def _is_caused_by_host(host: str, partner: str, outage: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> bool:
+    """Return whether a ping outage between a host and a partner is the host's fault.
 
-    The host must have lost several partners at once. If it lost all, the partner must have lost fewer; otherwise, only the host.
+    The host must have lost contact with at least two partners at that time. If it lost all its partners, this partner must have lost fewer.
+    If it lost only some, this partner must have lost contact with no other host.
     """
     lost_by_host = _lost_partners(host, outage, paths_by_end)
     if len(lost_by_host) < 2:
@@ -200,16 +236,21 @@ def _is_centre(host: str, partner: str, outage: BadEpisode, paths_by_end: Mappin
     return _lost_partners(partner, outage, paths_by_end) == {host}
 
 
-def _lost_partners(end: str, moment: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> set[str]:
-    return {_other_end(path, end) for path in paths_by_end[end] if _overlaps_any(moment, path.outages)}
+def _lost_partners(end: str, outage: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> set[str]:
+    """Return the hosts or addresses with which the host `end` had a ping outage at the same time as the given outage."""
+    return {_other_end(path, end) for path in paths_by_end[end] if _overlaps_any(outage, path.outages)}
 
 
 def _overlaps_any(episode: BadEpisode, others: Iterable[BadEpisode]) -> bool:
+    """Return whether an episode overlaps any of the others in time, allowing for sampling and clock errors."""
     return any(episode["start_s"] - _SLACK_S <= other["end_s"] and other["start_s"] <= episode["end_s"] + _SLACK_S for other in others)
 
 
-def _merged(episodes: Iterable[BadEpisode]) -> list[BadEpisode]:
-    """One episode for each group that overlaps in time: the one of median length, since each observer sees the edges a little off."""
+def _merge_overlapping(episodes: Iterable[BadEpisode]) -> list[BadEpisode]:
+    """Reduce each group of overlapping episodes to the episode of median length.
+
+    Several hosts observe the same outage, and each measures its start and end slightly differently.
+    """
     groups: list[list[BadEpisode]] = []
     end_s = float("-inf")
     for episode in sorted(episodes, key=lambda episode: episode["start_s"]):
@@ -227,7 +268,12 @@ def _duration_s(episode: BadEpisode) -> float:
 # --- the entries
 
 
-def _entry(timeline: _Timeline, events: Sequence[_Timeline]) -> Watched:
+def _summarise_timeline(timeline: _Timeline, possible_causes: Sequence[_Timeline]) -> Watched:
+    """Summarise how often and for how long a watched target failed, and what else failed at the same time.
+
+    Args:
+        possible_causes: The timelines of all hosts, links and services that had outages.
+    """
     series = timeline.series
     if not series["samples"]:
         return Watched(
@@ -235,9 +281,9 @@ def _entry(timeline: _Timeline, events: Sequence[_Timeline]) -> Watched:
         )
     episodes = series["episodes"]
     # A stray lost ping must not hide the rhythm of the outages.
-    telling = timeline.outages or episodes
-    coinciding = [event for event in events if event is not timeline and _coincide(telling, event.outages)]
-    labels = [event.label for event in coinciding]
+    main_episodes = timeline.outages or episodes
+    coinciding = [cause for cause in possible_causes if cause is not timeline and _coincide(main_episodes, cause.outages)]
+    labels = [cause.label for cause in coinciding]
     watched_s = round(series["end_s"] - series["start_s"])
     return Watched(
         host=timeline.host,
@@ -252,34 +298,34 @@ def _entry(timeline: _Timeline, events: Sequence[_Timeline]) -> Watched:
         times=len(episodes),
         longest=max((episode["samples"] for episode in episodes), default=0),
         bad_ratio=series["bad_samples"] / series["samples"],
-        state=telling[0]["state"] if telling else "",
-        period_s=_period_s(telling, series),
-        pattern=_pattern(telling, series, watched_s),
-        alongside=sorted({event.kind for event in coinciding}),
+        state=main_episodes[0]["state"] if main_episodes else "",
+        period_s=_period_s(main_episodes, series),
+        pattern=_describe_episodes(main_episodes, series, watched_s),
+        alongside=sorted({cause.kind for cause in coinciding}),
         meanwhile=t("watch.meanwhile", things=", ".join(labels[:_MAX_NAMED]), more=len(labels[_MAX_NAMED:])),
     )
 
 
 def _coincide(episodes: Sequence[BadEpisode], others: Sequence[BadEpisode]) -> bool:
-    """Whether most of the episodes overlap one of the others."""
+    """Return whether more than half of the episodes overlap one of the others in time."""
     overlapping = sum(_overlaps_any(episode, others) for episode in episodes)
     return 2 * overlapping > len(episodes)
 
 
 def _period_s(episodes: Sequence[BadEpisode], series: Series) -> int:
-    """The usual time from one episode to the next, if two thirds of the intervals agree on it; else 0."""
+    """Return the period in seconds with which episodes recur; 0 unless two thirds of their intervals are close to the median."""
     # An episode that was under way when the watch began has no known start.
     starts = [episode["start_s"] for episode in episodes if episode["start_s"] > series["start_s"] + _SLACK_S / 2]
     intervals = [later - earlier for earlier, later in pairwise(starts)]
     if not intervals:
         return 0
-    usual = statistics.median_low(intervals)
-    regular = [interval for interval in intervals if abs(interval - usual) <= _SLACK_S + usual * _PERIOD_TOLERANCE]
+    median_s = statistics.median_low(intervals)
+    regular = [interval for interval in intervals if abs(interval - median_s) <= _SLACK_S + median_s * _PERIOD_TOLERANCE]
     return round(statistics.mean(regular)) if 3 * len(regular) >= 2 * len(intervals) else 0
 
 
-def _pattern(episodes: Sequence[BadEpisode], series: Series, watched_s: int) -> str:
-    """The episodes in words, such as "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"."""
+def _describe_episodes(episodes: Sequence[BadEpisode], series: Series, watched_s: int) -> str:
+    """Describe the episodes, such as "for about 3 s every 30 s (4 times in 120 s, first at 03:14:07 UTC)"; "" if there are none."""
     if not episodes:
         return ""
     seconds = round(statistics.median(map(_duration_s, episodes)))
@@ -292,22 +338,25 @@ def _pattern(episodes: Sequence[BadEpisode], series: Series, watched_s: int) -> 
     }
     if len(episodes) > 1:
         return t("watch.repeated" if len(episodes) > 2 else "watch.twice", **values)
-    lasts = episodes[0]["end_s"] >= series["end_s"]
-    return t("watch.lasting" if lasts else "watch.once", **values)
+    is_ongoing = episodes[0]["end_s"] >= series["end_s"]
+    return t("watch.lasting" if is_ongoing else "watch.once", **values)
 
 
 def _clock_time(epoch_s: float) -> str:
-    """The time of day, such as "03:14:07 UTC"."""
+    """Format a Unix time as "03:14:07 UTC", clamping it to the range that datetime accepts."""
     return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S UTC")
 
 
 # --- what each host samples
 
-_NONE = "none"  # the collector leaves out a command whose parameter is empty
+_NONE = "none"  # replaces an empty list, because the collector skips a command with an empty parameter
 
 
 def parameters(hosts: Iterable[Host], fleet_facts: Mapping[str, Any]) -> dict[str, dict[str, list[str]]]:
-    """By host, the parameters of underlay.watch apart from its duration: the peers and servers of round 2, and the links in use."""
+    """Return the parameters of the watch command, except its duration, as {host: {parameter: values}}.
+
+    Each host watches the peers and servers that it probed in round 2, and the interfaces that it uses.
+    """
     links: dict[str, list[str]] = {}
     for link in (*(fleet_facts["used_links"] or ()), *(fleet_facts["cards"] or ())):
         links.setdefault(link.host, []).append(link.name or "")
@@ -315,9 +364,15 @@ def parameters(hosts: Iterable[Host], fleet_facts: Mapping[str, Any]) -> dict[st
 
 
 def _parameters_of(host: Host, round_two: Mapping[str, Any], links: list[str]) -> dict[str, list[str]]:
+    """Return one host's watch parameters, each as a sorted list of the values that the collector accepts, or ["none"].
+
+    Args:
+        round_two: The host's parameters in the second collection round.
+        links: The names of the interfaces to watch.
+    """
     peers = round_two.get("tunnel_peers", ())
     zookeeper_servers = round_two.get("zookeeper_servers", ())
-    words = {
+    values_by_parameter = {
         "watch_groups": host.groups,
         "watch_address": [round_two.get("tunnel_address", "")],
         "watch_peers": peers,
@@ -325,4 +380,4 @@ def _parameters_of(host: Host, round_two: Mapping[str, Any], links: list[str]) -
         "watch_links": links,
         "watch_zookeeper_ports": [server.rpartition(":")[2] for server in zookeeper_servers],
     }
-    return {name: sorted(set(filter(is_word, values))) or [_NONE] for name, values in words.items()}
+    return {name: sorted(set(filter(is_word, values))) or [_NONE] for name, values in values_by_parameter.items()}
