@@ -18,6 +18,8 @@ from .zookeeper_settings import FleetSettings, ZookeeperSettings
 
 
 class FleetAgent(HostEntry, kw_only=True):
+    """An agent's identity and its registration in NSDB."""
+
     host_id: Annotated[str | None, "The host ID, from the host or else from NSDB."] = None
     twins: Annotated[list[str] | None, "Other hosts with the same identity."] = None
     registered: Annotated[bool | None, "Whether NSDB knows the identity."] = None
@@ -28,6 +30,8 @@ class FleetAgent(HostEntry, kw_only=True):
 
 
 class AgentSettings(HostEntry, kw_only=True):
+    """An agent's tunnel ports and flow limit."""
+
     overlay_udp_port: Annotated[int | None, "UDP port that the agent uses for tunnels between hosts."] = None
     common_overlay_udp_port: Annotated[int | None, "The port that most agents use."] = None
     vtep_udp_port: Annotated[int | None, "UDP port that the agent uses for hardware VTEPs."] = None
@@ -42,16 +46,16 @@ _DEFAULT_VTEP_UDP_PORT = 4789
 
 @fleet_fact("agents")
 def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
-    """Every host that should run an agent."""
+    """List every host that should run an agent."""
     memberships = zone_memberships(fleet)
     settings = FleetSettings(fleet)
-    agents = [_agent(fleet, host, memberships.get(host.name), settings.compare(host)) for host in fleet.agents]
+    agents = [_agent_entry(fleet, host, memberships.get(host.name), settings.compare(host)) for host in fleet.agents]
     return agents, about(evidence=["agent.host_id", "agent.config"], shared=fleet.shared("topology.rest"))
 
 
 @fleet_fact("agent_settings")
 def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
-    """Each agent's tunnel and flow settings."""
+    """List each agent's tunnel and flow settings."""
     ports = (setting(host, "vxlan_overlay_udp_port") for host in fleet.agents)
     common_port = most_common((port for port in ports if port is not None), preferred=_DEFAULT_OVERLAY_UDP_PORT)
     entries = []
@@ -74,7 +78,7 @@ def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
 
 
 def _why_unknown(fleet: Fleet, host: Host) -> str | None:
-    """Why an agent's data is missing: the host's reason first, then the topology's."""
+    """Return why data about an agent is missing, joining the host's reason and the topology's; None if there is no reason."""
     reasons = []
     if not host.host_id and host.facts["agent"] is None:
         reasons = [host.why("agent")]
@@ -86,7 +90,11 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     return "; ".join(reasons) or None
 
 
-def _agent(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: ZookeeperSettings) -> FleetAgent:
+def _agent_entry(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: ZookeeperSettings) -> FleetAgent:
+    """Build an agent's entry, and look up in NSDB whether it is registered and alive.
+
+    The agent counts as unregistered only if NSDB's list of hosts is complete. Otherwise both values stay None.
+    """
     agent = FleetAgent(
         host=host.name,
         host_id=host.host_id or _id_from_nsdb(fleet, host),
@@ -109,13 +117,18 @@ def _agent(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: Zookeep
 
 
 def _id_from_nsdb(fleet: Fleet, host: Host) -> str | None:
-    """The ID that NSDB has for the host's name, unless another host claims it too."""
-    host_ids = fleet.identities.get(host.name, ())
-    return next(filter(fleet.member, host_ids), None)
+    """Return the host ID that NSDB has for this host's name, or None if there is none or another host claims it too."""
+    for host_id in fleet.identities.get(host.name, ()):
+        if fleet.member(host_id):
+            return host_id
+    return None
 
 
 def _hosts_with_same_id(fleet: Fleet, host: Host) -> list[str] | None:
-    """Other hosts that report the same ID. None if NSDB assigns it to a host that did not report its own."""
+    """Return the other hosts that report the same host ID as this one.
+
+    Return None if this host's ID is unknown, or if only NSDB suggests a duplicate and that host did not report its own ID.
+    """
     if not host.host_id:
         return None
     others = [name for name in fleet.by_id.get(host.host_id, ()) if name != host.name]
@@ -129,7 +142,7 @@ def _hosts_with_same_id(fleet: Fleet, host: Host) -> list[str] | None:
 
 
 def setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_port", "max_flow_count", "dhcp_mtu_bytes"]) -> int | None:
-    """An agent setting: the effective value from mn-conf, or else the one in its configuration file."""
+    """Return an agent setting: the host's effective value in mn-conf, or else the value in its configuration file, or None."""
     settings = host.agent["settings"]
     if settings and settings["of_host"] and settings[name] is not None:
         return settings[name]
@@ -137,7 +150,7 @@ def setting(host: Host, name: Literal["vxlan_overlay_udp_port", "vxlan_vtep_udp_
 
 
 def _taken_udp_ports(host: Host) -> list[str] | None:
-    """Tunnel UDP ports that a program holds instead of the kernel."""
+    """Return the agent's VXLAN ports that a process holds instead of the kernel, each as "port (program)"; None if unknown."""
     owners = {socket["port"]: [str(owner["name"]) for owner in socket["owners"]] for socket in host.sockets("udp") if socket["owners"]}
     if not host.lists_all("sockets"):
         return None
@@ -149,16 +162,16 @@ def _taken_udp_ports(host: Host) -> list[str] | None:
 
 
 def tunnel_udp_port(host: Host) -> int:
-    """A host's VXLAN port: the configured one, else the one open in the kernel, else the default."""
+    """Return a host's UDP port for overlay VXLAN: as configured, or else the port open in the kernel, or else 6677."""
     configured = setting(host, "vxlan_overlay_udp_port")
     if configured:
         return configured
     sockets = host.sockets("udp")
-    # The kernel's own ports have no owner. Only root can see owners, so that means nothing if all are missing.
+    # A kernel socket has no owning process. Without root no socket shows an owner, so the kernel's cannot be recognised.
     shows_owners = any(socket["owners"] for socket in sockets)
-    open_ports = {socket["port"] for socket in sockets if not socket["owners"]} - {_DEFAULT_VTEP_UDP_PORT}
-    if shows_owners and len(open_ports) == 1:
-        return next(iter(open_ports))
+    kernel_ports = {socket["port"] for socket in sockets if not socket["owners"]} - {_DEFAULT_VTEP_UDP_PORT}
+    if shows_owners and len(kernel_ports) == 1:
+        return next(iter(kernel_ports))
     return _DEFAULT_OVERLAY_UDP_PORT
 
 
@@ -169,24 +182,27 @@ Stage = Literal["connecting", "setting_up", "started"]
 
 
 class AgentStart(HostEntry, kw_only=True):
+    """The progress of an agent's start-up."""
+
     running: Annotated[bool | None, "An agent process is running."] = None
     uptime_s: Annotated[int | None, "Its age, in seconds."] = None
     stage: Annotated[Stage | None, "connecting: it waits for ZooKeeper; setting_up: its datapath and ports are not ready."] = None
     zookeeper_servers: Annotated[list[str] | None, "The servers that it waits for."] = None
 
 
-_START_S = 60  # the watchdog allows a start this long
+_START_TIMEOUT_S = 60  # how long the agent's watchdog waits for it to start
 
 
 @fleet_fact("agent_starts")
 def build_agent_starts(fleet: Fleet) -> Built[Iterable[AgentStart]]:
-    """The stage of each agent's start."""
-    return map(_start, fleet.agents), about(evidence=["agent.processes", "agent.log", "nsdb.sessions", "overlay.datapath"])
+    """List the start-up stage of each agent."""
+    return map(_start_entry, fleet.agents), about(evidence=["agent.processes", "agent.log", "nsdb.sessions", "overlay.datapath"])
 
 
-def _start(host: Host) -> AgentStart:
+def _start_entry(host: Host) -> AgentStart:
+    """Build the entry that shows how far the host's agent has got in starting up."""
     agent = host.agent
-    stage = _stage(host)
+    stage = _start_stage(host)
     return AgentStart(
         host=host.name,
         running=agent["running"],
@@ -197,20 +213,27 @@ def _start(host: Host) -> AgentStart:
     )
 
 
-def _stage(host: Host) -> Stage | None:
-    """How far the agent has started; None if unknown. The datapath counts too: the log may report the end before ports are added."""
+def _start_stage(host: Host) -> Stage | None:
+    """Return the agent's start-up stage, or None if it is unknown.
+
+    The log may report that start-up has finished before the ports are added, so the datapath of a young agent is checked too.
+    """
     agent = host.agent
     if agent["starting"]:
         return "connecting" if host.nsdb["zookeeper_sessions"] == 0 else "setting_up"
-    is_young = agent["uptime_s"] is not None and agent["uptime_s"] < _START_S
+    is_young = agent["uptime_s"] is not None and agent["uptime_s"] < _START_TIMEOUT_S
     if is_young and _has_ports_to_add(host):
         return "setting_up"
     return None if agent["starting"] is None else "started"
 
 
 def _has_ports_to_add(host: Host) -> bool:
-    """Whether the datapath lacks all tunnel ports or all taps. One missing port among others is no sign of a start."""
+    """Return whether the datapath has no tunnel port, or none of the host's taps, as while the agent starts.
+
+    A single missing port does not indicate a start-up.
+    """
     if host.port_names is None:
         return False
-    taps = host.taps
-    return not host.tunnel_ports or (bool(taps) and host.port_names.isdisjoint(taps))
+    if not host.tunnel_ports:
+        return True
+    return bool(host.taps) and host.port_names.isdisjoint(host.taps)

@@ -29,12 +29,14 @@ Purposes = Mapping[NsdbBinding, Purpose]
 
 
 class Binding(HostEntry, kw_only=True):
+    """A port binding, with the state of its interface on the host."""
+
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
     purpose: Annotated[Purpose, "What the interface is for: vm (also a pod), container (of a VPN or health monitor) or uplink."]
     expected_tap: Annotated[str, "The tap's name by convention: tap and the first eleven characters of the port's id."]
     link_exists: Annotated[bool | None, "Whether the host has the interface."] = None
-    meant_tap: Annotated[str | None, "Where it has not: an unbound tap with the conventional name, or nearly the bound one."] = None
+    meant_tap: Annotated[str | None, "If the interface is missing: an unbound tap with the conventional or a very similar name."] = None
     admin_up: Annotated[bool | None, "Whether the interface is administratively up."] = None
     carrier: Annotated[bool | None, "Whether it has a carrier; a tap has one when a VM is attached."] = None
     guest_explains: Annotated[
@@ -47,6 +49,8 @@ class Binding(HostEntry, kw_only=True):
 
 
 class BoundPort(HostEntry, kw_only=True):
+    """A port binding, compared with all other bindings in NSDB."""
+
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "Id of the virtual port."]
     also_on: Annotated[list[str] | None, "Other hosts to which the port is bound, and that are not known to be dead."] = None
@@ -61,21 +65,21 @@ class BoundPort(HostEntry, kw_only=True):
     ] = None
     stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."] = None
     stale_host_id: Annotated[str | None, "UUID of the first of them."] = None
-    active_told: Annotated[bool | None, "Whether this API release reports it for such ports."] = None
+    active_told: Annotated[bool | None, "Whether this API release reports the active state of such ports."] = None
 
 
 # Devices that the agent's own services share.
 _SHARED_DEVICE = re.compile(r".*_MN_dp|veth.*")
 _DATAPATH = "midonet"
-# The similarity of two names like Nova's that differ in one character. tap1 and tap2 stay below it.
-_ONE_SLIP = 0.9
+# The difflib ratio that two of Nova's tap names reach if they differ in one character. Short names like tap1 and tap2 stay below it.
+_TYPO_SIMILARITY = 0.9
 
 
 @fleet_fact("bindings")
 def build_bindings(
     fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates
 ) -> Built[Iterable[Binding] | None]:
-    """Virtual ports bound to interfaces of hosts of the inventory, except in a transitional state; null if no topology was read."""
+    """List the port bindings on inventory hosts, except those of VMs in a transitional state; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, source
@@ -84,16 +88,16 @@ def build_bindings(
 
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[BoundPort] | None]:
-    """The same bindings, compared with those of the whole cloud; null when no topology was read."""
+    """List the port bindings on inventory hosts, compared with those of the whole cloud; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    settled = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
-    return map(_CloudBindings(fleet).compare, settled), source
+    stable_bindings = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
+    return map(_CloudBindings(fleet).compare, stable_bindings), source
 
 
 def tap_name(port_id: str) -> str:
-    """The name that Nova gives a port's tap."""
+    """Return the name that Nova gives a port's tap: "tap" and the first 11 characters of the port's UUID."""
     return "tap" + port_id[:11]
 
 
@@ -101,17 +105,27 @@ def tap_name(port_id: str) -> str:
 
 
 def _bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[Binding]:
-    for bound, purpose in purposes.items():
-        if bound.port in transitional_states:
+    """Yield an entry for each binding whose VM is not starting, stopping or moving.
+
+    If a VM's tap is missing or has no carrier, the entry also records whether the VM's state explains that.
+    """
+    for nsdb_binding, purpose in purposes.items():
+        if nsdb_binding.port in transitional_states:
             continue
-        binding = _binding(fleet, bound, purpose)
+        binding = _binding_entry(fleet, nsdb_binding, purpose)
         is_unattached = binding.link_exists is False or binding.carrier is False
         is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
-        yield _with_vm_state(binding, fleet.by_name[bound.host], vm_lookup.of(bound)) if is_unattached and is_vm_tap else binding
+        if is_unattached and is_vm_tap:
+            binding = _with_vm_state(binding, fleet.by_name[nsdb_binding.host], vm_lookup.of(nsdb_binding))
+        yield binding
 
 
 def _with_vm_state(binding: Binding, host: Host, state: VmState | None) -> Binding:
-    """The binding with guest_explains set: whether the VM's state is why its tap is missing or has no carrier."""
+    """Return the binding with `guest_explains` set to whether the VM's state explains its missing or unattached tap.
+
+    Args:
+        state: None if libvirt shows no VM for the port. That is conclusive only if the host listed all its VMs.
+    """
     if state is None:
         return binding if shows_all_vms(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
     if state.condition == "unknown":
@@ -121,21 +135,25 @@ def _with_vm_state(binding: Binding, host: Host, state: VmState | None) -> Bindi
 
 @intermediate("router_bindings")
 def router_bindings(fleet: Fleet, purposes: Purposes) -> list[Binding]:
-    """The bindings of router ports, and of all other uplinks."""
+    """Return the entries for all bound router ports and all other uplinks on inventory hosts."""
     router_ports = {port.id for port in fleet.topology.router_ports}
-    return [_binding(fleet, bound, purpose) for bound, purpose in purposes.items() if purpose == "uplink" or bound.port in router_ports]
+    return [_binding_entry(fleet, nsdb_binding, purpose) for nsdb_binding, purpose in purposes.items() if purpose == "uplink" or nsdb_binding.port in router_ports]
 
 
-def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
-    host = fleet.by_name[bound.host]
-    link = host.link(bound.interface)
-    in_datapath = is_in_datapath(host, bound.interface)
+def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) -> Binding:
+    """Build the entry for a binding in NSDB, with the state of its interface on the host.
+
+    The interface counts as missing only if the host's list of interfaces is complete.
+    """
+    host = fleet.by_name[nsdb_binding.host]
+    link = host.link(nsdb_binding.interface)
+    in_datapath = is_in_datapath(host, nsdb_binding.interface)
     binding = Binding(
         host=host.name,
-        interface=bound.interface,
-        key=bound.port,
+        interface=nsdb_binding.interface,
+        key=nsdb_binding.port,
         purpose=purpose,
-        expected_tap=tap_name(bound.port),
+        expected_tap=tap_name(nsdb_binding.port),
         guest_explains=False,
         in_datapath=in_datapath,
         reason=host.why("datapath") if in_datapath is None else None,
@@ -148,25 +166,29 @@ def _binding(fleet: Fleet, bound: NsdbBinding, purpose: Purpose) -> Binding:
         binding.taken_by = _foreign_bridge(link, in_datapath)
     elif host.lists_all("links"):
         binding.link_exists = False
-        binding.meant_tap = _meant_tap(fleet, host, bound) if purpose == "vm" else None
+        binding.meant_tap = _find_intended_tap(fleet, host, nsdb_binding) if purpose == "vm" else None
     else:
         binding.reason = host.why("links")
     return binding
 
 
-def _meant_tap(fleet: Fleet, host: Host, misspelt: NsdbBinding) -> str | None:
-    """The tap that a binding to a missing interface was meant for, if exactly one fits and no port is bound to it."""
+def _find_intended_tap(fleet: Fleet, host: Host, misspelt: NsdbBinding) -> str | None:
+    """Find the tap that a binding to a missing interface was probably meant for, assuming a typo.
+
+    The tap has Nova's name for the port, or else nearly the bound name. Return None unless exactly one tap matches and it is known to be
+    unbound.
+    """
     taps = host.taps
     conventional = tap_name(misspelt.port)
-    alike = [conventional] if conventional in taps else difflib.get_close_matches(misspelt.interface, taps, cutoff=_ONE_SLIP)
-    if len(alike) != 1 or not fleet.knows_bindings:
+    candidates = [conventional] if conventional in taps else difflib.get_close_matches(misspelt.interface, taps, cutoff=_TYPO_SIMILARITY)
+    if len(candidates) != 1 or not fleet.knows_bindings:
         return None
-    is_bound = any((other.host, other.interface) == (host.name, alike[0]) for other in fleet.bindings)
-    return None if is_bound else alike[0]
+    is_bound = any((other.host, other.interface) == (host.name, candidates[0]) for other in fleet.bindings)
+    return None if is_bound else candidates[0]
 
 
 def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
-    """The non-MidoNet bridge or datapath that an interface belongs to; empty if there is none."""
+    """Return the non-MidoNet bridge or datapath that an interface belongs to; "" if there is none, and None if unknown."""
     if in_datapath is None:
         return None
     if in_datapath or link["master"] in (None, _DATAPATH):
@@ -178,7 +200,13 @@ def _foreign_bridge(link: Link, in_datapath: bool | None) -> str | None:
 
 
 class _HostLists:
-    """Up to 2015.06, NSDB also stores each binding in a list of its host, and the agent goes by that list."""
+    """The per-host lists of bindings in NSDB.
+
+    Up to MidoNet 2015.06, a binding is stored both on the port and in a list under its host. The agent follows the list.
+
+    Attributes:
+        are_complete: The lists were read without truncation, or this release does not need them.
+    """
 
     def __init__(self, fleet: Fleet) -> None:
         bindings = fleet.topology.host_bindings
@@ -195,13 +223,13 @@ class _HostLists:
             self.are_complete = not self._is_legacy
 
     def hosts_with(self, port_id: str, bound_host_id: str) -> set[str]:
-        """The IDs of the hosts that have the port in their lists. Since 5.0, that is the host it is bound to."""
+        """Return the IDs of the hosts whose binding lists contain the port. Since 5.0, that is just the host it is bound to."""
         if self._were_collected or self._is_legacy:
             return self._host_ids_by_port.get(port_id, set())
         return {bound_host_id}
 
     def was_skipped(self, host_id: str) -> bool:
-        """Whether the lists were collected, but not this host's. Only the first thousand are read."""
+        """Return whether this host's binding list was left out of the collection, which reads only the first thousand lists."""
         return self._were_collected and host_id not in self._read_host_ids
 
 
@@ -223,6 +251,11 @@ class _CloudBindings:
         self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
     def compare(self, binding: NsdbBinding) -> BoundPort:
+        """Build the entry that compares one binding with the rest of NSDB.
+
+        It shows whether the port is also bound on other hosts, whether other ports share its interface, and whether it is active. It also
+        shows whether the per-host binding lists (up to 2015.06) have the port on the right host.
+        """
         interface = binding.interface
         port_id = binding.port
         host_id = binding.host_id
@@ -249,20 +282,26 @@ class _CloudBindings:
         return entry
 
     def _host_names(self, host_ids: set[str], is_complete: bool) -> list[str] | None:
-        """The sorted names; None if there are none and the list was truncated."""
+        """Return the sorted names of these hosts, or None if there are none and the list that was searched is incomplete."""
         return certain(sorted(map(self._host_name, host_ids)), is_complete)
 
     def _host_name(self, host_id: str) -> str:
+        """Return a host's inventory name, or else its name in NSDB, or else its ID."""
         return self._fleet.member(host_id) or self._nsdb_names.get(host_id) or host_id
 
     def _other_ports(self, host_id: str, interface: str, port_id: str) -> list[str] | None:
-        """The other ports that are bound to the same interface; None if there are none and the list was truncated."""
+        """Return the other ports bound to the same interface, or None if there are none and the list of bindings is incomplete."""
         ports = self._ports_by_interface.get((host_id, interface), set())
         if port_id in ports and len(ports) > 1:
             return sorted(ports - {port_id})
         return [] if self._is_complete else None
 
     def _reports_active_state(self, port_id: str) -> bool | None:
+        """Return whether the topology includes the port's active state.
+
+        False means that no state can be expected, because the API release omits it or the port's ID is malformed. None means that the state
+        is missing for an unknown reason.
+        """
         if port_id in self._active:
             return True
         if self._api_omits_states or not UUID.fullmatch(port_id):
@@ -270,13 +309,17 @@ class _CloudBindings:
         return None
 
     def _has_unlisted_binding(self, host: Host, host_id: str, interface: str) -> bool | None:
-        """Whether a host has a binding although it was not seen in the host's list; None if unknown."""
+        """Return whether the agent knows of a binding that was not found in its host's binding list; None if unknown.
+
+        This can be true only if that host's list was not collected.
+        """
         if not self._host_lists.was_skipped(host_id):
             return False if self._host_lists.are_complete else None
         # If the agent has plugged the port in, it must have the binding.
         return is_in_datapath(host, interface) or None
 
     def _why_unknown(self, host: Host, host_id: str, entry: BoundPort) -> str | None:
+        """Return the first reason why a value in the entry is unknown, or None if nothing is missing."""
         if entry.interface_up is None:
             return host.why("links")
         if entry.active_told is None:
@@ -289,7 +332,7 @@ class _CloudBindings:
 
 
 def _is_up(host: Host, interface: str) -> bool | None:
-    """Whether the interface exists, is up and has a carrier, which the agent requires to plug it in."""
+    """Return whether the interface exists, is up and has a carrier, which the agent requires to plug it in; None if unknown."""
     link = host.link(interface)
     if link is None:
         return False if host.lists_all("links") else None
@@ -306,7 +349,10 @@ _TRUNK_KINDS = ("bond", "team", "vlan")
 
 @intermediate("purposes")
 def classify_bindings(fleet: Fleet) -> Purposes:
-    """The bindings on inventory hosts, classified by their virtual ports. Names say little: only Nova calls the interface of a VM "tap"."""
+    """Map each binding on an inventory host to its purpose: "vm", "container" or "uplink".
+
+    The virtual port is considered as well as the interface's name, because only Nova names a VM's interface "tap...".
+    """
     bgp_ports = {peer.port_id for peer in fleet.topology.bgp_peers.known}
     bgp_routers = as_numbers_by_router(fleet)
     bgp_ports.update(port.id for port in fleet.topology.router_ports if port.device_id in bgp_routers)
@@ -314,7 +360,11 @@ def classify_bindings(fleet: Fleet) -> Purposes:
 
 
 def _purpose(fleet: Fleet, binding: NsdbBinding, bgp_ports: Container[str | None]) -> Purpose:
-    """The purpose of a binding on an inventory host. A pod counts as a VM."""
+    """Classify a binding as leading to a VM (or pod), a MidoNet service container, or an uplink.
+
+    Args:
+        bgp_ports: The IDs of the router ports that may run BGP. A link-local address on one of them does not indicate a container.
+    """
     if binding.interface.startswith("tap"):
         return "vm"
     # The cluster names a container's interface after its port.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell which of the sampled conversations get replies (docs/internals/replies.md)."""
+"""Match sampled datapath flows with their replies, to show which connections work (docs/internals/replies.md)."""
 
 from __future__ import annotations
 
@@ -20,18 +20,19 @@ from ..index import Fleet
 from .flows import MAX_FLOWS, FlowReplay, from_samples, sample_size
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
-_FLOWS_READ = 20_000  # by roles/overlay/files/sample_flows.py
+_MAX_FLOWS_READ = 20_000  # the most flows that roles/overlay/files/sample_flows.py reads
 
 
 class Conversation(Struct, frozen=True):
-    """The flows from one port to one address and service that take the same path.
+    """The flows from one virtual port to one address and service that take the same path.
 
-    replay     one of these flows
-    sent       its first packet after NAT
-    egress     the host that delivers it; empty if that is not in the inventory
-    replies    the sampled flows in the other direction, on any host
-    completed  the connections that got an answer to their SYN
-    failed     those that are known to have got none
+    Attributes:
+        replay: A representative flow, with the result of simulating it.
+        sent: That flow's first packet, after NAT.
+        egress: The inventory name of the host that delivers the packet; empty if that host is not in the inventory.
+        replies: The sampled flows in the opposite direction, on any host.
+        completed: The number of connections whose SYN was answered.
+        failed: The number of connections whose SYN is known to be unanswered.
     """
 
     replay: FlowReplay
@@ -43,82 +44,109 @@ class Conversation(Struct, frozen=True):
 
     @property
     def host(self) -> str:
+        """The inventory name of the host on which the flows were sampled."""
         return self.replay.host.name
 
     @property
     def port_id(self) -> str:
+        """The UUID of the virtual port at which the packets enter."""
         return self.replay.flow.port_id
 
     @property
     def is_request(self) -> bool:
+        """Whether the sender is known to have opened the connections."""
         return self.replay.flow.is_opening
 
     @property
     def is_unanswered(self) -> bool:
+        """Whether at least one connection failed and none was completed."""
         return self.failed > 0 and not self.completed
 
 
 class NewConnections(HostEntry, kw_only=True):
+    """The results of the TCP connections that one host's VMs opened."""
+
     completed: Annotated[int, "Sampled TCP connections that its VMs opened, and that got a reply (count)."]
     failed: Annotated[int, "Those that got none (count)."]
 
 
 def has_whole_sample(fleet: Fleet, host: Host) -> bool:
-    """Tell whether the host's sample lists all of its conversations."""
+    """Return whether the host's flow sample covers all its conversations, because it hit no size limit and was not truncated."""
     sample = host.facts["flow_sample"]
     if not sample or not host.is_complete("flow_sample"):
         return False
-    is_full = len(sample["flows"]) in (sample_size(len(fleet.hosts)), MAX_FLOWS)
-    return not is_full and sample["installed"] <= _FLOWS_READ
+    reached_limit = len(sample["flows"]) in (sample_size(len(fleet.hosts)), MAX_FLOWS)
+    return not reached_limit and sample["installed"] <= _MAX_FLOWS_READ
 
 
 def is_searched(fleet: Fleet, host: Host) -> bool:
-    """Tell whether the host's sample would show the flows in question, because it is whole or was taken for them."""
+    """Return whether the host's flow sample would contain the flows under investigation if they existed.
+
+    It would if it covers all conversations, or if it comes from a confirmation round, which samples the addresses in question.
+    """
     return has_whole_sample(fleet, host) or (host.is_collected_again and host.is_complete("flow_sample"))
 
 
 def addresses_of(conversations: Iterable[Conversation]) -> list[str]:
-    """Return the addresses by which another sample finds these conversations and their replies."""
-    packets = (packet for conversation in conversations for packet in (conversation.replay.flow.received, conversation.sent))
-    return list(dict.fromkeys(address for packet in packets for address in (packet.source, packet.destination)))
+    """Return the conversations' distinct addresses before and after NAT, so that another sample can find them and their replies."""
+    addresses = []
+    for conversation in conversations:
+        for packet in (conversation.replay.flow.received, conversation.sent):
+            addresses += [packet.source, packet.destination]
+    return list(dict.fromkeys(addresses))
 
 
 @intermediate("conversations")
 def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Conversation]:
-    """Pair the forwarded TCP and UDP flows with those in the other direction."""
+    """Build a conversation for each forwarded TCP or UDP flow, with its replies from the flow samples of all hosts."""
     flows = [replay for replay in replays if replay.flow.received.protocol in (TCP, UDP)]
-    by_ends = group_by(flows, lambda replay: _ends(replay.flow.received))
-    agents_in_nsdb = {binding.host for binding in fleet.bindings if not fleet.is_dead(binding.host_id)}
-    sees_all_flows = "" not in agents_in_nsdb and all(has_whole_sample(fleet, host) for host in fleet.agents)
+    by_ends = group_by(flows, lambda replay: _protocol_and_addresses(replay.flow.received))
+    live_hosts = {binding.host for binding in fleet.bindings if not fleet.is_dead(binding.host_id)}
+    # A missing reply proves nothing unless all flows were sampled. An empty name is a live host outside the inventory.
+    sees_all_flows = "" not in live_hosts and all(has_whole_sample(fleet, host) for host in fleet.agents)
     conversations = []
     for replay in flows:
-        sent, agent = replay.flow.sent, replay.revalidator
-        # The agent itself diverts BGP and metadata, which say nothing about connections through the topology.
+        sent = replay.flow.sent
+        revalidator = replay.revalidator
+        # Skip drops, and requests that the topology would not deliver: the agent itself diverts BGP and metadata traffic.
         if sent is None or (replay.flow.is_opening and replay.outcome.disposition is not Disposition.DELIVERED):
             continue
-        egress_id = agent.host_id if replay.flow.output in agent.interfaces else agent.tunnel_hosts.get(replay.flow.output, "")
-        opposite = by_ends.get(_ends(sent.reply()), [])
-        replies = [other for other in opposite if _is_reply(other, replay, sent)]
+        egress_id = revalidator.host_id if replay.flow.output in revalidator.interfaces else revalidator.tunnel_hosts.get(replay.flow.output, "")
+        reverse_flows = by_ends.get(_protocol_and_addresses(sent.reply()), [])
+        replies = [other for other in reverse_flows if _is_reply(other, replay, sent)]
         conversation = Conversation(replay, sent, fleet.member(egress_id), replies)
-        conversations.append(_with_results(conversation, has_no_reply=sees_all_flows and not opposite))
+        conversations.append(_with_handshake_counts(conversation, has_no_reply=sees_all_flows and not reverse_flows))
     return conversations
 
 
-def _ends(packet: Packet) -> tuple[int, str, str]:
+def _protocol_and_addresses(packet: Packet) -> tuple[int, str, str]:
     return packet.protocol, packet.source, packet.destination
 
 
 def _is_reply(candidate: FlowReplay, request: FlowReplay, sent: Packet) -> bool:
-    """Tell whether a flow answers the request's conversation. Two hosts rarely sample the same connection of it."""
+    """Return whether a flow between the reversed addresses is a reply within the request's conversation.
+
+    Two hosts rarely sample the same connection, so the client's port need not match. With SNAT, however, many VMs share one address, and
+    the reply must go to the same block of leased ports.
+
+    Args:
+        sent: The request's packet after NAT.
+    """
     packet = candidate.flow.received
     if candidate.flow.is_opening or packet.source_port != sent.destination_port:
         return False
-    shares_its_address = sent.source_port != request.flow.received.source_port
-    return not shares_its_address or packet.destination_port // _NAT_BLOCK_PORTS == sent.source_port // _NAT_BLOCK_PORTS
+    is_port_translated = sent.source_port != request.flow.received.source_port
+    return not is_port_translated or packet.destination_port // _NAT_BLOCK_PORTS == sent.source_port // _NAT_BLOCK_PORTS
 
 
-def _with_results(conversation: Conversation, has_no_reply: bool) -> Conversation:
-    """Add the results of the handshakes. Older records lack them, and show only whether the one sampled connection has a reply."""
+def _with_handshake_counts(conversation: Conversation, has_no_reply: bool) -> Conversation:
+    """Return the conversation with its counts of completed and failed TCP handshakes.
+
+    Older records lack these counts. They show only whether the one sampled connection has a forwarded reply.
+
+    Args:
+        has_no_reply: All flows of all hosts were sampled, and none runs in the opposite direction.
+    """
     if handshakes := conversation.replay.handshakes:
         return replace(conversation, completed=handshakes["completed"], failed=handshakes["failed"])
     if not conversation.is_request:
@@ -129,15 +157,17 @@ def _with_results(conversation: Conversation, has_no_reply: bool) -> Conversatio
 
 @fleet_fact("new_connections")
 def build_new_connections(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[NewConnections] | None]:
-    """What became of the connections that each host's VMs opened. Those within a host need no flow state, and count only without peers."""
+    """Count the connections that each host's VMs opened, by result. Connections within a host count only in a single-host cloud."""
 
-    def counts(conversation: Conversation) -> bool:
+    def is_counted(conversation: Conversation) -> bool:
+        """Return whether a VM opened the conversation, and it is representative of the cloud's traffic."""
+        # A connection within one host needs no flow state, so it proves little unless the cloud has no other host.
         is_representative = conversation.egress != conversation.host or len(fleet.topology.hosts) == 1
         return conversation.is_request and is_representative and not fleet.topology.port(conversation.port_id).is_uplink
 
-    by_host = group_by(filter(counts, conversations), lambda conversation: conversation.host)
+    by_host = group_by(filter(is_counted, conversations), lambda conversation: conversation.host)
     entries = [
-        NewConnections(host=host, completed=sum(request.completed for request in own), failed=sum(request.failed for request in own))
-        for host, own in by_host.items()
+        NewConnections(host=host, completed=sum(request.completed for request in requests), failed=sum(request.failed for request in requests))
+        for host, requests in by_host.items()
     ]
     return from_samples(fleet, entries)

@@ -17,6 +17,8 @@ from ..index import Fleet
 
 
 class PortFlaps(HostEntry, kw_only=True):
+    """A bound port that recently went inactive."""
+
     interface: Annotated[str, "Name of the interface."]
     key: Annotated[str, "UUID of the virtual port."]
     port: Annotated[str, "The port or its VM, in words."]
@@ -24,36 +26,47 @@ class PortFlaps(HostEntry, kw_only=True):
     age_s: Annotated[int, "Seconds since it last went inactive."]
 
 
-_SAME_EVENT_MS = 20_000
+_SAME_EVENT_MS = 20_000  # a binding change or agent exit this close to a deactivation explains it
 
 
 @fleet_fact("port_flaps")
 def build_port_flaps(fleet: Fleet) -> Built[Iterable[PortFlaps] | None]:
-    """Bound ports that went inactive in the last hour; null without ZooKeeper's log."""
+    """List the bound ports that went inactive in the last hour; null without ZooKeeper's transaction log."""
     topology = fleet.topology
     if topology.history is None and topology.bindings.was_read:
         return None, about("not_applicable", "ZooKeeper's transaction log was not read")
-    return _port_flaps(fleet, topology.history) if topology.history else None, fleet.about_list(topology.bindings)
+    flaps = _port_flaps(fleet, topology.history) if topology.history else None
+    return flaps, fleet.about_list(topology.bindings)
 
 
 def _port_flaps(fleet: Fleet, history: History[Topology]) -> Iterator[PortFlaps]:
-    deactivations, agent_exits = _deletion_times_ms(history, "PortActive"), _deletion_times_ms(history, "HostAlive")
+    """Yield an entry for each port on an inventory host that went inactive in the last hour.
+
+    A deactivation counts as a flap only if the port's binding did not change, and its agent did not exit, at about the same time.
+    """
+    deactivations = _deletion_times_ms(history, "PortActive")
+    agent_exits = _deletion_times_ms(history, "HostAlive")
     for binding in fleet.bindings:
         if not binding.host or binding.port not in deactivations:
             continue
-        expected = [*history.binding_times_ms(binding.port), *agent_exits.get(binding.host_id, ())]
-        flaps = [time for time in deactivations[binding.port] if all(abs(time - other) > _SAME_EVENT_MS for other in expected)]
+        explained_times = [*history.binding_times_ms(binding.port), *agent_exits.get(binding.host_id, ())]
+        flaps = [time for time in deactivations[binding.port] if all(abs(time - other) > _SAME_EVENT_MS for other in explained_times)]
         age_s = max(0, history.until_ms - max(flaps or deactivations[binding.port])) // 1000
         name = names.port(fleet.topology, binding.port).name
         yield PortFlaps(host=binding.host, interface=binding.interface, key=binding.port, port=name, flaps=len(flaps), age_s=age_s)
 
 
 def _deletion_times_ms(history: History[Topology], kind: str) -> dict[str, list[int]]:
-    """Return when such nodes were deleted in the last hour, by each UUID in their paths. Skip ports that ended with a session."""
+    """Return the times at which znodes of one kind were deleted in the last hour, keyed by each UUID in their paths.
+
+    Args:
+        kind: "PortActive" or "HostAlive". PortActive nodes that disappeared because a ZooKeeper session ended are skipped.
+    """
     times = defaultdict(list)
     for transaction in history.transactions:
         if (transaction.ending and kind == "PortActive") or transaction.time_ms < history.time_of(LAST_HOUR):
             continue
-        for uuid in {step for write in transaction.writes if write.kind == kind and write.new is None for step in write.node["at"]}:
+        deleted_paths = [write.node["at"] for write in transaction.writes if write.kind == kind and write.new is None]
+        for uuid in {component for path in deleted_paths for component in path}:
             times[uuid].append(transaction.time_ms)
     return times

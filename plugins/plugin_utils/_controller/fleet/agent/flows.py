@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether each agent's flows follow the virtual topology (docs/internals/confirmation.md)."""
+"""Check each agent's datapath flows against the virtual topology (docs/internals/confirmation.md).
+
+Each sampled flow is replayed: its packet is run through the simulator. An agent whose flows disagree may have missed a topology change.
+"""
 
 from __future__ import annotations
 
@@ -33,27 +36,27 @@ from .packet_processing import FLOW_LIFETIME_S, has_stopped
 T = TypeVar("T")
 
 _PROTOCOLS = {"tcp": TCP, "udp": UDP, "icmp": ICMP, "arp": ARP_REQUEST}
-_AGENTS_TO_OUTVOTE_US = 3
+_MIN_AGENTS_TO_OUTVOTE = 3  # if this many agents contradict the simulator in the same way, it may be wrong itself
 _RECENT_S = 300
 _FLOWS_PER_RUN = 6000
 _MIN_FLOWS = 10
 MAX_FLOWS = 200  # in the sample of one host
-_MAX_EXPLAINED = 3  # flows of one host; for each, earlier topologies are built
+_MAX_EXPLAINED = 3  # flows per host whose missed change is looked up, which means rebuilding earlier topologies
 
 
 class RevalidatedFlows(HostEntry, kw_only=True):
-    """The flows from one interface that disagree with one ending; or all flows of a host on which none does."""
+    """The flows from one interface that contradict the same simulated outcome, or all flows of a host on which none does."""
 
     confirmed: Annotated[int | None, "Flows that forward IP packets as the topology says (count)."] = 0
     interface: Annotated[str, "Where they enter."] = ""
-    ending: Annotated[str, "How and where the topology ends them. Their peers may come and go."] = ""
+    ending: Annotated[str, "Their simulated outcome and its location, which stay the same when their peers change."] = ""
     source: Annotated[str, "The source address of one of them."] = ""
     destination: Annotated[str, "Its destination address."] = ""
     actual: Annotated[str, "What that one does, as a clause; empty if none disagrees."] = ""
     expected: Annotated[str, "What the topology says instead, as a clause."] = ""
     path: Annotated[str, "UUIDs of the objects that decide that, separated by spaces."] = ""
     vm_ports: Annotated[list[str], "UUIDs of the ports at which it enters and should end."] = field(default_factory=list)
-    changed: Annotated[str | None, "The change until which it was right, as a clause."] = None
+    changed: Annotated[str | None, "The topology change that made the flow wrong, as a clause."] = None
     may_linger: Annotated[bool, "It may be left from a change of the last minute."] = False
     sampled_at: Annotated[float | None, "When the host was sampled, in seconds since 1970."] = None
     outdated_at: Annotated[float | None, "When a change of the last minutes made it wrong, in seconds since 1970."] = None
@@ -63,6 +66,8 @@ class RevalidatedFlows(HostEntry, kw_only=True):
 
 
 class FlowCounts(Struct, kw_only=True):
+    """The totals of the flow replay."""
+
     installed: Annotated[int, "Flows on the hosts that gave a sample (count)."]
     replayed: Annotated[int, "Those that were simulated (count)."]
     agreeing: Annotated[int, "Those that do what the topology says (count)."]
@@ -70,6 +75,14 @@ class FlowCounts(Struct, kw_only=True):
 
 
 class FlowReplay(Struct, frozen=True):
+    """A sampled datapath flow, and the result of simulating its packet in the virtual topology.
+
+    Attributes:
+        verdict: Whether the flow "agrees" or "disagrees" with the simulation, or that is "undecided".
+        outcome: What the topology does with the packet, treated as a request.
+        handshakes: The TCP handshake counts of the flow's conversation; None if the sample has none.
+    """
+
     host: Host
     revalidator: Revalidator
     flow: InstalledFlow
@@ -79,41 +92,56 @@ class FlowReplay(Struct, frozen=True):
 
     @property
     def termination(self) -> str:
+        """How and where the simulation ends, as "<disposition> at <UUID of the port or device>"."""
         termination = self.outcome.terminations[0]
         return f"{termination.disposition.value} at {termination.port or termination.device}"
 
     @property
     def decision(self) -> tuple[str, str]:
-        """The ending and the service. Flows of other agents with the same one put the simulator to the same test."""
+        """The simulated (termination, service). Flows on any host that share this pair test the same decision of the simulator."""
         return self.termination, names.service(self.outcome.terminations[0].packet)
 
     @property
     def traffic(self) -> str:
-        """What a later flow must share with this one to show that the agent has caught up."""
+        """The key "<ingress port> <destination> <termination> <service>".
+
+        If a later flow with the same key agrees with the topology, the agent has caught up.
+        """
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
 
     def carries(self, traffic: str) -> bool:
-        """Tell whether this flow has that traffic, however the topology ends it now."""
+        """Return whether this flow has the ingress port, destination and service in another flow's `traffic` key.
+
+        The termination in the middle of the key is ignored, because the topology may have changed since.
+        """
         _termination, service = self.decision
         return traffic.startswith(f"{self.flow.port_id} {self.flow.received.destination} ") and traffic.endswith(f" {service}")
 
 
 def sample_size(host_count: int | None) -> int:
-    """Return how many flows each host samples if so many hosts share the run's budget. A slice does not know that number."""
+    """Return how many flows each host should sample, dividing the run's budget among the hosts.
+
+    Args:
+        host_count: None if it is unknown, as when the fleet is collected in slices. Each host then samples the minimum.
+    """
     share = _FLOWS_PER_RUN // host_count if host_count else 0
     return max(_MIN_FLOWS, min(MAX_FLOWS, share))
 
 
 @intermediate("replays")
 def build_replays(fleet: Fleet) -> list[FlowReplay]:
-    """The sampled flows that enter at a bound port."""
+    """Simulate each sampled flow that enters at a bound port, and compare the result with what the flow does.
+
+    Hosts whose agent is down or hung are skipped.
+    """
     topology = fleet.topology
     ports = {(binding.host_id, binding.interface): binding.port for binding in fleet.bindings}
     zones = {zone.id: {member.address: member.host_id for member in zone.members.known} for zone in topology.zones.values()}
     memberships = group_by(topology.zone_members.known, lambda member: member.host_id)
     replays = []
     for host in fleet.agents:
-        sample, host_id = host.facts["flow_sample"], host.host_id or ""
+        sample = host.facts["flow_sample"]
+        host_id = host.host_id or ""
         if not sample or _has_no_working_agent(fleet, host):
             continue
         interfaces: dict[int | None, str] = {port["number"]: port["name"] for port in host.datapath["ports"] or ()}
@@ -122,17 +150,27 @@ def build_replays(fleet: Fleet) -> list[FlowReplay]:
         for sampled in sample["flows"]:
             port_id = ports.get((host_id, interfaces.get(sampled["in_port"], "")))
             if port_id:
-                flow = _installed(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
-                replays.append(FlowReplay(host, revalidator, flow, *revalidator.replay(flow), sampled["handshakes"]))
+                flow = _to_installed_flow(sampled, port_id, sampled["tunnel_to"] or interfaces.get(sampled["out_port"]))
+                verdict, outcome = revalidator.replay(flow)
+                replays.append(FlowReplay(host, revalidator, flow, verdict, outcome, sampled["handshakes"]))
     return replays
 
 
 def _has_no_working_agent(fleet: Fleet, host: Host) -> bool:
-    """An agent that is gone or hangs leaves old flows behind, and has a cause of its own."""
+    """Return whether the host's agent is stopped, dead in NSDB, or hung.
+
+    Such an agent leaves stale flows behind, but its failure is reported as a cause of its own.
+    """
     return host.agent["running"] is False or fleet.is_dead(host.host_id or "") or has_stopped(host)
 
 
-def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> InstalledFlow:
+def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -> InstalledFlow:
+    """Convert a sampled datapath flow to the form that the simulator checks.
+
+    Args:
+        port_id: The UUID of the virtual port at which the flow enters.
+        output: The tunnel address or local interface that the flow sends to, if any.
+    """
     def packet(ends: Ends) -> Packet:
         ether_type = ARP if sampled["protocol"] == "arp" else IPV4
         return Packet(**ends, protocol=_PROTOCOLS[sampled["protocol"]], ether_type=ether_type, ttl=sampled["ttl"], tos=sampled["tos"])
@@ -142,7 +180,7 @@ def _installed(sampled: SampledFlow, port_id: str, output: str | None) -> Instal
 
 
 def from_samples(fleet: Fleet, fact: T) -> Built[T | None]:
-    """Return a fact that rests on the samples of flows. It is unknown if none could be read."""
+    """Return (fact, provenance) for a fleet fact derived from flow samples. The fact becomes None if no agent's sample was read."""
     if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
         return None, about("unknown", fleet.agents[0].why("flow_sample"))
     return fact, about(evidence=[COMMAND])
@@ -150,7 +188,7 @@ def from_samples(fleet: Fleet, fact: T) -> Built[T | None]:
 
 @fleet_fact("flow_counts")
 def build_flow_counts(fleet: Fleet, replays: list[FlowReplay]) -> Built[FlowCounts | None]:
-    """How many flows were replayed."""
+    """Count the flows that are installed, were replayed, and agree with the topology."""
     verdicts = Counter(replay.verdict for replay in replays)
     installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
     counts = FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"])
@@ -159,87 +197,122 @@ def build_flow_counts(fleet: Fleet, replays: list[FlowReplay]) -> Built[FlowCoun
 
 @fleet_fact("revalidated_flows")
 def build_revalidated_flows(fleet: Fleet, replays: list[FlowReplay]) -> Built[Iterable[RevalidatedFlows]]:
-    """What the replay of each agent's flows has shown."""
+    """List each agent's flows that contradict the topology, or one summary entry for an agent that has none."""
     by_host = group_by(replays, lambda replay: replay.host.name)
     outvoted = _outvoted_decisions(replays)
     window = _history_window(fleet.topology)
-    recent = _history_window(fleet.topology, _RECENT_S)
+    recent_window = _history_window(fleet.topology, _RECENT_S)
     entries = []
     for host in fleet.agents:
-        own = by_host.get(host.name, [])
-        entries += _disagreements(own, outvoted, window, recent) or [_without_disagreement(host, own)]
+        host_replays = by_host.get(host.name, [])
+        entries += _disagreements(host_replays, outvoted, window, recent_window) or [_agreement_entry(host, host_replays)]
         if host.is_collected_again:
-            entries[-1].agreeing = sorted({replay.traffic for replay in own if replay.verdict == "agrees"})
+            entries[-1].agreeing = sorted({replay.traffic for replay in host_replays if replay.verdict == "agrees"})
+    # If a missed topology change explains a disagreement on any host, the simulator is right about that termination.
     explained = {entry.ending for entry in entries if entry.changed}
     for entry in entries:
-        entry.outvotes_us &= entry.ending not in explained
+        if entry.ending in explained:
+            entry.outvotes_us = False
     return entries, about(evidence=[COMMAND])
 
 
-def _without_disagreement(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFlows:
+def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFlows:
+    """Build the entry for a host on which no flow contradicts the topology.
+
+    `confirmed` counts the flows that forward IPv4 packets as simulated. It is None if the sample or the datapath was not read in full.
+    """
     for subsystem in ("flow_sample", "datapath"):
-        if host.state("flow_sample") != "not_applicable" and (host.state(subsystem) == "unknown" or not host.is_complete(subsystem)):
+        lacks_data = host.state(subsystem) == "unknown" or not host.is_complete(subsystem)
+        if lacks_data and host.state("flow_sample") != "not_applicable":
             return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why(subsystem))
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 
 
 def _outvoted_decisions(replays: Sequence[FlowReplay]) -> set[tuple[str, str]]:
-    """The simulator's decisions that no agent shares, and that several contradict in the same way."""
-    shared = {replay.decision for replay in replays if replay.verdict == "agrees"}
-    unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in shared)
+    """Return the simulator's decisions, as (termination, service), that are in doubt because the agents outvote them.
+
+    No flow agrees with such a decision, and at least three agents disagree in the same way: the simulated reason is the same, and their
+    flows all drop or all forward.
+    """
+    supported = {replay.decision for replay in replays if replay.verdict == "agrees"}
+    unsupported = (replay for replay in replays if replay.verdict == "disagrees" and replay.decision not in supported)
     by_kind = group_by(unsupported, lambda replay: (replay.outcome.terminations[0].reason, replay.flow.sent is None))
-    widespread = (group for group in by_kind.values() if len({replay.host for replay in group}) >= _AGENTS_TO_OUTVOTE_US)
+    widespread = (group for group in by_kind.values() if len({replay.host for replay in group}) >= _MIN_AGENTS_TO_OUTVOTE)
     return {replay.decision for group in widespread for replay in group}
 
 
-def _history_window(topology: Topology, most_s: int = sys.maxsize) -> HistoryWindow | None:
+def _history_window(topology: Topology, max_age_s: int = sys.maxsize) -> HistoryWindow | None:
+    """Return the topology's history as far back as ZooKeeper's log reaches, up to max_age_s; None without a usable log."""
     history = topology.history
     if history is None or history.until_ms < history.since_ms:
         return None
-    return HistoryWindow(topology, Since(ago_s=min(most_s, (history.until_ms - history.since_ms) // 1000)))
+    return HistoryWindow(topology, Since(ago_s=min(max_age_s, (history.until_ms - history.since_ms) // 1000)))
 
 
 def _disagreements(
-    replays: Sequence[FlowReplay], outvoted: set[tuple[str, str]], window: HistoryWindow | None, recent: HistoryWindow | None
+    replays: Sequence[FlowReplay], outvoted: set[tuple[str, str]], window: HistoryWindow | None, recent_window: HistoryWindow | None
 ) -> list[RevalidatedFlows]:
-    """The entries of one host. One missed change shows that its agent is at fault, and an old one that waiting will not help."""
+    """Build an entry for each group of one host's wrong flows that share an ingress port and a simulated termination.
+
+    The first few are traced to a topology change that the agent missed. One such change shows that the agent is at fault rather than the
+    simulator. If the change is older than a flow's lifetime, waiting for the flows to expire will not help.
+
+    Args:
+        outvoted: The simulator's decisions that several agents contradict and none supports.
+        window: The topology's whole known history; None without ZooKeeper's log.
+        recent_window: The last five minutes of that history.
+    """
     disagreeing = [replay for replay in replays if replay.verdict == "disagrees"]
     by_ends = group_by(disagreeing, lambda replay: (replay.flow.port_id, replay.termination))
+    # Prefer a flow that opens a connection as the example, because it cannot be a reply.
     examples = [min(group, key=lambda replay: (not replay.flow.is_opening, replay.decision)) for _ends, group in sorted(by_ends.items())]
-    entries = list(map(_entry, examples))
-    ages_s = []
+    entries = list(map(_disagreement_entry, examples))
+    change_ages_s = []
     for entry, replay in zip(entries, examples[:_MAX_EXPLAINED], strict=False):
-        # Most first disagreements are gone at the second look, and not worth an earlier topology.
-        is_worth_it = replay.host.is_collected_again or replay.decision in outvoted
-        if window and is_worth_it and (event := _missed_change(window, replay, entry.path.split())):
+        # Rebuilding earlier topologies is expensive, and most disagreements are gone by the confirmation round.
+        should_search_history = replay.host.is_collected_again or replay.decision in outvoted
+        if window and should_search_history and (event := _missed_change(window, replay, entry.path.split())):
             entry.changed = event.text
-            ages_s.append(event.age_s)
+            change_ages_s.append(event.age_s)
     for entry, replay in zip(entries, examples, strict=True):
-        entry.may_linger = max(ages_s, default=0) <= FLOW_LIFETIME_S
-        entry.outdated_at = _outdated_at(recent, replay, entry.path.split())
-        entry.outvotes_us = replay.decision in outvoted and not ages_s
+        entry.may_linger = max(change_ages_s, default=0) <= FLOW_LIFETIME_S
+        entry.outdated_at = _outdated_at(recent_window, replay, entry.path.split())
+        entry.outvotes_us = replay.decision in outvoted and not change_ages_s
     return entries
 
 
-def _outdated_at(recent: HistoryWindow | None, replay: FlowReplay, path: Sequence[str]) -> float | None:
-    """Return when the flow became wrong. Where ZooKeeper's log does not reach, the last write to an object on its path must do."""
+def _outdated_at(recent_window: HistoryWindow | None, replay: FlowReplay, path: Sequence[str]) -> float | None:
+    """Return when a topology change made the flow wrong, in seconds since 1970; None if unknown.
+
+    If ZooKeeper's log is missing or ends too early, the time of the last write to an object on the path is used instead.
+
+    Args:
+        path: The UUIDs of the topology objects that decide what happens to the flow's packet.
+    """
     written_at = max(filter(None, map(replay.revalidator.topology.versions.get, path)), default=0)
-    if recent is None or written_at * 1000 > recent.history.until_ms:
+    if recent_window is None or written_at * 1000 > recent_window.history.until_ms:
         return written_at or None
-    event = _missed_change(recent, replay, path)
+    event = _missed_change(recent_window, replay, path)
     return event.time_ms / 1000 if event and event.time_ms else None
 
 
 def _missed_change(window: HistoryWindow, replay: FlowReplay, path: Sequence[str]) -> Event | None:
-    """The change until which the flow was right. One from before the agent started is a coincidence."""
+    """Find the change to one of the objects in `path` (UUIDs) that turned the flow from right to wrong, or return None.
+
+    A change from before the agent started is a coincidence, because the agent cannot have missed it.
+    """
     event = window.last_ending(partial(replay.revalidator.agrees_with, replay.flow), path)
     uptime_s = replay.host.agent["uptime_s"]
-    return None if event and uptime_s and event.age_s > uptime_s else event
+    if event and uptime_s and event.age_s > uptime_s:
+        return None
+    return event
 
 
-def _entry(replay: FlowReplay) -> RevalidatedFlows:
-    topology, flow = replay.revalidator.topology, replay.flow
+def _disagreement_entry(replay: FlowReplay) -> RevalidatedFlows:
+    """Build the entry that contrasts what a wrong flow does with what the topology requires."""
+    topology = replay.revalidator.topology
+    flow = replay.flow
     return RevalidatedFlows(
         host=replay.host.name,
         interface=str(topology.port(flow.port_id).interface),
@@ -248,34 +321,36 @@ def _entry(replay: FlowReplay) -> RevalidatedFlows:
         traffic=replay.traffic,
         source=flow.received.source,
         destination=flow.received.destination,
-        actual=_actual(replay.revalidator, flow),
-        expected=_expected(topology, flow, replay.outcome),
+        actual=_describe_actual(replay.revalidator, flow),
+        expected=_describe_expected(topology, flow, replay.outcome),
         path=" ".join(objects_on_path(topology, replay.outcome)),
         vm_ports=sorted({flow.port_id, replay.outcome.terminations[0].port or flow.port_id}),
     )
 
 
-def _actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
+def _describe_actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
+    """Describe what the installed flow does with its packet: drop it, or send it to another host or a local interface."""
     if flow.sent is None:
         return t("flows.drops", packet=names.headers(flow.received))
     peer = revalidator.tunnel_hosts.get(flow.output)
     place = names.host(revalidator.topology, peer) if peer else flow.output
-    return t("flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_nat(flow.received, flow.sent))
+    return t("flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_describe_nat(flow.received, flow.sent))
 
 
-def _expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
+def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:
+    """Describe what the topology does with the flow's packet: where it is delivered, why it is dropped, or how else it ends."""
     termination = outcome.terminations[0]
     if termination.disposition is Disposition.DELIVERED:
         port = topology.port(termination.port)
         host = names.host(topology, port.host_id)
-        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_nat(flow.received, termination.packet))
+        return t("flows.delivered", port=names.port(topology, port.id), host=host, nat=_describe_nat(flow.received, termination.packet))
     if termination.disposition is Disposition.DROPPED:
         with suppress(NotSimulated, MalformedAddress):
             return drops.explain(topology, termination, outcome.steps).text
     return t("flows.ended", how=termination.disposition.value, device=names.device(topology, termination.device))
 
 
-def _nat(received: Packet, sent: Packet) -> str:
-    """The translated addresses; empty if they are unchanged."""
+def _describe_nat(received: Packet, sent: Packet) -> str:
+    """Return the addresses after NAT as "source > destination", or "" if they are unchanged."""
     is_unchanged = (received.source, received.destination) == (sent.source, sent.destination)
     return "" if is_unchanged else f"{sent.source} > {sent.destination}"

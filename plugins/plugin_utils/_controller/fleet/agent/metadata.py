@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The metadata proxy, which each agent of 5.0 and newer can run for its VMs.
+"""Describe the metadata proxy that each agent can run for its VMs since MidoNet 5.0.
 
-The agent redirects their requests to its own interface `metadata`, takes them on one address and port, and forwards them to Nova.
+The agent redirects the VMs' requests to its interface `metadata`, accepts them on 169.254.169.254:9697, and forwards them to Nova.
 """
 
 from __future__ import annotations
@@ -20,6 +20,8 @@ from ..index import Fleet
 
 
 class MetadataProxy(HostEntry, kw_only=True):
+    """The state of one agent's metadata proxy."""
+
     enabled: Annotated[bool | None, "The agent is set to serve metadata."] = None
     enabled_hosts: Annotated[int, "Compute hosts on which it is enabled (count)."]
     disabled_hosts: Annotated[int, "Compute hosts on which it is not (count)."]
@@ -39,23 +41,24 @@ class MetadataProxy(HostEntry, kw_only=True):
 
 
 INTERFACE = "metadata"
-NETWORK = "169.254.0.0/16"  # from which the agent gives each VM an address for its requests
+NETWORK = "169.254.0.0/16"  # the agent gives each VM a source address from this range for its requests
 ADDRESS = "169.254.169.254"
 PORT = 9697
 
 _EVIDENCE = ("agent.settings", "underlay.ip_link", "underlay.ip_addr", "underlay.sockets")
 _SCHEME_PORTS = {"http": 80, "https": 443}
-_SMALL_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
+_SMALL_NEIGHBOUR_TABLE = 64  # half of the kernel's gc_thresh1, which also counts hidden entries and those of other namespaces
 
 
 @fleet_fact("metadata_proxies")
 def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
-    """The metadata proxy of every compute host, enabled or not."""
+    """List the metadata proxy of every compute host, enabled or not."""
     hosts = fleet.in_group("compute")
     states = enabled_states(hosts)
     enabled_hosts = states.count(True)
     disabled_hosts = states.count(False)
     results = Counter(host.facts["metadata"]["nova_result"] for host in hosts if host.facts["metadata"])
+    # One timeout while all other hosts connect may be just a lost probe.
     has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
     proxies = []
     for host, enabled in zip(hosts, states, strict=True):
@@ -71,7 +74,10 @@ def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
 
 
 def is_enabled(host: Host) -> bool | None:
-    """Whether the agent is set to serve metadata. If its settings are unknown: True if the interface exists, else None."""
+    """Return whether the agent is configured to serve metadata, which requires MidoNet 5.0 or later.
+
+    If its settings are unknown, return True if the metadata interface exists, and otherwise None.
+    """
     if host.info["generation"] == "legacy":
         return False
     settings = host.agent["settings"]
@@ -81,7 +87,10 @@ def is_enabled(host: Host) -> bool | None:
 
 
 def enabled_states(hosts: Sequence[Host]) -> list[bool | None]:
-    """is_enabled() for each host. If none is enabled, a host with unknown settings and no metadata interface counts as disabled."""
+    """Return for each host, in order, whether its metadata proxy is enabled (None if unknown).
+
+    If no host has it enabled, a host with unknown settings and no metadata interface counts as disabled.
+    """
     states = list(map(is_enabled, hosts))
     if any(states):
         return states
@@ -89,7 +98,7 @@ def enabled_states(hosts: Sequence[Host]) -> list[bool | None]:
 
 
 def nova_server(host: Host) -> str | None:
-    """Where the host's agent forwards requests, as address:port; None if it forwards none or its URL is unknown."""
+    """Return the agent's Nova metadata API as "address:port"; None if the proxy is disabled or its URL is unknown or invalid."""
     settings = host.agent["settings"]
     if not settings or not settings["metadata_enabled"] or not settings["nova_metadata_url"]:
         return None
@@ -102,12 +111,16 @@ def nova_server(host: Host) -> str | None:
 
 
 def new_packets(host: Host) -> int | None:
-    """How many packets VMs sent to the host's proxy between the two samples."""
-    counters = host.link(INTERFACE)
-    return counters["delta"]["rx_packets"] if counters and counters["delta"] else None
+    """Return how many packets VMs sent to the host's metadata proxy between the two counter samples; None if unknown."""
+    link = host.link(INTERFACE)
+    return link["delta"]["rx_packets"] if link and link["delta"] else None
 
 
 def _add_interface(proxy: MetadataProxy, host: Host) -> None:
+    """Fill in the state of the host's metadata interface, and whether the host has ever answered a VM on it.
+
+    A missing neighbour entry proves that no VM was answered only if the table is too small for the kernel to evict entries.
+    """
     link = host.link(INTERFACE)
     if link is None:
         proxy.link_exists = False if host.lacks_link(INTERFACE) else None
@@ -121,10 +134,11 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
         proxy.unanswered = 0 if has_answered else link["rx_packets"]
-        proxy.keeps_neighbours = len(host.neighbours) < _SMALL_TABLE
+        proxy.keeps_neighbours = len(host.neighbours) < _SMALL_NEIGHBOUR_TABLE
 
 
 def _add_services(proxy: MetadataProxy, host: Host) -> None:
+    """Fill in whether the agent runs, whether its proxy listens, and whether it can connect to Nova's metadata API."""
     proxy.agent_running = host.agent["running"]
     proxy.listens = host.is_listening(PORT)
     if metadata := host.facts["metadata"]:
@@ -136,6 +150,6 @@ def _add_services(proxy: MetadataProxy, host: Host) -> None:
     address, _colon, port = server.rpartition(":")
     proxy.nova_server = server
     proxy.nova_is_local = ip.is_loopback(address)
-    # The list of sockets settles this without a second round.
+    # If nothing listens on a local port, the result is known without the connection attempt of round 2.
     if proxy.nova_result is None and proxy.nova_is_local and host.is_listening(int(port)) is False:
         proxy.nova_result = "refused"

@@ -21,6 +21,8 @@ from ..majority import most_common
 
 
 class AgentVersion(HostEntry, kw_only=True):
+    """An agent's version, compared with the rest of the cloud."""
+
     installed: Annotated[bool | None, "Whether the agent's package is installed."] = None
     version: Annotated[str | None, "Its version, without the distribution's additions."] = None
     common_version: Annotated[str | None, "The version that most agents have."] = None
@@ -33,6 +35,8 @@ class AgentVersion(HostEntry, kw_only=True):
 
 
 class LogLevel(HostEntry, kw_only=True):
+    """The log level of one agent or API server."""
+
     program: Annotated[str, "The program: agent or API server."]
     level: Annotated[str | None, "Level of its root logger, in capitals."] = None
     source: Annotated[str, "The source: mn-conf or logback.xml."]
@@ -40,6 +44,8 @@ class LogLevel(HostEntry, kw_only=True):
 
 
 class Tracer(Struct, kw_only=True):
+    """A request to trace packets on a virtual device."""
+
     host: Annotated[str, "Empty: tracers belong to no single host."]
     name: Annotated[str | None, "Name of the tracer, or its id."] = None
     key: Annotated[str, "Its id."]
@@ -50,7 +56,7 @@ class Tracer(Struct, kw_only=True):
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
-# 2:5.2.2-1, 2015.06.1-1.0.el7, 5.2.2~rc0: the release, and its patch where it has one.
+# Captures the major, minor and optional patch numbers of versions such as 2:5.2.2-1, 2015.06.1-1.0.el7 and 5.2.2~rc0.
 _VERSION = re.compile(r"(?:\d+:)?(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?(?!\d)")
 # A rolling upgrade goes from one release to the next, servers first. The step to 5.0 needs a migration of the data.
 _PREVIOUS_RELEASE = {(2015, 3): (2015, 1), (2015, 6): (2015, 3), (5, 1): (5, 0), (5, 2): (5, 1), (5, 4): (5, 2), (5, 6): (5, 4)}
@@ -61,7 +67,7 @@ _VERBOSE_LEVELS = ("DEBUG", "TRACE", "ALL")
 
 @fleet_fact("agent_versions")
 def build_agent_versions(fleet: Fleet) -> Built[Iterable[AgentVersion]]:
-    """The release of each agent host's MidoNet, beside that of the others and of the API's servers."""
+    """List each agent's MidoNet version, compared with those of the other agents and the API servers."""
     versions = {host.name: _package_version(host, _AGENT_PACKAGE) for host in fleet.agents}
     common = most_common(filter(None, versions.values()))
     api_host, api_version = _oldest_api_server(fleet)
@@ -90,7 +96,7 @@ def build_agent_versions(fleet: Fleet) -> Built[Iterable[AgentVersion]]:
 
 @fleet_fact("log_levels")
 def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
-    """The log level of each agent and API server."""
+    """List the log level of each agent and API server."""
     agents = [_log_level(host, "agent", _agent_levels(host)) for host in fleet.agents]
     api_servers = [_log_level(host, "API server", _api_levels(host)) for host in fleet.in_group("api")]
     return agents + api_servers, about(evidence=["agent.settings", "agent.config", "api.config"])
@@ -98,7 +104,7 @@ def build_log_levels(fleet: Fleet) -> Built[Iterable[LogLevel]]:
 
 @fleet_fact("traces")
 def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
-    """Trace requests in the API (5.x); null if none were reported."""
+    """List the trace requests in the API (5.x); null if none were reported."""
     traces = fleet.topology.traces
     reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not queried for traces"
     shared = fleet.shared("topology.rest")
@@ -113,7 +119,7 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
 
 
 def _why_missing(host: Host, command_id: str) -> str:
-    """Why a command's data is missing from the agent's facts, or ""."""
+    """Return why a command's data is missing from the host's agent facts, or "" if no reason was recorded."""
     if host.state("agent") not in ("known", "partial"):
         return host.why("agent")
     return host.why_command("agent", command_id)
@@ -123,6 +129,8 @@ def _why_missing(host: Host, command_id: str) -> str:
 
 
 class _Version(Struct, frozen=True, order=True):
+    """A MidoNet version, such as 5.2.1 or 2015.06.0."""
+
     major: int
     minor: int
     patch: int
@@ -136,7 +144,7 @@ class _Version(Struct, frozen=True, order=True):
         return self.major, self.minor
 
     def chronological_key(self) -> tuple[int, _Version]:
-        """Sort key, oldest first. Releases were numbered 1.x, then by year, then 5.x."""
+        """Return a key that sorts versions oldest first. MidoNet's releases were numbered 1.x, then by year, then 5.x."""
         if self.is_numbered_by_year:
             return 1, self
         if self.major >= 5:
@@ -154,7 +162,10 @@ def _format_version(version: _Version | None) -> str | None:
 
 
 def writes_to_cassandra(host: Host) -> bool | None:
-    """Tell whether the agent saves flow state in Cassandra. Before 5.2.1 it always does, whatever a newer cluster has configured."""
+    """Return whether the agent saves flow state in Cassandra, or None if its settings are unknown.
+
+    Before 5.2.1 it always does, whatever a newer cluster has configured. Later agents follow the setting legacy_push_state.
+    """
     version = _package_version(host, _AGENT_PACKAGE)
     if version and version.chronological_key() < _Version(5, 2, 1).chronological_key():
         return True
@@ -163,12 +174,13 @@ def writes_to_cassandra(host: Host) -> bool | None:
 
 
 def installed_release(host: Host, service: str) -> str:
-    """The version of the host's "agent" or "api" with three numbers, such as 2015.06.0; empty if it is unknown."""
+    """Return the installed version of the "agent" or "api" service, such as "2015.06.0", or "" if it is unknown."""
     packages = _API_PACKAGES if service == "api" else (_AGENT_PACKAGE,)
     return _format_version(_package_version(host, *packages)) or ""
 
 
 def _is_rolling_upgrade(server: _Version | None, *agents: _Version | None) -> bool:
+    """Return whether all these agents have the API server's release or the one before it. An unknown version gives False."""
     if server is None:
         return False
     supported = (server.release, _PREVIOUS_RELEASE.get(server.release))
@@ -176,7 +188,7 @@ def _is_rolling_upgrade(server: _Version | None, *agents: _Version | None) -> bo
 
 
 def _oldest_api_server(fleet: Fleet) -> tuple[str, _Version | None]:
-    """The API host with the oldest version, and that version; "" and None if no version is known."""
+    """Return (inventory name, version) of the API server with the oldest version, or ("", None) if no version is known."""
     host_by_version = {}
     for host in fleet.in_group("api"):
         version = _package_version(host, *_API_PACKAGES)
@@ -189,7 +201,7 @@ def _oldest_api_server(fleet: Fleet) -> tuple[str, _Version | None]:
 
 
 def _package_version(host: Host, *names: str) -> _Version | None:
-    """The version of the first of these packages that is installed."""
+    """Return the version of the first of these packages that is installed; None if none is, or if its version cannot be parsed."""
     packages = host.agent["packages"] or ()
     for name in names:
         for package in packages:
@@ -199,6 +211,7 @@ def _package_version(host: Host, *names: str) -> _Version | None:
 
 
 def _parse_version(text: str) -> _Version | None:
+    """Parse a package version such as "2:5.2.2-1", ignoring the epoch and the suffix. A missing patch number is 0."""
     match = _VERSION.match(text)
     if match is None:
         return None
@@ -207,6 +220,7 @@ def _parse_version(text: str) -> _Version | None:
 
 
 def _is_agent_installed(host: Host) -> bool | None:
+    """Return whether the midolman package is installed; None if the package list is missing, or lacks it and was truncated."""
     packages = host.agent["packages"]
     if packages is None:
         return None
@@ -221,11 +235,12 @@ class _ConfiguredLevels(Struct, frozen=True):
 
     in_mn_conf: str | None
     in_file: str | None
-    was_read: bool  # at least one of the two
+    was_read: bool  # at least one of the two sources was read
     uses_mn_conf: bool = True
 
 
 def _agent_levels(host: Host) -> _ConfiguredLevels:
+    """Return the agent's log level as set in mn-conf and in logback.xml."""
     settings = host.agent["settings"]
     return _ConfiguredLevels(
         in_mn_conf=settings["log_level"] if settings else None,
@@ -235,6 +250,7 @@ def _agent_levels(host: Host) -> _ConfiguredLevels:
 
 
 def _api_levels(host: Host) -> _ConfiguredLevels:
+    """Return the API server's log level as set in mn-conf and in logback.xml."""
     settings = host.agent["settings"]
     in_mn_conf = settings["cluster_log_level"] if settings else None
     api = host.facts["api"]
@@ -246,6 +262,10 @@ def _api_levels(host: Host) -> _ConfiguredLevels:
 
 
 def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
+    """Build the entry with a program's effective log level, in which mn-conf overrides logback.xml.
+
+    The field `told` is whether any level is configured, and None if the configuration could not be read.
+    """
     entry = LogLevel(host=host.name, program=program, level=levels.in_file, source="logback.xml", told=True)
     if levels.in_mn_conf:
         return replace(entry, level=levels.in_mn_conf, source="mn-conf")
@@ -262,6 +282,7 @@ def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
 
 
 def _tracer(trace: TraceRequest, now: float | None) -> Tracer:
+    """Build the entry for a trace request. `now` is the Unix time on the host that read the topology, or None if unknown."""
     tracer = Tracer(
         host="",
         name=trace.name or trace.id,

@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers (VMs) that are starting, stopping or moving, so their taps and bindings need not agree yet (docs/internals/confirmation.md).
+"""Find the VMs that are starting, stopping or moving, whose taps and bindings need not agree yet (docs/internals/confirmation.md).
 
-The facts about bindings leave these ports out. So no check offers a fix that would get in Nova's way.
+The facts about bindings leave out these VMs' ports, so that no check suggests a fix that would interfere with Nova.
 """
 
 from __future__ import annotations
@@ -26,6 +26,8 @@ Activity = Literal["starting", "stopping", "moving", "waiting to migrate", "migr
 
 
 class TransitionalState(HostEntry, kw_only=True):
+    """A port whose VM is starting, stopping or moving."""
+
     interface: Annotated[str, "Name of the tap; empty, like the host, if the port is not bound."]
     key: Annotated[str, "UUID of the virtual port."]
     server: Annotated[str, "The VM, in words."]
@@ -36,11 +38,11 @@ class TransitionalState(HostEntry, kw_only=True):
     is_stuck: Annotated[bool | None, "That is longer than Nova waits for a port to be plugged."] = None
 
 
-TransitionalStates = Mapping[str, TransitionalState]  # by port
-_DomainState = tuple[str | None, str | None]  # its state in libvirt, and the reason
+TransitionalStates = Mapping[str, TransitionalState]  # by port UUID
+_DomainState = tuple[str | None, str | None]  # libvirt's (state, reason), such as ("paused", "migration")
 
 PLUG_LIMIT_S = 300  # Nova's vif_plugging_timeout
-# How Nova's task states begin. The others, such as a snapshot's, leave the port alone.
+# Patterns for the prefixes of Nova's task states. Other tasks, such as taking a snapshot, do not touch the VM's ports.
 _TASKS: dict[Activity, str] = {
     "starting": "scheduling|block_device_mapping|networking|spawning|powering-on|reboot|rebuild|resuming|(un)?rescuing|unshelving",
     "stopping": "powering-off|suspending|shelving|(soft-)?deleting",
@@ -51,55 +53,69 @@ _TASKS: dict[Activity, str] = {
 
 @intermediate("transitional_states")
 def transitional_states(fleet: Fleet) -> TransitionalStates:
-    """The ports whose VMs are starting, stopping or moving. Nova's task state overrides what the hosts show."""
-    return {state.key: state for state in (*_shown_by_hosts(fleet), *_told_by_nova(fleet))}
+    """Return the ports whose VMs are starting, stopping or moving, by UUID. Nova's task state overrides what the hosts show."""
+    return {state.key: state for state in (*_states_from_hosts(fleet), *_states_from_nova(fleet))}
 
 
 @fleet_fact("transits")
 def build_transitional_states(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[TransitionalState]]:
-    """The ports of the servers that are in a transitional state."""
+    """List the ports of the VMs that are in a transitional state."""
     return list(transitional_states.values()), about(evidence=["underlay.ip_link"], shared=fleet.shared("topology.rest"))
 
 
 def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
-    """Whether the port's guest has resumed on this host so recently that Nova may not have told Neutron yet."""
+    """Return whether the port's VM migrated to this host so recently that Nova may not have updated Neutron yet."""
     return is_newly_bound(topology, port) and states_by_tap(host).get(port.interface) == ("running", "migrated")
 
 
 def activity_of(task: str) -> Activity | None:
-    """What one of Nova's task states does to a server's ports, if anything."""
-    return next((activity for activity, pattern in _TASKS.items() if re.match(pattern, task)), None)
+    """Map a Nova task state to an activity, such as "spawning" to "starting"; None if the task does not affect the VM's ports."""
+    for activity, pattern in _TASKS.items():
+        if re.match(pattern, task):
+            return activity
+    return None
 
 
-def _told_by_nova(fleet: Fleet) -> Iterator[TransitionalState]:
+def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
+    """Yield a transitional state for each port whose VM is starting, stopping or moving according to its Nova task state.
+
+    A live migration counts as "waiting to migrate" until the port is bound to a host other than the one that Nova has for the VM.
+    """
     topology = fleet.topology
     for port in topology.ports.values():
         state = topology.directory.states.get(port.server or "")
         activity = activity_of(state.task) if state else None
         if state is None or activity is None:
             continue
-        has_left = bool(port.host_id and state.host) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
+        is_bound_elsewhere = bool(port.host_id and state.host) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
         if activity != "migrating":
             yield _transitional_state(fleet, port, activity, state.unchanged_s)
-        elif has_left:  # Nova keeps updating a server while its memory is copied. The outage began with the binding.
+        elif is_bound_elsewhere:
+            # Nova keeps updating the VM's timestamp while it copies the memory, so measure the outage from the new binding instead.
             yield _transitional_state(fleet, port, activity, _outage_s(fleet, port))
         else:
             yield _transitional_state(fleet, port, "waiting to migrate", state.unchanged_s)
 
 
-def _shown_by_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
-    """The starts and migrations that taps and libvirt show."""
+def _states_from_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
+    """Yield a transitional state for each bound port whose tap and libvirt domain show a start or a migration.
+
+    A VM runs elsewhere if another host has a tap of the same name with a carrier. If the local tap has none, the migration is only
+    presumed.
+    """
     topology = fleet.topology
     ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
-    attached = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
+    attached_taps = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
     for host in fleet.agents:
         domain_states = states_by_tap(host)
         for name, tap in host.taps.items():
             port = ports.get((host.name, name))
             if port is None or not tap["admin_up"]:
                 continue
-            runs_elsewhere = attached[name] > bool(tap["carrier"])  # more taps of this name have a carrier than just this one
-            if activity := _activity_on_host(topology, port, domain_states.get(name, (None, None)), tap["carrier"], runs_elsewhere):
+            attached_here = 1 if tap["carrier"] else 0
+            runs_elsewhere = attached_taps[name] > attached_here
+            domain_state = domain_states.get(name, (None, None))
+            if activity := _activity_on_host(topology, port, domain_state, tap["carrier"], runs_elsewhere):
                 state = _transitional_state(fleet, port, activity, _outage_s(fleet, port))
                 yield replace(state, is_presumed=runs_elsewhere and not tap["carrier"])
 
@@ -107,9 +123,14 @@ def _shown_by_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
 def _activity_on_host(
     topology: Topology, port: Port, domain_state: _DomainState, has_carrier: bool | None, runs_elsewhere: bool
 ) -> Activity | None:
-    """Whether the port's VM is "starting" or "migrating", going by its tap and its libvirt state; None if neither.
+    """Return "starting" or "migrating" if the port's tap and libvirt domain show that of its VM, and otherwise None.
 
-    Nova makes the tap, binds the port, defines the domain and starts it, in this order.
+    Nova creates the tap, binds the port, defines the domain and starts it, in this order. A newly bound port without a running VM is
+    therefore normal.
+
+    Args:
+        domain_state: libvirt's (state, reason); (None, None) if no domain is known for the tap.
+        runs_elsewhere: A tap of the same name has a carrier on another host.
     """
     state, reason = domain_state
     if reason == "migration":
@@ -118,25 +139,32 @@ def _activity_on_host(
     awaits_vm = reason == "starting up" or (has_never_run and not has_carrier)
     if not awaits_vm or not is_newly_bound(topology, port):
         return None
-    if reason is None and port.server in topology.directory.states:  # only the tap suggests it, and Nova knows better
+    if reason is None and port.server in topology.directory.states:  # Nova's state outweighs a guess from the tap alone
         return None
     return "migrating" if runs_elsewhere else "starting"
 
 
 def states_by_tap(host: Host) -> dict[str | None, _DomainState]:
-    """Return libvirt's state of each tap's VM, with the reason."""
+    """Map each tap's name to the libvirt (state, reason) of its VM, such as ("running", "migrated"); empty without libvirt."""
     libvirt = host.facts["libvirt"]
     domains = libvirt["domains"] if libvirt else []
     return {interface["tap"]: (domain["state"], domain["reason"]) for domain in domains for interface in domain["interfaces"]}
 
 
 def is_newly_bound(topology: Topology, port: Port) -> bool:
-    """Tell whether the port may have been bound within the time that Nova waits for it."""
+    """Return whether the port may have been bound within Nova's vif_plugging_timeout (300 s)."""
     return port.id in topology.last_changes and (_binding_age_s(topology, port) or 0) <= PLUG_LIMIT_S
 
 
 def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int | None:
-    """Return the minimum age of a port's binding. NSDB dates only the last write, and only the newest objects' dates are collected."""
+    """Return a lower bound for the age of a port's binding in seconds, or None if no modification times were collected.
+
+    NSDB records only an object's last write, and only the most recent writes are collected. A port that is not among them is at least as
+    old as the oldest. Unless the last write was the binding itself, the highest of several lower bounds is used.
+
+    Args:
+        at_least_s: A lower bound that the caller has from other evidence.
+    """
     if not topology.changes:
         return None
     oldest = topology.changes[-1]
@@ -144,9 +172,10 @@ def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int |
     if last_write.id == port.id and last_write.writer == "binding":
         return last_write.age_s
     ages_s = [at_least_s, last_write.age_s]
-    if not topology.origin.is_legacy_nsdb:  # a host is written with each of its bindings
+    if not topology.origin.is_legacy_nsdb:  # since 5.0, binding a port also writes to its host
         ages_s.append(topology.last_changes.get(port.host_id, last_write).age_s)
     history = topology.history
+    # ZooKeeper's transaction log helps only if it reaches the port's last write.
     if history and topology.versions.get(port.id, 0) * 1000 <= history.until_ms:
         bound_ms = max(history.binding_times_ms(port.id), default=history.since_ms)
         ages_s.append((history.until_ms - bound_ms) // 1000)
@@ -154,7 +183,10 @@ def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int |
 
 
 def _outage_s(fleet: Fleet, port: Port) -> int | None:
-    """Return how long a bound port has at least waited for its VM. An incoming VM's QEMU is no younger than the host's youngest."""
+    """Return a lower bound for how many seconds a bound port has been waiting for its VM; None if unknown.
+
+    During an incoming migration, the VM's QEMU process is at least as old as the youngest one on the host, which gives a further bound.
+    """
     host = fleet.by_name.get(fleet.member(port.host_id or ""))
     qemu_ages_s = []
     if host and states_by_tap(host).get(port.interface) == ("paused", "migration"):
@@ -163,6 +195,7 @@ def _outage_s(fleet: Fleet, port: Port) -> int | None:
 
 
 def _transitional_state(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> TransitionalState:
+    """Build the entry for a port whose VM has been in this activity for at least `seconds` (None if unknown)."""
     return TransitionalState(
         host=fleet.member(port.host_id or ""),
         interface=port.interface or "",

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The guest behind each bound port, from libvirt on its host and from what the other hosts run."""
+"""Find the state of the VM behind each bound port, from libvirt on its host and from the VMs that other hosts run."""
 
 from __future__ import annotations
 
@@ -21,6 +21,8 @@ from .transitional_states import PLUG_LIMIT_S, TransitionalStates, is_newly_boun
 
 
 class BoundVm(HostEntry, kw_only=True):
+    """The state of the VM behind a bound port."""
+
     interface: Annotated[str, "Name of the tap."]
     key: Annotated[str, "ID of the virtual port."]
     server: Annotated[str | None, "The VM and its project, in words."] = None
@@ -34,6 +36,8 @@ class BoundVm(HostEntry, kw_only=True):
 
 
 class VmCopy(HostEntry, kw_only=True):
+    """An extra running copy of a VM, on a host that its port is not bound to."""
+
     interface: Annotated[str, "Name of the tap."]
     key: Annotated[str, "ID of the virtual port."]
     server: Annotated[str, "The VM, in words."]
@@ -42,32 +46,44 @@ class VmCopy(HostEntry, kw_only=True):
 
 
 class VmLookup:
-    """Looks up the guests of a fleet's bindings."""
+    """An index for finding the VM behind a port binding, and the hosts that run it."""
 
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
 
     def of(self, binding: NsdbBinding) -> VmState | None:
-        """The guest of a binding on an inventory host; None if libvirt shows none."""
+        """Return the state of the VM behind a binding on an inventory host, or None if libvirt shows no such VM.
+
+        A VM that no longer runs on this host may have moved. Its state then also depends on which other hosts run it, and on which hosts
+        could not be searched.
+        """
         host = self._fleet.by_name[binding.host]
         libvirt = host.facts["libvirt"]
         if libvirt is None:
             return None
-        port = self._port(host, binding)
+        port = self._port_on_host(host, binding)
         state = find_vm_state(libvirt, port)
         if state is None or not has_ended(state.domain):
             return state
         runs_on = self.hosts_running(state.domain["uuid"], port.tap)
         topology = self._fleet.topology
         ruled_out = {names.host(topology, host_id) for host_id in topology.directory.absent.get(port.vm_id or "", ())}
-        unseen = [other for other in self._unseen if other != host.name and other not in ruled_out]
+        unseen = [other for other in self._unsearched_hosts if other != host.name and other not in ruled_out]
         return find_vm_state(libvirt, replace(port, runs_on=sorted(runs_on - {host.name}), unseen=unseen))
 
     def hosts_running(self, vm_id: str | None, tap: str | None) -> set[str]:
-        """Return the hosts on which a VM has a process."""
-        return {host for key in (vm_id, tap) if key for host in self._running.get(key, ())}
+        """Return the names of the hosts that run a VM, found by its UUID in libvirt or by a carrier on its tap."""
+        hosts: set[str] = set()
+        for key in (vm_id, tap):
+            if key:
+                hosts.update(self._hosts_by_vm_or_tap.get(key, ()))
+        return hosts
 
-    def _port(self, host: Host, binding: NsdbBinding) -> PortOnHost:
+    def _port_on_host(self, host: Host, binding: NsdbBinding) -> PortOnHost:
+        """Describe a bound port by its VM and MAC address in Neutron, and by the state of its tap on the host.
+
+        The carrier is left unknown if the tap is administratively down.
+        """
         port = PortOnHost(host.name, binding.interface)
         neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
@@ -78,38 +94,38 @@ class VmLookup:
         return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
 
     @cached_property
-    def _running(self) -> dict[str | None, list[str]]:
-        """The hosts that run a guest, by its UUID and by its tap. The tap shows it also where libvirt cannot be read."""
+    def _hosts_by_vm_or_tap(self) -> dict[str | None, list[str]]:
+        """The hosts that run each VM, keyed both by VM UUID and by tap name. A tap reveals a VM even if libvirt cannot be read."""
         hosts: dict[str | None, list[str]] = {}
         for host in self._fleet.agents:
             libvirt = host.facts["libvirt"]
             vm_ids = [domain["uuid"] for domain in libvirt["domains"] if is_live(domain)] if libvirt else []
-            # Only a name from a port's ID is unique in the cloud: any host may have a tap0.
+            # Only a name derived from a port's UUID, which has a hyphen, is unique in the cloud. Any host may have a tap0.
             taps = [name for name, tap in host.taps.items() if tap["carrier"] and "-" in name]
             for key in (*vm_ids, *taps):
                 hosts.setdefault(key, []).append(host.name)
         return hosts
 
     @cached_property
-    def _unseen(self) -> list[str]:
-        """The compute hosts that did not show their guests, and the agents in use that the run did not ask."""
+    def _unsearched_hosts(self) -> list[str]:
+        """The hosts that may run a VM unnoticed: compute hosts that did not list their VMs, and uncollected agents that are in use."""
         unresponsive = [host.name for host in self._fleet.in_group("compute") if not shows_all_vms(host)]
         return sorted({*unresponsive, *uncollected_hosts(self._fleet.topology, self._fleet.by_id)})
 
 
 def shows_all_vms(host: Host) -> bool:
-    """Whether the host listed all its domains, or is known to have no such list."""
+    """Return whether the host listed all its libvirt domains, or is known to have no such list."""
     return host.state("libvirt") in ("known", "not_applicable")
 
 
 def condition_behind(host: Host, tap: str | None) -> str:
-    """The condition of a tap's guest, as far as its own host shows it; "unknown" without one."""
+    """Return the condition of a tap's VM, such as "running" or "stopped", from this host's libvirt alone; "unknown" without a VM."""
     state = find_vm_state(host.facts["libvirt"], PortOnHost(host.name, tap)) if tap else None
     return state.condition if state else "unknown"
 
 
 def stopped_taps(host: Host) -> set[str]:
-    """The taps of stopped guests that are missing from the host's datapath."""
+    """Return the names of the taps that belong to stopped VMs and are not in the host's datapath."""
     libvirt = host.facts["libvirt"]
     stopped = [domain for domain in libvirt["domains"] if domain["state"] == "stopped"] if libvirt else []
     taps = {interface["tap"] for domain in stopped for interface in domain["interfaces"] if interface["tap"]}
@@ -118,13 +134,13 @@ def stopped_taps(host: Host) -> set[str]:
 
 @intermediate("vm_lookup")
 def build_vm_lookup(fleet: Fleet) -> VmLookup:
-    """One Guests lookup for all builders, so that the fleet is indexed only once."""
+    """Create the VmLookup that all builders share, so that the fleet is indexed only once."""
     return VmLookup(fleet)
 
 
 @fleet_fact("guests")
 def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[BoundVm] | None]:
-    """The libvirt guest of each bound port that has one; null without libvirt or a topology."""
+    """List the libvirt VM behind each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
     responsive = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
     if responsive and all(host.state("libvirt") == "not_applicable" for host in responsive):
@@ -136,14 +152,18 @@ def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
 
 @fleet_fact("vm_copies")
 def build_vm_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[VmCopy] | None]:
-    """Further copies of VMs that run where their ports are bound; null when no topology was read."""
+    """List the extra copies of VMs that also run where their ports are bound; null if no topology was read."""
     source = fleet.about_list(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    return _copies(fleet, vm_lookup, transitional_states), source
+    return _find_copies(fleet, vm_lookup, transitional_states), source
 
 
-def _copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[VmCopy]:
+def _find_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[VmCopy]:
+    """Yield an entry for each further host that runs a VM which is already running where its port is bound.
+
+    Only interfaces named after their port's UUID are considered, because other names are not unique across hosts.
+    """
     for binding in fleet.bindings:
         port = fleet.topology.ports.get(binding.port)
         if port is None or not binding.interface.endswith(binding.port[:11]):
@@ -159,9 +179,16 @@ def _copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transitional
             )
 
 
-def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:
-    """Tell whether libvirt shows a migration, or one may have ended between the samples of the hosts. The bound host comes first."""
-    reasons = [states_by_tap(fleet.by_name[host]).get(port.interface, (None, None))[1] for host in hosts]
+def _may_be_migrating(fleet: Fleet, port: Port, bound_host: str, other_host: str) -> bool:
+    """Return whether a live migration may explain why a VM was seen running on two hosts.
+
+    Either libvirt shows a migration, or the port is newly bound and one may have finished between the samples of the two hosts. Neither
+    counts if Nova has had no task for the VM for longer than its plugging timeout.
+    """
+    reasons = []
+    for host in (bound_host, other_host):
+        _state, reason = states_by_tap(fleet.by_name[host]).get(port.interface, (None, None))
+        reasons.append(reason)
     nova = fleet.topology.directory.states.get(port.server or "")
     if nova and not nova.task and (nova.unchanged_s or 0) > PLUG_LIMIT_S:
         return False
@@ -171,6 +198,10 @@ def _may_be_migrating(fleet: Fleet, port: Port, *hosts: str) -> bool:
 
 
 def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[BoundVm]:
+    """Yield an entry for the VM behind each binding on an inventory host, except VMs in a transitional state.
+
+    A tap without a known VM gets an entry without values if its host did not list all VMs.
+    """
     for binding in fleet.bindings:
         host = fleet.by_name.get(binding.host)
         if host is None or binding.port in transitional_states:
@@ -183,6 +214,7 @@ def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transitio
 
 
 def _bound_vm(binding: NsdbBinding, state: VmState) -> BoundVm:
+    """Build the entry for a binding from the state of its VM. An unknown outcome becomes None, with a reason."""
     domain = state.domain
     owner = Owner(domain["uuid"], domain["server_name"], domain["project_id"], domain["project_name"])
     is_unknown = state.outcome == "unknown"

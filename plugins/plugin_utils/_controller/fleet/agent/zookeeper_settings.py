@@ -17,6 +17,8 @@ from ..majority import most_common
 
 
 class ZookeeperSettings(Struct, kw_only=True):
+    """An agent's ZooKeeper servers and root key."""
+
     zookeeper_servers: Annotated[list[str] | None, "ZooKeeper servers in the agent's configuration, sorted."] = None
     semicolons: Annotated[bool, "Whether semicolons separate them instead of commas."]
     common_zookeeper_servers: Annotated[list[str] | None, "The list that most agents have."] = None
@@ -30,7 +32,7 @@ class ZookeeperSettings(Struct, kw_only=True):
 
 
 class FleetSettings:
-    """The settings that most agents have, and the members of the ensemble."""
+    """The baseline for comparing agents: the ZooKeeper settings that most of them have, and the members of the ensemble."""
 
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
@@ -40,6 +42,10 @@ class FleetSettings:
         self._common_root_key = most_common(filter(None, root_keys))
 
     def compare(self, host: Host) -> ZookeeperSettings:
+        """Compare an agent's ZooKeeper servers and root key with those of most agents, and its servers with the ensemble.
+
+        A comparison is None in the result if either side is unknown.
+        """
         servers = sorted(host.servers("zookeeper"))
         root_key = host.agent_config["root_key"]
         settings = ZookeeperSettings(
@@ -60,16 +66,17 @@ class FleetSettings:
         return settings
 
     def _most_common_servers(self) -> tuple[str, ...]:
-        """The most common server list. In a tie, prefer the one with the most ensemble members."""
+        """Return the sorted server list that most agents have, or (). A tie goes to the list with the most ensemble members."""
         server_lists = (tuple(sorted(host.servers("zookeeper"))) for host in self._fleet.agents)
         counts = Counter(filter(None, server_lists))
         return max(counts, key=lambda servers: (counts[servers], self._count_members(servers), servers), default=())
 
     def _count_members(self, servers: Iterable[str]) -> int:
+        """Count the "address:port" entries that belong to the ZooKeeper ensemble."""
         return sum(self._is_member(server.rsplit(":", 1)[0]) for server in servers)
 
     def _is_member(self, address: str | None) -> bool:
-        """Whether an address or name belongs to an ensemble member, which the servers may know by a different one."""
+        """Return whether an address or name belongs to an ensemble member, even if zoo.cfg lists that host under another one."""
         if address is None:
             return False
         if address in self._ensemble:
@@ -80,21 +87,29 @@ class FleetSettings:
         return owner.is_in("zookeeper") or owner.name in map(self._fleet.named, self._ensemble)
 
     def _uses_common_servers(self, host: Host, servers: list[str]) -> bool | None:
-        """Whether most agents use this host's servers, under any name. None if a name cannot be resolved."""
+        """Return whether all the host's ZooKeeper servers are in the list that most agents use, under any name or address.
+
+        Identical lists still have to be resolved if they contain a loopback address, which means a different server on each host. Return
+        None if the host has no servers, or if the lists differ in a name that cannot be resolved.
+        """
         if not servers:
             return None
         if tuple(servers) == self._common_servers and not any(map(_is_on_own_host, servers)):
             return True
-        own = self._resolve(servers, host.name)
+        configured = self._resolve(servers, host.name)
         common = self._resolve(self._common_servers)
-        if own <= common:
+        if configured <= common:
             return True
-        if any(self._fleet.whose(name) is None for name, _port in own ^ common):
+        if any(self._fleet.whose(name) is None for name, _port in configured ^ common):
             return None
         return False
 
     def _resolve(self, servers: Iterable[str], client: str = "") -> set[tuple[str, str]]:
-        """The inventory name (or else the address) and the port of each server. Loopback addresses mean the client."""
+        """Resolve "address:port" entries to (inventory name, port), keeping the address if no host is known to have it.
+
+        Args:
+            client: The inventory name that loopback addresses resolve to.
+        """
         resolved = set()
         for server in servers:
             address = host_of(server)
@@ -103,7 +118,11 @@ class FleetSettings:
         return resolved
 
     def _foreign_servers(self, host: Host, owners: dict[str, str | None]) -> list[str]:
-        """The servers that are known not to belong to the ensemble."""
+        """Return the host's configured ZooKeeper servers that are known not to belong to the ensemble.
+
+        Args:
+            owners: For each "address:port", the inventory name of its host, or else its IP address; None for an unresolved name.
+        """
         foreign = []
         for server, owner in owners.items():
             if not owner or self._is_member(owner):
@@ -116,12 +135,13 @@ class FleetSettings:
 
 
 def _is_on_own_host(server: str) -> bool:
+    """Return whether an "address:port" entry points to the local host."""
     address = host_of(server)
     return address == "localhost" or is_local(address)
 
 
 def _can_connect(host: Host, server: str) -> bool:
-    """Whether the host is connected to a server, or could connect."""
+    """Return whether the host's test connection to a ZooKeeper server succeeded, or the host has a session with it."""
     for attempt in host.nsdb["zookeeper"] or ():
         if attempt["server"] == server and attempt["result"] == "open":
             return True
@@ -129,7 +149,7 @@ def _can_connect(host: Host, server: str) -> bool:
 
 
 def _ensemble_addresses(fleet: Fleet) -> set[str]:
-    """The members in the ZooKeeper servers' own server lists, else the standalone servers."""
+    """Return the addresses or names in the server lists of all zoo.cfg files, or else the inventory names of standalone servers."""
     members: set[str] = set()
     standalone = set()
     for host in fleet.hosts:
