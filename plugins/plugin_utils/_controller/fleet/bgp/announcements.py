@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The networks that a BGP daemon should announce, and those that it does."""
+"""Compare the networks that a BGP daemon announces with the networks that it should announce."""
 
 from __future__ import annotations
 
@@ -18,6 +18,8 @@ from .route_stages import RouteStop, configured_networks, normalise, outward_sto
 
 
 class ExpectedNetworks(Struct, frozen=True):
+    """The networks that a daemon should announce, in CIDR notation, and the source of that expectation."""
+
     networks: list[str]
     source: Literal["nsdb", "gateways", "configuration"]
 
@@ -31,7 +33,7 @@ class Announcement(Struct, frozen=True):
 
 
 def of_agents(fleet: Fleet) -> list[Announcement]:
-    """The announcements of the agents' daemons whose AS number and routes are known."""
+    """Return the announced networks of each agent-run BGP daemon whose AS number and routes are known."""
     announcements = []
     for host in fleet.in_group("gateway"):
         for daemon in daemons_of(host) or ():
@@ -42,7 +44,11 @@ def of_agents(fleet: Fleet) -> list[Announcement]:
 
 
 def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements: list[Announcement]) -> ExpectedNetworks | None:
-    """The networks that a daemon should announce. Without NSDB, these are the ones that all other daemons in its AS announce."""
+    """Return the networks that a BGP daemon should announce, or None if there is nothing to compare it with.
+
+    A gateway without an agent is compared with its own configuration, and a MidoNet gateway with NSDB. If NSDB's lists were not read, the
+    daemon should announce the networks that all other daemons in its AS announce.
+    """
     if not host.is_in("gateway"):
         return ExpectedNetworks(configured_networks(daemon), "configuration")
     lists = _network_lists(fleet, daemon)
@@ -61,7 +67,10 @@ def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements:
 
 
 def missing_networks(host: Host, daemon: Daemon, wanted: list[str]) -> dict[str, RouteStop] | None:
-    """The wanted networks that the daemon does not announce, each with where it stops; None if that is unknown."""
+    """Map each wanted network that the daemon does not announce to the stage at which the route stops.
+
+    Return None if the BGP table was not read, or if networks seem to be missing from a truncated table.
+    """
     routes = daemon["routes"]
     if routes is None:
         return None
@@ -74,17 +83,19 @@ def missing_networks(host: Host, daemon: Daemon, wanted: list[str]) -> dict[str,
 
 
 def _announced_networks(daemon: Daemon, routes: Routes) -> set[str]:
-    own_networks = {normalise(path["network"]) for path in routes["own"]}
-    return {network for network in own_networks if outward_stop(daemon, routes, network) is None}
+    """Return the networks that the daemon originates and that nothing is known to keep from its peers."""
+    originated = {normalise(path["network"]) for path in routes["own"]}
+    return {network for network in originated if outward_stop(daemon, routes, network) is None}
 
 
 def _network_lists(fleet: Fleet, daemon: Daemon) -> list[PartialListing[BgpNetwork]]:
-    """NSDB's lists of what a daemon announces.
+    """Return NSDB's lists of the networks that a daemon should announce.
 
-    In 5.x that of the virtual router that has a port with the daemon's address, up to 2015.06 those of that port's BGP peers.
+    The daemon is matched to router ports by its addresses. In 5.x the list belongs to the port's router. Up to 2015.06, each BGP peer of
+    the port has its own list.
     """
     topology = fleet.topology
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
     ports = {port.id: port for port in topology.router_ports if port.address and without_prefix_length(port.address) in addresses}
-    of_routers = [topology.routers.resolve(port.device_id).bgp_networks for port in ports.values()]
-    return of_routers + [peer.bgp_networks for peer in topology.port_bgp_peers.known if peer.port_id in ports]
+    router_lists = [topology.routers.resolve(port.device_id).bgp_networks for port in ports.values()]
+    return router_lists + [peer.bgp_networks for peer in topology.port_bgp_peers.known if peer.port_id in ports]

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The BGP daemons of the gateways, and their sessions: what the other files in this folder read.
+"""Look up the gateways' BGP daemons and their sessions, for the other modules of this package.
 
-A MidoNet gateway runs each BGP daemon in its own namespace, and other daemons on the host are ignored. On a gateway without an agent,
-the VRFs of its FRR or Quagga take the place of the namespaces.
+A MidoNet gateway runs each BGP daemon in its own namespace, and other daemons on the host are ignored. On a gateway without an agent, the
+VRFs of its FRR or Quagga take the place of the namespaces.
 """
 
 from __future__ import annotations
@@ -20,41 +20,52 @@ WORKING_STATES = ("established", "restarting")
 
 
 def bgp_hosts(fleet: Fleet) -> list[Host]:
-    """All hosts in the gateway group, with or without an agent."""
+    """Return all gateways, with or without a MidoNet agent."""
     return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router]
 
 
 def daemons_of(host: Host) -> list[Daemon] | None:
-    """The BGP routers of one gateway; None when they are not known."""
+    """Return a gateway's BGP daemons, or None if they were not collected or seem to be hidden in a container.
+
+    On a MidoNet gateway, only the daemons that the agent runs count. On any other host, only its own FRR or Quagga does, once per VRF.
+    """
     bgp = host.facts["bgp"]
     if bgp is None:
         return None
     daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_in("gateway")]
-    return None if not daemons and _hides_namespaces(host, bgp["routers"]) else daemons
+    if not daemons and _hides_namespaces(host, bgp["routers"]):
+        return None
+    return daemons
 
 
 def why_daemons_are_unknown(host: Host) -> str:
+    """Return the reason to report for a host for which daemons_of() returns None."""
     return "the agent's BGP namespaces cannot be seen, as in a container" if host.facts["bgp"] else host.why("bgp")
 
 
-def _hides_namespaces(host: Host, visible: list[Daemon]) -> bool:
-    """Whether the agent seems to run in a container that the collector did not find."""
+def _hides_namespaces(host: Host, visible_daemons: list[Daemon]) -> bool:
+    """Return whether the agent seems to run in a container that the collector did not find, which hides its BGP namespaces.
+
+    The signs are a bgpd process outside all visible namespaces, or a running agent on a host without MidoNet packages.
+    """
     agents = [process for process in host.processes if process["program"] == "agent"]
-    is_plain_host = host.agent["packages"] and not host.info["uid"]  # root would have found a container
-    if is_plain_host or not agents or any(agent["entered_by"] for agent in agents):
+    # If MidoNet is installed on the host and the collector ran as root, it would have found any container.
+    is_plain_host = bool(host.agent["packages"]) and not host.info["uid"]
+    was_container_found = any(agent["entered_by"] for agent in agents)
+    if is_plain_host or not agents or was_container_found:
         return False
-    visible_pids = {pid for daemon in visible for pid in daemon["daemon_pids"] or ()}
+    visible_pids = {pid for daemon in visible_daemons for pid in daemon["daemon_pids"] or ()}
     has_unseen_daemon = any(process["program"] == "bgpd" and process["pid"] not in visible_pids for process in host.processes)
     return has_unseen_daemon or host.agent["packages"] == []
 
 
 def _is_run_by_agent(daemon: Daemon) -> bool:
-    """Whether a BGP router belongs to an agent, and not to the host's own FRR or Quagga."""
+    """Return whether a BGP daemon belongs to a MidoNet agent rather than to the host's own FRR or Quagga."""
     return not daemon["namespace"].startswith(VRF_PREFIX)
 
 
 def namespace_label(daemon: Daemon) -> str:
-    """The namespace of a BGP router, or its VRF."""
+    """Return the name of the daemon's network namespace, or a label such as "VRF default" if no agent runs it."""
     if _is_run_by_agent(daemon):
         return daemon["namespace"]
     vrf = daemon["namespace"].removeprefix(VRF_PREFIX) or "default"
@@ -62,7 +73,10 @@ def namespace_label(daemon: Daemon) -> str:
 
 
 def peers_of(daemon: Daemon) -> list[Peer]:
-    """The peers in a daemon's summary, one for each session; empty if there is no summary."""
+    """Return one row of the daemon's BGP summary for each session; empty if there is no summary.
+
+    The state in the neighbour details replaces the summary's if it shows a graceful restart, or that the session has gone down.
+    """
     peers = daemon["peers"] or []
     if not _is_run_by_agent(daemon):
         by_address = group_by(peers, lambda peer: peer["address"])
@@ -78,7 +92,7 @@ def peers_of(daemon: Daemon) -> list[Peer]:
 
 
 def _merge_rows(families: list[Peer]) -> Peer:
-    """One row for a session, which FRR lists once for each address family."""
+    """Merge the summary rows of one BGP session, which FRR lists once for each address family."""
     counts = [received_prefixes(family) or 0 for family in families if family["state"] == "established"]
     return {
         **families[0],
@@ -89,27 +103,35 @@ def _merge_rows(families: list[Peer]) -> Peer:
 
 
 def received_prefixes(peer: Peer) -> int | None:
-    """How many prefixes were accepted from the peer. Without an inbound policy the summary shows no count, which means 0."""
+    """Return how many prefixes were accepted from the peer, or None if unknown.
+
+    If a required inbound policy is missing, the summary shows no count, which means 0.
+    """
     if peer["policy_blocked"]:
         return peer["prefixes_received"] or 0
     return peer["prefixes_received"]
 
 
 def count_working_sessions(daemon: Daemon) -> int:
+    """Count the daemon's sessions that are established or in a graceful restart."""
     return sum(peer["state"] in WORKING_STATES for peer in peers_of(daemon))
 
 
 def are_sessions_known(daemon: Daemon) -> bool:
-    """Whether the daemon listed its sessions, or is stopped and so has none."""
+    """Return whether the daemon listed its sessions, or is stopped and therefore has none."""
     return daemon["peers"] is not None or daemon["daemon_pids"] == []
 
 
 def session_details(daemon: Daemon, peer: Peer) -> Session | None:
-    return next((session for session in daemon["sessions"] or () if session["address"] == peer["address"]), None)
+    """Return the neighbour details for a peer in the daemon's summary, or None if they were not collected."""
+    for session in daemon["sessions"] or ():
+        if session["address"] == peer["address"]:
+            return session
+    return None
 
 
 def nsdb_lists_as_numbers(fleet: Fleet) -> bool | None:
-    """Whether the router listing includes AS numbers, which it lacks up to 2015.06. None without a listing."""
+    """Return whether NSDB stores AS numbers on routers, which it does not up to 2015.06; None if the routers were not read."""
     routers = fleet.topology.routers
     if not routers.was_read:
         return None
@@ -119,22 +141,29 @@ def nsdb_lists_as_numbers(fleet: Fleet) -> bool | None:
 
 
 def as_numbers_by_router(fleet: Fleet) -> dict[str, int]:
-    """The AS numbers of the virtual routers that speak BGP. The others have none, or 0."""
+    """Map the UUID of each virtual router that speaks BGP to its AS number. Other routers have no number, or 0, and are omitted."""
     return {router.id: router.asn for router in fleet.topology.routers.values() if router.asn}
 
 
 def without_prefix_length(address: str | None) -> str:
+    """Strip the prefix length from an address such as "192.0.2.1/24". None becomes ""."""
     return (address or "").partition("/")[0]
 
 
 def has_peers(fleet: Fleet, router_id: str) -> bool | None:
-    """Whether a router of 5.x has a BGP peer; None if its list was not read. Without one, the agent starts no daemon."""
+    """Return whether a 5.x router has a BGP peer in NSDB; None if none was found and its list was not read in full.
+
+    The agent starts no BGP daemon for a router without peers.
+    """
     peers = fleet.topology.routers.resolve(router_id).bgp_peers
     return certain(bool(peers.known), peers.is_whole)
 
 
 def works_in_nsdb(fleet: Fleet, daemon: Daemon) -> bool | None:
-    """Tell whether the agent has published a learned route or an established session of the daemon. Return None if that is unknown."""
+    """Return whether NSDB shows a learned route or a working session on a router port with one of the daemon's addresses.
+
+    Finding neither is conclusive only if the port is known and a 5.x NSDB was read directly and in full. Otherwise the result is None.
+    """
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
     ports = {port.id: port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses}
     has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)

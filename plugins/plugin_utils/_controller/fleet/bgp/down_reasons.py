@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why a BGP session is down, according to the daemon or its log, and how to fix it."""
+"""Find why a BGP session is down, from the daemon's state and the logs, and suggest a fix."""
 
 from __future__ import annotations
 
@@ -19,7 +19,12 @@ from .daemons import WORKING_STATES, session_details
 
 
 class DownReason(Struct, frozen=True):
-    """A reason, matched by text and by direction: "received" if the peer closed the session, "sent" if this host did, "" for either."""
+    """A reason why a BGP session is down, with its remedy.
+
+    Attributes:
+        direction: "received" if the peer closed the session, "sent" if this host did, and "" to match either.
+        pattern: The regular expression that identifies the reason in a message.
+    """
 
     direction: str
     pattern: str
@@ -38,7 +43,7 @@ _CHECK_LOSS = "Check for packet loss on the uplink and high load at both ends"
 
 # The first match wins, so deliberate actions come before their consequences. The patterns are RFC 4271 and RFC 4486 terms as FRR and Quagga
 # print them.
-_ENDS = (
+_KNOWN_REASONS = (
     DownReason("received", "Administrative(?:ly)? Shutdown", "the peer's operator shut it down", f"{_ASK_OPERATOR} when it will be back"),
     DownReason(
         "received", "Peer (?:De-|Un)configured", "the peer no longer has this host as a neighbor", f"{_ASK_OPERATOR} to configure it again"
@@ -93,7 +98,11 @@ _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
 def of_session(host: Host, daemon: Daemon, peer: Peer) -> DownReason | None:
-    """Why the session with a peer is down; None if it is not, or if no reason was reported."""
+    """Return why the session with a peer is down, or None if it is not known to be down or no reason was reported.
+
+    The sources are the session's last reset, the daemon's log and the kernel's log. The last reset is corrected first: the peer's state may
+    show an exceeded prefix limit, and Quagga 0.99 misreports Bad Peer AS as an administrative shutdown.
+    """
     if peer["state"] in (None, *WORKING_STATES):
         return None
     session = session_details(daemon, peer)
@@ -109,39 +118,40 @@ def of_session(host: Host, daemon: Daemon, peer: Peer) -> DownReason | None:
         *_daemon_messages(peer, bgp["log"] if bgp else None),
         *_kernel_messages(peer, host.facts["kernel_log"]),
     ]
-    end = _known_end(messages) or _other_notification(messages)
-    # Without a first session there is no last reset, and only the counters show the refusals.
-    if end is None and refuses_opens and session and session["connections_established"] == 0:
-        return _known_end([_OPEN_REFUSED])
-    return end
+    down_reason = _match_known_reason(messages) or _other_notification(messages)
+    # A session that was never established has no last reset, so only the message counters show the refusals.
+    if down_reason is None and refuses_opens and session and session["connections_established"] == 0:
+        return _match_known_reason([_OPEN_REFUSED])
+    return down_reason
 
 
 def _has_refused_opens(session: Session) -> bool:
-    """Whether the peer has sent OPEN messages that led to no session, and this host has answered with notifications."""
+    """Return whether the peer sent OPEN messages that led to no session, and this host has sent notifications."""
     established = session["connections_established"]
     if established is None:
         return False
     return (session["opens_received"] or 0) > established and bool(session["notifications_sent"])
 
 
-def _known_end(messages: list[str]) -> DownReason | None:
-    for end in _ENDS:
+def _match_known_reason(messages: list[str]) -> DownReason | None:
+    """Return the first of the known reasons whose pattern and direction match any of the messages, or None."""
+    for down_reason in _KNOWN_REASONS:
         for message in messages:
-            if re.search(end.pattern, message) and end.direction in ("", _direction(message)):
-                return _with_quoted_message(end, message)
+            if re.search(down_reason.pattern, message) and down_reason.direction in ("", _direction(message)):
+                return _with_quoted_message(down_reason, message)
     return None
 
 
-def _with_quoted_message(end: DownReason, message: str) -> DownReason:
+def _with_quoted_message(down_reason: DownReason, message: str) -> DownReason:
     """Add the text that came with the notification, if any, to the reason."""
     quoted = _QUOTED_MESSAGE.search(message)
     if quoted is None:
-        return end
-    return replace(end, reason=f'{end.reason} ("{quoted[1]}")')
+        return down_reason
+    return replace(down_reason, reason=f'{down_reason.reason} ("{quoted[1]}")')
 
 
 def _other_notification(messages: list[str]) -> DownReason | None:
-    """A generic reason that quotes the first BGP notification in the messages. The fallback when nothing in _ENDS matches."""
+    """Return a generic reason that quotes the first BGP notification in the messages, or None if they contain none."""
     for message in messages:
         direction = _direction(message)
         notification = _NOTIFICATION.search(message)
@@ -157,6 +167,7 @@ def _other_notification(messages: list[str]) -> DownReason | None:
 
 
 def _direction(message: str) -> str:
+    """Return whether a message is about a "received" or "sent" notification, or "" if the text before its parenthesis has neither."""
     match = _DIRECTION.search(message.partition("(")[0])
     if match is None:
         return ""
@@ -164,7 +175,7 @@ def _direction(message: str) -> str:
 
 
 def _daemon_messages(peer: Peer, log: Log | None) -> Iterator[str]:
-    """The daemon's log messages about a peer since its session ended, newest first."""
+    """Yield the daemon's log messages that mention the peer's exact address and may date from the current outage, newest first."""
     if log is None:
         return
     mention = re.compile(rf"(?<![\w.:]){re.escape(peer['address'])}(?![\w:]|\.\d)")
@@ -175,7 +186,10 @@ def _daemon_messages(peer: Peer, log: Log | None) -> Iterator[str]:
 
 
 def _kernel_messages(peer: Peer, log: KernelLog | None) -> Iterator[str]:
-    """The kernel's messages about a peer's packets with a wrong password, which never reach the daemon."""
+    """Yield the kernel's messages from the current outage about a wrong TCP MD5 password in the peer's packets.
+
+    The kernel drops these packets, so the daemon never sees them.
+    """
     if log is None:
         return
     for event in log["events"]:
@@ -185,7 +199,7 @@ def _kernel_messages(peer: Peer, log: KernelLog | None) -> Iterator[str]:
 
 
 def _is_since_session_ended(age_s: float | None, peer: Peer) -> bool:
-    """Whether a log entry may date from the current outage. While a session is down, its uptime_s is the downtime."""
+    """Return whether a log entry of this age may date from the current outage. While a session is down, uptime_s is its downtime."""
     down_s = peer["uptime_s"]
     if age_s is None or down_s is None:
         return True

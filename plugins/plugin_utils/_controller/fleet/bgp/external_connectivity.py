@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud's path to the outside as a whole. uplink_traffic.py looks at each uplink."""
+"""Summarise the external connectivity of the whole cloud. uplink_traffic.py evaluates each uplink separately."""
 
 from __future__ import annotations
 
@@ -16,6 +16,8 @@ from ..index import Fleet
 
 
 class Outside(Struct, kw_only=True):
+    """The cloud's uplinks and their total traffic."""
+
     uplinks: Annotated[list[str] | None, "The uplinks of virtual routers, as 'INTERFACE on HOST'."] = None
     sees_all_uplinks: Annotated[bool, "No live host outside the inventory has a port of these routers, as far as NSDB is known."]
     has_static_default: Annotated[bool, "NSDB shows that one of these routers has a default route that was not learned by BGP."]
@@ -28,11 +30,11 @@ class Outside(Struct, kw_only=True):
 
 @fleet_fact("outside")
 def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside]:
-    """Traffic between the cloud and the outside."""
-    router_of = {port.id: port.device_id for port in fleet.topology.router_ports}
-    uplinks = [binding for binding in router_bindings if binding.purpose == "uplink" and binding.key in router_of]
-    routers = {router_of[uplink.key] for uplink in uplinks}
-    edge_ports = {port_id for port_id, router in router_of.items() if router in routers}
+    """Summarise the traffic between the cloud and external networks."""
+    router_by_port = {port.id: port.device_id for port in fleet.topology.router_ports}
+    uplinks = [binding for binding in router_bindings if binding.purpose == "uplink" and binding.key in router_by_port]
+    routers = {router_by_port[uplink.key] for uplink in uplinks}
+    edge_ports = {port_id for port_id, router in router_by_port.items() if router in routers}
     outside = Outside(
         uplinks=[f"{uplink.interface} on {uplink.host}" for uplink in uplinks],
         sees_all_uplinks=not _is_bound_elsewhere(fleet, edge_ports),
@@ -48,24 +50,30 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
 
 
 def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:
+    """Return whether any of these ports is bound to a host that is outside the inventory and not known to be dead."""
     return any(not binding.host and binding.port in port_ids and not fleet.is_dead(binding.host_id) for binding in fleet.bindings)
 
 
 def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:
+    """Return whether any of these routers (UUIDs) has a forwarding default route that was not learned by BGP."""
     defaults = [route for route in fleet.topology.routes.known if route.destination == "0.0.0.0/0" and route.type == "normal"]
     return any(route.router_id in routers and route.learned is False for route in defaults)
 
 
 def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None:
+    """Fill in the total packets that the uplinks sent and received between the two counter samples.
+
+    If it is unknown whether one of the interfaces exists, only the reason is set.
+    """
     deltas: list[Delta | None] = []
     for uplink in uplinks:
         host = fleet.by_name[uplink.host]
         if uplink.link_exists is None:
             outside.reason = f"{host.name}: {host.why('links')}"
             return
-        counters = (host.links or {}).get(uplink.interface)
-        if counters:
-            deltas.append(counters["delta"])
+        link = (host.links or {}).get(uplink.interface)
+        if link:
+            deltas.append(link["delta"])
     measured = [delta for delta in deltas if delta and delta["rx_packets"] is not None]
     outside.sampled_twice = len(measured) == len(deltas)
     outside.sent = sum(delta["tx_packets"] or 0 for delta in measured)

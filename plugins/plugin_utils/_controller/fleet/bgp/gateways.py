@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How many uplinks and established BGP sessions each gateway has, and a summary of all gateways."""
+"""Count each gateway's uplinks and established BGP sessions, and summarise all gateways."""
 
 from __future__ import annotations
 
@@ -29,6 +29,8 @@ from .daemons import (
 
 
 class Gateway(HostEntry, kw_only=True):
+    """The number of BGP uplinks, namespaces and sessions on one gateway."""
+
     bgp_uplinks: Annotated[int | None, "Ports of virtual routers with an AS number that are bound to this host."] = None
     namespaces: Annotated[int | None, "Namespaces for BGP."] = None
     established: Annotated[int | None, "Established sessions."] = None
@@ -36,44 +38,50 @@ class Gateway(HostEntry, kw_only=True):
 
 
 class BgpSummary(Struct, kw_only=True):
+    """The gateways with and without a BGP session."""
+
     gateways: Annotated[int, "Gateways."]
     working: Annotated[list[str] | None, "Gateways with an established session."] = None
-    working_count: Annotated[int | None, "Their number; null when only unresponsive gateways are left to have one."] = None
+    working_count: Annotated[int | None, "Their number; null if none was found and a gateway's sessions are unknown."] = None
     without: Annotated[list[str] | None, "Gateways without an established session."] = None
-    without_count: Annotated[int | None, "Their number; null when only unresponsive gateways are left to lack one."] = None
+    without_count: Annotated[int | None, "Their number; null if none was found and a gateway's sessions are unknown."] = None
     uses_bgp: Annotated[bool | None, "Whether any gateway has a BGP namespace or uplink."] = None
     reason: Annotated[str | None, "Why values are null; null when nothing is missing."] = None
 
 
 @fleet_fact("gateways")
 def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[Gateway]]:
-    """Every gateway."""
+    """List every MidoNet gateway."""
     uplinks = _count_bgp_uplinks(fleet, router_bindings) if _are_uplinks_known(fleet) else None
-    gateways = [_gateway(fleet, host, None if uplinks is None else uplinks[host.name]) for host in fleet.in_group("gateway")]
+    gateways = []
+    for host in fleet.in_group("gateway"):
+        uplink_count = None if uplinks is None else uplinks[host.name]
+        gateways.append(_gateway_entry(fleet, host, uplink_count))
     return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.rest"))
 
 
 @fleet_fact("bgp")
 def build_bgp(fleet: Fleet, gateways: list[Gateway]) -> Built[BgpSummary | None]:
-    """BGP of all gateways; null when the run has none."""
+    """Summarise the BGP sessions of all gateways; null if the run has no gateway."""
     # Gateways without an agent are summarised only in a fleet that has no others.
-    summarised = gateways or [_gateway(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
+    summarised = gateways or [_gateway_entry(fleet, host, uplinks=0) for host in bgp_hosts(fleet)]
     if not summarised:
         return None, about("not_applicable", "the fleet has no gateways")
-    return _summary(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
+    return _summarise(summarised), about(shared=[{"host": gateway.host, "item": "bgp.summary"} for gateway in summarised])
 
 
 def _are_uplinks_known(fleet: Fleet) -> bool:
+    """Return whether the topology shows all BGP uplinks, which requires all routers with their AS numbers, ports and bindings."""
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         return False
     if not nsdb_lists_as_numbers(fleet):
         return False
-    # Uplinks may have been cut off with their routers, ports or bindings.
+    # A truncated list of routers, ports or bindings may hide uplinks.
     return fleet.knows_routers("topology.rest", "topology.rest_details")
 
 
 def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
-    """By host, the bound ports of virtual routers that have an AS number and a peer."""
+    """Count, by host, the bound ports of virtual routers that have an AS number and are not known to lack peers."""
     host_by_port = {binding.key: binding.host for binding in bindings}
     bgp_routers = {router for router in as_numbers_by_router(fleet) if has_peers(fleet, router) is not False}
     uplinks: Counter[str] = Counter()
@@ -83,7 +91,12 @@ def _count_bgp_uplinks(fleet: Fleet, bindings: list[Binding]) -> Counter[str]:
     return uplinks
 
 
-def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
+def _gateway_entry(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
+    """Build the entry that counts a gateway's BGP daemons and working sessions. A count of 0 from incomplete output becomes None.
+
+    Args:
+        uplinks: The number of BGP uplinks that NSDB binds to the host; None if unknown.
+    """
     gateway = Gateway(host=host.name, bgp_uplinks=uplinks, numbers_told=nsdb_lists_as_numbers(fleet))
     daemons = daemons_of(host)
     if daemons is None:
@@ -96,7 +109,8 @@ def _gateway(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
     return gateway
 
 
-def _summary(gateways: list[Gateway]) -> BgpSummary:
+def _summarise(gateways: list[Gateway]) -> BgpSummary:
+    """Divide the gateways into those with and without a working BGP session, and name any whose sessions are unknown."""
     working = [gateway.host for gateway in gateways if gateway.established]
     without_session = [gateway.host for gateway in gateways if gateway.established == 0]
     unknown_reasons = {gateway.host: gateway.reason for gateway in gateways if gateway.established is None}
@@ -109,7 +123,7 @@ def _summary(gateways: list[Gateway]) -> BgpSummary:
         uses_bgp=any(gateway.namespaces or gateway.bgp_uplinks for gateway in gateways),
     )
     if unknown_reasons:
-        # If a gateway did not answer, the result is unknown unless another one settles it.
+        # If a gateway did not respond, the result is unknown unless another one settles it.
         summary.uses_bgp = summary.uses_bgp or None
         first_reason = next(iter(unknown_reasons.values())) or "no session was found"
         summary.reason = f"{', '.join(unknown_reasons)}: {first_reason}"

@@ -24,6 +24,8 @@ from ..underlay.routing import egress
 
 
 class HostUplink(HostEntry, kw_only=True):
+    """An uplink for which the gateway's own kernel does the routing."""
+
     interface: Annotated[str, "The interface that is bound to the router port."]
     key: Annotated[str, "UUID of the port."]
     address: Annotated[str, "The port's address."]
@@ -39,7 +41,7 @@ class HostUplink(HostEntry, kw_only=True):
     unanswered_in_use: Annotated[bool, "It is the floating IP of a VM."]
 
 
-class _Unanswered(Struct, frozen=True):
+class _ProxyArpGap(Struct, frozen=True):
     """An address or network for which the host should answer ARP on a link, and does not."""
 
     target: str | None  # empty if there is none, None if unknown
@@ -48,13 +50,13 @@ class _Unanswered(Struct, frozen=True):
 
 
 _EVIDENCE = ("underlay.ip_route", "underlay.resources", "underlay.firewall")
-# A firewall that lets none of these through is closed. One that lets some through is somebody's policy.
+# A firewall counts as closed only if it blocks all of these. Blocking just some is taken to be deliberate.
 _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 
 
 @fleet_fact("host_uplinks")
 def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[HostUplink] | None]:
-    """Uplinks whose next hop is their own host; null when no topology was read."""
+    """List the uplinks whose next hop is their own host; null if no topology was read."""
     shared = fleet.shared("topology.rest")
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, _EVIDENCE, shared)
@@ -62,6 +64,7 @@ def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[li
 
 
 def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]:
+    """Yield an entry for each router uplink that is bound to a veth pair leading to the host's own network stack."""
     ports = {port.id: port for port in fleet.topology.router_ports}
     for binding in bindings:
         port = ports.get(binding.key)
@@ -75,12 +78,19 @@ def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]
 
 
 def _floating_ips(fleet: Fleet) -> list[str]:
-    """The floating IPs that are associated with a port."""
+    """Return the floating IP addresses that are associated with a port."""
     return [floating_ip.address for floating_ip in fleet.topology.neutron.floating_ips.values() if floating_ip.port_id]
 
 
 def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> bool:
-    """Whether the uplink is a veth pair that leads to the host itself, not to a NIC. is_next_hop: the host routes via the port."""
+    """Return whether a router port's interface is a veth pair that leads to the host itself rather than to a NIC.
+
+    It does if the host routes via the port, or has an address in the port's subnet on the far end or its bridge. An address on a bridge
+    with further ports does not count, because that bridge may lead to a physical network.
+
+    Args:
+        is_next_hop: The host has a route via the port's address.
+    """
     link = host.link(interface)
     far_end = host.link(link["parent"]) if link and link["kind"] == "veth" else None
     if far_end is None:
@@ -92,11 +102,17 @@ def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> 
     if bridge and len(bridge_ports) > 1:
         return False
     host_side = bridge or far_end["name"]
-    return any(own.link == host_side and ip.is_in_range(own.address, port.network or "") for own in host.sources)
+    return any(source.link == host_side and ip.is_in_range(source.address, port.network or "") for source in host.sources)
 
 
 def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route], floating_ips: list[str]) -> HostUplink:
-    unanswered = _first_unanswered(host, routes, floating_ips)
+    """Build the entry that shows whether a host can route for a virtual router: its routes, forwarding, proxy ARP and firewall.
+
+    Args:
+        address: The router port's IP address.
+        routes: The host's routes via that address.
+    """
+    unanswered = _first_proxy_arp_gap(host, routes, floating_ips)
     uplink = HostUplink(
         host=host.name,
         interface=binding.interface,
@@ -113,54 +129,69 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         return replace(uplink, networks=None, reason=host.why("routes"))
     if not host.lists_all("firewall"):
         return replace(uplink, reason=host.why("firewall"))
-    uplink.outbound_rule, uplink.inbound_rule = _stopping_rules(host, routes)
+    uplink.outbound_rule, uplink.inbound_rule = _find_blocking_rules(host, routes)
     return uplink
 
 
-def _first_unanswered(host: Host, routes: list[Route], floating_ips: list[str]) -> _Unanswered:
-    """The first floating IP on these routes that lacks proxy ARP, or else the first network that does or may lack it."""
-    candidates = [_unanswered(host, route, floating_ips) for route in routes]
+def _first_proxy_arp_gap(host: Host, routes: list[Route], floating_ips: list[str]) -> _ProxyArpGap:
+    """Return the first floating IP on these routes that lacks proxy ARP, or else the first network that does or may lack it.
+
+    The result's target is "" if nothing lacks proxy ARP.
+    """
+    candidates = [_find_proxy_arp_gap(host, route, floating_ips) for route in routes]
     lacking = [candidate for candidate in candidates if candidate.target != ""]
-    return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_Unanswered(""))
+    return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_ProxyArpGap(""))
 
 
-def _unanswered(host: Host, route: Route, floating_ips: list[str]) -> _Unanswered:
-    """The floating IP or network of this route that needs proxy ARP on the host and lacks it.
+def _find_proxy_arp_gap(host: Host, route: Route, floating_ips: list[str]) -> _ProxyArpGap:
+    """Find a floating IP in the route's network, or else the network itself, that needs proxy ARP on the host and lacks it.
 
-    A range inside the host's subnet needs it: neighbours treat the range as local, and send ARP requests instead of routing.
+    A range inside one of the host's subnets needs proxy ARP, because neighbours treat it as local and send ARP requests instead of routing.
+    Either the proxy_arp sysctl or proxy entries for single addresses can provide it.
+
+    Returns:
+        The gap. Its target is "" if nothing is missing, and None if the host's proxy ARP settings are unknown.
     """
     network = route["destination"]
-    links = _links_around(host, route)
+    links = _links_with_enclosing_subnet(host, route)
     if not links:
-        return _Unanswered("")
+        return _ProxyArpGap("")
     proxy_arp = host.stack["proxy_arp"]
     if proxy_arp is None:
-        return _Unanswered(None)
+        return _ProxyArpGap(None)
     if {"all", *links}.intersection(proxy_arp["links"]):
-        return _Unanswered("")
+        return _ProxyArpGap("")
     if proxy_arp["entries"] is None:
-        return _Unanswered(None)
+        return _ProxyArpGap(None)
     proxied = {entry["address"] for entry in proxy_arp["entries"] if entry["link"] in (None, *links)}
     for floating_ip in floating_ips:
         if ip.is_in_network(network, floating_ip) and floating_ip not in proxied:
-            return _Unanswered(floating_ip, links[0], is_floating_ip=True)
+            return _ProxyArpGap(floating_ip, links[0], is_floating_ip=True)
     if any(ip.is_in_network(network, address) for address in proxied):
-        return _Unanswered("")
-    return _Unanswered(network, links[0])
+        return _ProxyArpGap("")
+    return _ProxyArpGap(network, links[0])
 
 
-def _links_around(host: Host, route: Route) -> list[str]:
-    """The host's interfaces towards other machines whose subnet contains the routed network."""
+def _links_with_enclosing_subnet(host: Host, route: Route) -> list[str]:
+    """Return the host's outward-facing interfaces, other than the route's own, with a larger subnet around the routed network."""
     network = ip.network_or_none(route["destination"])
     if network is None:
         return []
-    wider = [own for own in host.sources if own.prefix_length < network.prefixlen and own.link != route["link"]]
-    around = [own for own in wider if ip.is_in_network(f"{own.address}/{own.prefix_length}", str(network.network))]
-    return [own.link for own in around if not is_shared(host, own.address, own.link)]
+    links = []
+    for source in host.sources:
+        if source.prefix_length >= network.prefixlen or source.link == route["link"]:
+            continue
+        subnet = f"{source.address}/{source.prefix_length}"
+        if ip.is_in_network(subnet, str(network.network)) and not is_shared(host, source.address, source.link):
+            links.append(source.link)
+    return links
 
 
-def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
-    """The firewall rules that block the first routed network, as (outbound, inbound); "" where none does."""
+def _find_blocking_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
+    """Return the firewall rules that block forwarding for the first routed network, as (outbound, inbound); "" where none does.
+
+    The address in the middle of the network represents a VM, and the default route's interface represents the outside.
+    """
     network = ip.network_or_none(routes[0]["destination"]) if routes else None
     if network is None:
         return "", ""
@@ -169,10 +200,11 @@ def _stopping_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
     outer_link = egress(host, "").link
     outbound = FirstPacket("", source=vm_address, link=inner_link, forwarded_by=outer_link)
     inbound = FirstPacket("", destination=vm_address, link=outer_link, forwarded_by=inner_link)
-    return _stopping_rule(host, outbound), _stopping_rule(host, inbound)
+    return _find_blocking_rule(host, outbound), _find_blocking_rule(host, inbound)
 
 
-def _stopping_rule(host: Host, packet: FirstPacket) -> str:
+def _find_blocking_rule(host: Host, packet: FirstPacket) -> str:
+    """Return the firewall rule that blocks this packet as a ping, if SSH, HTTP and HTTPS are blocked too; otherwise ""."""
     firewall = host.facts["firewall"]
     if firewall is None:
         return ""

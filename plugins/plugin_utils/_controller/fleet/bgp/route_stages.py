@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The first stage at which a route stops on its way through a BGP daemon.
+"""Find the first stage at which a BGP daemon stops a route.
 
-Outwards: configured, in the table, valid, chosen, permitted, sent. Inwards: negotiated, permitted, in the table, steady, valid, chosen.
+To be announced, a route must be configured, in the table, valid, chosen as the best path, permitted by the filters, and sent. To be
+learned, its address family must be negotiated, and it must be permitted, in the table, steady (not dampened), valid and chosen.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ Stage = Literal["negotiated", "configured", "in_table", "steady", "valid", "chos
 
 
 class RouteStop(Struct, kw_only=True):
-    """Where a route stops."""
+    """The point at which a BGP daemon stops a route."""
 
     stage: Annotated[Stage, "The first stage that it fails."]
     detail: Annotated[str | None, "The filter, next hop or peer that stops it; null if there is none or it is unknown."] = None
@@ -30,19 +31,30 @@ _FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
 
 
 def outward_stop(daemon: Daemon, routes: Routes, network: str) -> RouteStop | None:
-    """Why a network is not announced; None if it is, or if it only waits for a session."""
+    """Return the first stage that a network fails on its way to being announced.
+
+    Args:
+        network: A network in canonical CIDR notation.
+
+    Returns:
+        None if the network reaches at least one peer, or only waits for a session. If it reaches none, the reason for the first peer.
+    """
     paths = [path for path in routes["own"] if normalise(path["network"]) == network]
     if not paths:
         is_unconfigured = daemon["configured"] is not None and network not in configured_networks(daemon)
         return RouteStop(stage="configured" if is_unconfigured else "in_table")
     if not any(path["best"] for path in paths):
         return RouteStop(stage="chosen" if any(path["valid"] for path in paths) else "valid")
-    stops = [_stop_towards(daemon, routes, peer, network) for peer in _established(daemon)]
+    stops = [_stop_towards(daemon, routes, peer, network) for peer in _established_peers(daemon)]
     return stops[0] if stops and all(stops) else None
 
 
 def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> RouteStop | None:
-    """Why a network is not sent to this peer; None if nothing is known to stop it."""
+    """Return the stage at which a network is kept from an established peer, or None if nothing is known to stop it.
+
+    The stage is "has_policy" if a required outbound policy is missing, "permitted" if a filter is in the way, and "sent" if the session has
+    been up for a minute without sending any prefix.
+    """
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
         return RouteStop(stage="has_policy")
     # The count of sent prefixes includes the peer's own routes, so only 0 proves anything.
@@ -58,25 +70,31 @@ def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> R
 
 
 def _sends_aggregate(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> bool:
-    """Whether a larger network that contains this one may be announced in its place."""
+    """Return whether the daemon may announce a larger network that contains this one to the peer instead."""
     inner = ip.network_or_none(network)
     for path in routes["own"]:
         outer = ip.network_or_none(path["network"])
-        contains = inner and outer and inner != outer and inner in outer
-        if contains and path["best"] and not find_denying_filter(daemon, peer, "out", str(outer)):
+        if not inner or not outer:
+            continue
+        is_aggregate = inner != outer and inner in outer
+        if is_aggregate and path["best"] and not find_denying_filter(daemon, peer, "out", str(outer)):
             return True
     return False
 
 
 def default_route_stop(daemon: Daemon, routes: Routes) -> RouteStop:
-    """Why a daemon has no default route in use."""
+    """Return the stage that the default route fails, for a daemon that has none in use.
+
+    A route in the table is dampened ("steady"), invalid or not the best path. Without one, IPv4 was not negotiated with a peer, an inbound
+    filter denies the route ("permitted"), or no reason is known ("in_table").
+    """
     if routes["default"]:
         path = max(routes["default"], key=lambda path: path["valid"])
         if path["dampened"]:
             return RouteStop(stage="steady", detail=path["next_hop"])
         return RouteStop(stage="chosen" if path["valid"] else "valid", detail=path["next_hop"])
-    for peer in _established(daemon):
-        # FRR prints NoNeg in place of the count.
+    for peer in _established_peers(daemon):
+        # FRR prints NoNeg in place of the prefix count if the address family was not negotiated.
         if peer["prefixes_received"] is None and not peer["policy_blocked"] and "IPv6" not in (peer["family"] or ""):
             return RouteStop(stage="negotiated", detail=peer["address"])
         if denying_filter := find_denying_filter(daemon, peer, "in"):
@@ -85,24 +103,26 @@ def default_route_stop(daemon: Daemon, routes: Routes) -> RouteStop:
 
 
 def find_denying_filter(daemon: Daemon, peer: Peer, direction: str, network: str = "0.0.0.0/0") -> str | None:
-    """The filter that denies a network on a session ("in" or "out"), if one is known to."""
-    for denial in daemon["configured"]["denials"] if daemon["configured"] else ():
-        if (denial["peer"], denial["direction"]) == (peer["address"], direction) and normalise(denial["network"]) == network:
+    """Return the configured filter that denies a network "in" from the peer or "out" to it, or None if none is known to."""
+    if not daemon["configured"]:
+        return None
+    for denial in daemon["configured"]["denials"]:
+        if denial["peer"] == peer["address"] and denial["direction"] == direction and normalise(denial["network"]) == network:
             return denial["filter"]
     return None
 
 
-def _established(daemon: Daemon) -> list[Peer]:
+def _established_peers(daemon: Daemon) -> list[Peer]:
     return [peer for peer in peers_of(daemon) if peer["state"] == "established"]
 
 
 def configured_networks(daemon: Daemon) -> list[str]:
-    """The IPv4 networks in the daemon's configuration."""
+    """Return the IPv4 networks that the daemon is configured to announce, sorted; empty if its configuration was not read."""
     if daemon["configured"] is None:
         return []
     return sorted({normalise(network) for network in daemon["configured"]["networks"] if ":" not in network})
 
 
 def normalise(network: str) -> str:
-    """A network in its canonical form. Invalid text is returned unchanged."""
+    """Return a network in canonical CIDR notation. Invalid text is returned unchanged."""
     return str(ip.network_or_none(network) or network)

@@ -33,6 +33,8 @@ from .route_stages import RouteStop, default_route_stop
 
 
 class BgpRouter(HostEntry, kw_only=True):
+    """One BGP daemon or VRF, compared with its configuration and with NSDB."""
+
     namespace: Annotated[str | None, 'Name of the namespace, or the VRF ("VRF red").'] = None
     daemon: Annotated[Daemon | None, "The router in the facts of its host."] = None
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
@@ -75,15 +77,15 @@ _AsNumbers = Mapping[str, int | None]  # by address
 
 _EVIDENCE = ("bgp.namespaces", "bgp.links", "bgp.addresses", "bgp.config", "bgp.routes", "underlay.sockets")
 _BGP_PORT = 179
-_LASTING_S = 60  # by then, routes of a session are in NSDB
+_SETTLED_AFTER_S = 60  # after this long, a session's routes have reached NSDB
 
 
 @fleet_fact("bgp_routers")
 def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
-    """Every BGP router of the gateways: each in a namespace, or in a VRF of the host's own daemon."""
-    port_numbers = _as_numbers_by_port_address(fleet)
+    """List the gateways' BGP routers: one for each namespace, or for each VRF of the host's own daemon."""
+    as_by_port_address = _as_numbers_by_port_address(fleet)
     nsdb_peers = fleet.topology.bgp_peers
-    nsdb_peer_numbers = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
+    nsdb_as_by_peer = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
     all_announcements = announcements.of_agents(fleet)
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
@@ -93,18 +95,21 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
             routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=why_daemons_are_unknown(host)))
             continue
         for daemon in daemons:
-            router = _router(fleet, host, daemon, port_numbers)
+            router = _router_entry(fleet, host, daemon, as_by_port_address)
             wanted = announcements.wanted_networks(fleet, host, daemon, all_announcements)
             _add_interfaces(router, host, daemon)
             _add_uplink(router, uplinks)
             _add_announcements(router, host, daemon, wanted)
-            _add_peer_mismatches(router, fleet, host, daemon, nsdb_peer_numbers)
+            _add_peer_mismatches(router, fleet, host, daemon, nsdb_as_by_peer)
             routers.append(router)
     return routers, about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
 
 
-def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, int]) -> BgpRouter:
-    """The entry with the daemon's own state. The _add functions fill in the rest."""
+def _router_entry(fleet: Fleet, host: Host, daemon: Daemon, as_by_port_address: dict[str, int]) -> BgpRouter:
+    """Build the entry for a BGP daemon with its processes, sessions and default route. The _add functions fill in the rest.
+
+    A vtysh timeout counts as a hang only if NSDB confirms that the daemon has neither a session nor a learned route.
+    """
     by_agent = host.is_in("gateway")
     router = BgpRouter(
         host=host.name,
@@ -114,8 +119,8 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
         lost_peers=_lost_peers(fleet, host, daemon),
         daemon=daemon,
         hangs=daemon["timed_out"] and works_in_nsdb(fleet, daemon) is False,
-        nsdb_as=_local_as_in_nsdb(daemon, port_numbers),
-        numbers_told=by_agent and nsdb_lists_as_numbers(fleet),
+        nsdb_as=_local_as_in_nsdb(daemon, as_by_port_address),
+        numbers_told=nsdb_lists_as_numbers(fleet) if by_agent else False,
         refused_as_peers=_peers_refused_for_as(host, daemon),
         listens=host.is_listening(_BGP_PORT, daemon["namespace"] if by_agent else ""),
         has_default=_has_default_route(host, daemon),
@@ -131,6 +136,10 @@ def _router(fleet: Fleet, host: Host, daemon: Daemon, port_numbers: dict[str, in
 
 
 def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
+    """Return the explanation to show if a value in one of this host's BgpRouter entries is unknown, or None.
+
+    A gateway without an agent depends only on its daemon's output. A MidoNet gateway also needs the topology.
+    """
     if not host.is_in("gateway"):
         return "the daemon's output was incomplete, or it has too many routes to list"
     if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
@@ -139,6 +148,7 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 
 
 def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
+    """Fill in the addresses and interfaces in the daemon's namespace, and whether any of them can carry a session."""
     router.addresses = certain(_addresses(daemon), host.is_complete("bgp", "bgp.addresses"))
     if daemon["links"] is None:
         return
@@ -150,12 +160,13 @@ def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
 
 
 def _uplinks_by_address(fleet: Fleet) -> dict[tuple[str, str], NsdbBinding]:
-    """The bindings of router ports, by host and port address."""
+    """Return the bindings of router ports, keyed by (inventory name, the port's IP address)."""
     addresses = {port.id: without_prefix_length(port.address) for port in fleet.topology.router_ports}
     return {(binding.host, addresses[binding.port]): binding for binding in fleet.bindings if binding.port in addresses}
 
 
 def _add_uplink(router: BgpRouter, uplinks: Mapping[tuple[str, str], NsdbBinding]) -> None:
+    """Fill in the daemon's uplink port and interface, if exactly one router port on its host has one of its addresses."""
     keys = {(router.host, address) for address in router.addresses or ()} & uplinks.keys()
     if len(keys) == 1:
         binding = uplinks[keys.pop()]
@@ -164,13 +175,17 @@ def _add_uplink(router: BgpRouter, uplinks: Mapping[tuple[str, str], NsdbBinding
 
 
 def _addresses(daemon: Daemon) -> list[str] | None:
+    """Return the addresses in the daemon's namespace without their prefix lengths, or None if they are unknown."""
     if daemon["addresses"] is None:
         return None
     return list(map(without_prefix_length, daemon["addresses"]))
 
 
 def _is_in_use(link: RouterLink) -> bool:
-    """Whether the agent made this interface, or somebody gave it an address. Those that the kernel adds by itself have none."""
+    """Return whether an interface in a BGP namespace was created by the agent, or has an address and is not lo.
+
+    This excludes the devices that the kernel adds to a namespace by itself, which have no address.
+    """
     if link["name"].startswith(ip.TERMINAL_LINKS):
         return True
     return link["name"] != "lo" and bool(link["addresses"])
@@ -181,7 +196,7 @@ def _is_down(link: RouterLink) -> bool:
 
 
 def _is_cut_off(links: list[RouterLink]) -> bool | None:
-    """Whether no working interface can carry a session."""
+    """Return whether no interface that is up has an address usable for BGP; None if such an interface's addresses are unknown."""
     addresses: list[str] = []
     for link in links:
         if _is_down(link):
@@ -193,6 +208,7 @@ def _is_cut_off(links: list[RouterLink]) -> bool | None:
 
 
 def _can_carry_session(address_with_length: str) -> bool:
+    """Return whether an address such as "192.0.2.1/30" is usable for BGP: valid, not link-local, and not on the agent's vty link."""
     address = ip.address_or_none(without_prefix_length(address_with_length))
     if address is None or address.is_link_local():
         return False
@@ -204,25 +220,32 @@ def _can_carry_session(address_with_length: str) -> bool:
 
 
 def _as_numbers_by_port_address(fleet: Fleet) -> dict[str, int]:
-    """By port address, the AS number of its virtual router in NSDB."""
+    """Map the IP address of each router port to its virtual router's AS number in NSDB, if it has one."""
     by_router = as_numbers_by_router(fleet)
-    numbers = {}
+    as_numbers = {}
     for port in fleet.topology.router_ports:
         if port.device_id in by_router and port.address:
-            numbers[without_prefix_length(port.address)] = by_router[port.device_id]
-    return numbers
+            as_numbers[without_prefix_length(port.address)] = by_router[port.device_id]
+    return as_numbers
 
 
-def _local_as_in_nsdb(daemon: Daemon, port_numbers: dict[str, int]) -> int | None:
-    """The AS number of the virtual router that has a port with one of the daemon's addresses."""
+def _local_as_in_nsdb(daemon: Daemon, as_by_port_address: dict[str, int]) -> int | None:
+    """Return the AS number of the virtual router that has a port with one of the daemon's addresses, or None."""
     for address in _addresses(daemon) or ():
-        if address in port_numbers:
-            return port_numbers[address]
+        if address in as_by_port_address:
+            return as_by_port_address[address]
     return None
 
 
-def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon, nsdb_numbers: _AsNumbers | None) -> None:
-    """Fill in the peers that the running daemon lacks, or for which it uses another AS number than it should."""
+def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon, nsdb_as_by_peer: _AsNumbers | None) -> None:
+    """Fill in the configured peers that the running daemon lacks, and the peers for which it expects the wrong AS number.
+
+    The numbers are compared with the daemon's configuration, and then with NSDB. On a gateway without an agent, the numbers that the peers
+    themselves use take the place of NSDB.
+
+    Args:
+        nsdb_as_by_peer: NSDB's AS number for each peer address; None if the peers were not read.
+    """
     if daemon["peers"] is None:
         return
     running = {peer["address"]: peer["remote_as"] for peer in daemon["peers"]}
@@ -230,7 +253,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         configured = {neighbour["address"]: neighbour["remote_as"] for neighbour in daemon["configured"]["neighbours"]}
         router.unknown_peers = sorted(configured.keys() - running.keys())
         router.other_as_peers = _peers_with_other_as(running, configured)
-    expected = nsdb_numbers if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
+    expected = nsdb_as_by_peer if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
     if expected is None:
         return
     mismatched = _peers_with_other_as(running, expected)
@@ -240,7 +263,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
 
 
 def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
-    """The peers that NSDB lists in the subnets of a daemon that has no neighbour at all."""
+    """Return the addresses of the peers that NSDB lists in the daemon's subnets, if the daemon is known to have no neighbour at all."""
     configured = daemon["configured"]
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
         return []
@@ -249,49 +272,57 @@ def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
 
 
 def _peers_with_other_as(running: _AsNumbers, expected: _AsNumbers) -> list[str]:
+    """Return the sorted addresses of the peers whose AS number is known in both mappings and differs."""
     peers = []
-    for address, number in running.items():
-        if number is not None and expected.get(address) not in (None, number):
+    for address, as_number in running.items():
+        if as_number is not None and expected.get(address) not in (None, as_number):
             peers.append(address)
     return sorted(peers)
 
 
 def _as_numbers_of_inventory_peers(fleet: Fleet, host: Host, daemon: Daemon) -> _AsNumbers:
-    """The AS numbers that peers in the inventory use towards a host with which they have no session yet."""
-    numbers = {}
+    """Return the AS number that each peer really uses towards this host, by peer address.
+
+    Only peers in the inventory whose session is down are included.
+    """
+    as_numbers = {}
     for peer in daemon["peers"] or ():
         peer_host = fleet.by_name.get(fleet.named(peer["address"]))
         if peer_host is None or peer["state"] in WORKING_STATES:
             continue
-        used = _local_as_numbers_towards(fleet, peer_host, host)
-        # Two VRFs may use two.
-        if len(used) == 1:
-            numbers[peer["address"]] = used.pop()
-    return numbers
+        peer_as_numbers = _local_as_numbers_towards(fleet, peer_host, host)
+        # Two VRFs may use different numbers, and then the right one is unknown.
+        if len(peer_as_numbers) == 1:
+            as_numbers[peer["address"]] = peer_as_numbers.pop()
+    return as_numbers
 
 
 def _local_as_numbers_towards(fleet: Fleet, host: Host, neighbour: Host) -> set[int | None]:
-    numbers = set()
+    """Return the local AS numbers that a host uses in its BGP sessions with the neighbour."""
+    as_numbers = set()
     for daemon in daemons_of(host) or ():
         for session in daemon["sessions"] or ():
             if fleet.named(session["address"]) == neighbour.name:
-                numbers.add(session["local_as"])
-    return numbers
+                as_numbers.add(session["local_as"])
+    return as_numbers
 
 
 def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
-    """Peers whose session is refused because of an AS number mismatch."""
+    """Return the addresses of the peers whose session is down with Bad Peer AS; None without the neighbour details."""
     if daemon["sessions"] is None:
         return None
-    ends = {peer["address"]: down_reasons.of_session(host, daemon, peer) for peer in peers_of(daemon)}
-    return sorted(address for address, end in ends.items() if end and end.pattern == down_reasons.BAD_AS)
+    reasons = {peer["address"]: down_reasons.of_session(host, daemon, peer) for peer in peers_of(daemon)}
+    return sorted(address for address, reason in reasons.items() if reason and reason.pattern == down_reasons.BAD_AS)
 
 
 # --- routes
 
 
 def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: announcements.ExpectedNetworks | None) -> None:
-    """Fill in the networks that the daemon should announce and does not."""
+    """Fill in the networks that the daemon should announce and does not.
+
+    The entry has one reason, so it lists only the first missing network and any others that stop at the same point.
+    """
     if wanted is None:
         return
     router.wanted_from = wanted.source
@@ -302,7 +333,10 @@ def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: an
 
 
 def _has_default_route(host: Host, daemon: Daemon) -> bool | None:
-    """Whether a default route is in use. It comes first in the table, so truncation cannot hide it."""
+    """Return whether the daemon has chosen a best path for the default route; None if unknown.
+
+    The default route comes first in the BGP table, so a limit on the number of listed routes cannot hide it.
+    """
     routes = daemon["routes"]
     if routes is None:
         return None
@@ -311,14 +345,15 @@ def _has_default_route(host: Host, daemon: Daemon) -> bool | None:
 
 
 def default_route_learners(fleet: Fleet) -> dict[int | None, set[str]]:
-    """By AS number, the gateways that have had a default route from BGP long enough for NSDB to have it."""
+    """Return, by local AS number, the gateways that have had a default route from BGP for long enough that NSDB should show it."""
     learners: dict[int | None, set[str]] = {}
     for host in bgp_hosts(fleet):
         for daemon in daemons_of(host) or ():
-            if daemon["local_as"] and _has_default_route(host, daemon) and any(map(_has_lasted, peers_of(daemon))):
+            if daemon["local_as"] and _has_default_route(host, daemon) and any(map(_is_settled, peers_of(daemon))):
                 learners.setdefault(daemon["local_as"], set()).add(host.name)
     return learners
 
 
-def _has_lasted(peer: Peer) -> bool:
-    return peer["state"] == "established" and (peer["uptime_s"] or 0) >= _LASTING_S
+def _is_settled(peer: Peer) -> bool:
+    """Return whether the session has been established for long enough that its routes should be in NSDB."""
+    return peer["state"] == "established" and (peer["uptime_s"] or 0) >= _SETTLED_AFTER_S

@@ -24,6 +24,8 @@ from .route_stages import find_denying_filter
 
 
 class BgpPeer(PairEntry, kw_only=True):
+    """A gateway's session with one BGP peer."""
+
     key: Annotated[str, "Address of the peer."]
     namespace: Annotated[str | None, "Namespace or VRF of the session."] = None
     by_agent: Annotated[bool | None, "A MidoNet agent runs the daemon; else it is the host's own FRR or Quagga."] = None
@@ -45,33 +47,38 @@ _EVIDENCE = ("bgp.summary", "bgp.neighbours", "bgp.sessions", "bgp.log")
 
 @fleet_fact("bgp_peers")
 def build_bgp_peers(fleet: Fleet) -> Built[list[BgpPeer]]:
-    """Every BGP session."""
-    return [entry for host in bgp_hosts(fleet) for entry in _sessions(fleet, host)], about(evidence=_EVIDENCE)
+    """List every BGP session."""
+    return [entry for host in bgp_hosts(fleet) for entry in _session_entries(fleet, host)], about(evidence=_EVIDENCE)
 
 
-def _sessions(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
-    """One entry for each session of a host, and one without data wherever its sessions are unknown."""
-    unknown = BgpPeer(host=host.name, key="", peer="", by_agent=host.is_in("gateway"), agent_uptime_s=_service_uptime_s(host))
+def _session_entries(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
+    """Yield an entry for each BGP session of a host, and a placeholder with a reason wherever the sessions are unknown."""
+    placeholder = BgpPeer(host=host.name, key="", peer="", by_agent=host.is_in("gateway"), agent_uptime_s=_service_uptime_s(host))
     daemons = daemons_of(host)
     if daemons is None:
-        yield replace(unknown, reason=why_daemons_are_unknown(host))
+        yield replace(placeholder, reason=why_daemons_are_unknown(host))
         return
     for daemon in daemons:
         if daemon["peers"] is None:
-            yield replace(unknown, namespace=namespace_label(daemon), reason=_why_no_summary(host))
+            yield replace(placeholder, namespace=namespace_label(daemon), reason=_why_no_summary(host))
         for peer in peers_of(daemon):
-            yield _session(fleet, host, daemon, peer)
+            yield _session_entry(fleet, host, daemon, peer)
 
 
 def _why_no_summary(host: Host) -> str:
+    """Return why a daemon's BGP summary is missing: the host's collection error if it has one, or else a generic text."""
     if host.state("bgp") != "known" and host.reason("bgp"):
         return host.reason("bgp")
     return "its daemon did not report its sessions"
 
 
-def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
+def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
+    """Build the entry for one BGP session, with the reason and the remedy if it is down.
+
+    On a gateway without an agent, the peer may be an inventory host too. Both ends then get the same key.
+    """
     details = session_details(daemon, peer)
-    own_networks = _uplink_networks(daemon)
+    uplink_networks = _uplink_networks(daemon)
     entry = BgpPeer(
         host=host.name,
         key=peer["address"],
@@ -81,8 +88,8 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
         address=peer["address"],
         session={**peer, "prefixes_received": received_prefixes(peer), "neighbour_state": lower(_neighbour_state(host, peer))},
         inbound_filter=find_denying_filter(daemon, peer, "in"),
-        own_networks=own_networks,
-        is_on_link=any(ip.is_in_range(peer["address"], network) for network in own_networks) if own_networks else None,
+        own_networks=uplink_networks,
+        is_on_link=any(ip.is_in_range(peer["address"], network) for network in uplink_networks) if uplink_networks else None,
         agent_uptime_s=_service_uptime_s(host),
         drops=details["connections_dropped"] if details else None,
         last_reset_reason=details["last_reset_reason"] if details else None,
@@ -91,40 +98,50 @@ def _session(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpPeer:
     if not host.is_in("gateway") and peer["address"]:
         entry.peer = fleet.named(peer["address"])
         entry.key = _plain_router_key(entry)
-    end = down_reasons.of_session(host, daemon, peer)
-    if end:
-        entry.down_reason = end.reason
-        entry.down_remedy = end.remedy
+    down_reason = down_reasons.of_session(host, daemon, peer)
+    if down_reason:
+        entry.down_reason = down_reason.reason
+        entry.down_remedy = down_reason.remedy
     return entry
 
 
 def _uplink_networks(daemon: Daemon) -> list[str] | None:
-    """The daemon's IPv4 addresses, without loopback."""
+    """Return the daemon's non-loopback IPv4 addresses with their prefix lengths, or None if they are unknown."""
     if daemon["addresses"] is None:
         return None
     return [address for address in daemon["addresses"] if ":" not in address and not address.startswith("127.")]
 
 
 def _plain_router_key(entry: BgpPeer) -> str:
-    """The key of a session on a gateway without an agent. It is the same at both ends if both are in the inventory."""
+    """Return the key that identifies a session on a gateway without an agent.
+
+    If the peer is in the inventory, the key is the same at both ends: "gw1 and gw2". Otherwise it is like "192.0.2.1 in VRF red".
+    """
     if entry.peer:
         return " and ".join(sorted((entry.host, entry.peer)))
     return f"{entry.address} in {entry.namespace}"
 
 
 def _service_uptime_s(host: Host) -> int | None:
-    """The uptime of the agent, or without one, of the BGP daemon."""
+    """Return the uptime in seconds of the host's agent, or of bgpd on a gateway without an agent; None if unknown."""
     return host.agent["uptime_s"] if host.is_in("gateway") else host.process_age_s("bgpd")
 
 
 def _downtime(peer: Peer) -> str | None:
+    """Format how long the session has been down; None if it is established or has no time.
+
+    While a session is down, the summary's uptime is its downtime.
+    """
     if peer["state"] == "established" or peer["uptime_s"] is None:
         return None
     return duration(peer["uptime_s"])
 
 
 def _neighbour_state(host: Host, peer: Peer) -> str | None:
-    """A peer's state in the neighbour table that its daemon uses; None if it has no entry, as with multihop peers."""
+    """Return a peer's state in the neighbour (ARP) table that its daemon uses; None if it has no entry, as with multihop peers.
+
+    An agent's daemon uses the table of its namespace, which the peer's row already includes. Any other uses the host's table.
+    """
     if host.is_in("gateway"):
         return peer["neighbour_state"]
     for neighbour in host.facts["neighbours"] or ():

@@ -19,6 +19,8 @@ from .daemons import as_numbers_by_router, without_prefix_length
 
 
 class UplinkPort(HostEntry, kw_only=True):
+    """A router port that is, or should be, a gateway's uplink."""
+
     key: Annotated[str | None, "UUID of the virtual port; empty when it may be several."] = None
     interface: Annotated[str | None, "Interface that is bound to it."] = None
     router: Annotated[str | None, "Name of its router."] = None
@@ -40,9 +42,7 @@ _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 
 @fleet_fact("uplink_ports")
 def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[UplinkPort]]:
-    """Ports of virtual routers that the interfaces of gateways are bound to, and gateways with none; one entry with null leaves for each
-    gateway when no topology was read.
-    """
+    """List the router ports bound to gateways, and the gateways that have none. Without a topology, the values are null."""
     source = about(evidence=["bgp.addresses"], shared=fleet.shared("topology.rest"))
     gateways = fleet.in_group("gateway")
     topology = fleet.topology
@@ -51,8 +51,8 @@ def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[li
     router_ports = _RouterPorts(fleet, router_bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
-        own_bindings = [binding for binding in router_bindings if binding.host == host.name and binding.purpose == "uplink"]
-        uplinks += router_ports.uplinks_of(host, own_bindings)
+        host_bindings = [binding for binding in router_bindings if binding.host == host.name and binding.purpose == "uplink"]
+        uplinks += router_ports.uplinks_of(host, host_bindings)
     return uplinks, source
 
 
@@ -66,14 +66,21 @@ class _RouterPorts:
         self._alive_by_host = {fleet.member(host.id): host.alive for host in fleet.topology.hosts.values()}
 
     def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
-        """One entry for each bound uplink, and one more if an uplink is unbound or may be."""
+        """Yield an entry for each of a gateway's bound uplinks, and one more if a binding is or may be missing.
+
+        A binding is missing if the gateway has none at all, or if one of its BGP daemons uses the address of an unbound edge router port.
+        If the known bindings may be incomplete, a gateway without any gets only a placeholder with the reason.
+
+        Args:
+            bindings: The uplink bindings of this host.
+        """
         for binding in bindings:
             if binding.key in self._by_id:
                 yield self._bound_uplink(host, self._by_id[binding.key], binding)
-        doubt = _why_bindings_may_be_missing(self._fleet, host)
-        if doubt is not None:
+        why_incomplete = _why_bindings_may_be_missing(self._fleet, host)
+        if why_incomplete is not None:
             if not bindings:
-                yield UplinkPort(host=host.name, reason=doubt)
+                yield UplinkPort(host=host.name, reason=why_incomplete)
             return
         used_by_daemon = [port for port in self._free if _daemon_namespace(host, port)]
         if used_by_daemon:
@@ -82,6 +89,7 @@ class _RouterPorts:
             yield self._unbound_uplink(host, self._free)
 
     def _bound_uplink(self, host: Host, port: Port, binding: Binding) -> UplinkPort:
+        """Build the entry for a bound uplink, with the state of its interface, its port and its agent."""
         return replace(
             self._describe_port(host, port),
             interface=binding.interface,
@@ -95,6 +103,11 @@ class _RouterPorts:
         )
 
     def _unbound_uplink(self, host: Host, candidates: list[Port]) -> UplinkPort:
+        """Build the entry for a gateway that lacks an uplink binding.
+
+        Args:
+            candidates: The free router ports that may be meant for this gateway. If there is only one, the entry describes that port.
+        """
         uplink = UplinkPort(host=host.name, key="")
         if len(candidates) == 1:
             uplink = self._describe_port(host, candidates[0])
@@ -107,6 +120,7 @@ class _RouterPorts:
         )
 
     def _describe_port(self, host: Host, port: Port) -> UplinkPort:
+        """Build an entry with only the fields that identify a router port and its BGP daemon."""
         return UplinkPort(
             host=host.name,
             key=port.id,
@@ -117,8 +131,9 @@ class _RouterPorts:
 
 
 def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
-    """Why the host may have bindings that were not seen; None if all are known."""
-    if [host.name] not in fleet.by_id.values():
+    """Return why the host may have uplink bindings that were not seen, or None if all are known."""
+    has_unique_id = [host.name] in fleet.by_id.values()
+    if not has_unique_id:
         return f"the ID of {host.name} in NSDB is unknown"
     if not fleet.knows_routers(*_COMMAND_IDS):
         return fleet.topology.origin.reason
@@ -126,7 +141,7 @@ def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
 
 
 def _daemon_namespace(host: Host, port: Port) -> str | None:
-    """The namespace of the BGP daemon that uses a port's address."""
+    """Return the namespace of the host's BGP daemon that uses a router port's address, or None."""
     address = without_prefix_length(port.address)
     bgp = host.facts["bgp"]
     if not address or bgp is None:
@@ -138,7 +153,7 @@ def _daemon_namespace(host: Host, port: Port) -> str | None:
 
 
 def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[Port]:
-    """Edge router ports that are enabled but neither bound nor linked."""
+    """Return the edge router ports that are enabled but inactive, and neither bound to an interface nor linked to another port."""
     edge_routers = _edge_routers(fleet, bindings)
     bound_ports = {binding.port_id for binding in fleet.topology.bindings.known}
     free = []
@@ -150,7 +165,7 @@ def _free_ports(fleet: Fleet, bindings: list[Binding]) -> list[Port]:
 
 
 def _edge_routers(fleet: Fleet, bindings: list[Binding]) -> set[str | None]:
-    """The IDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
+    """Return the UUIDs of the routers that have an AS number, BGP peers, or an uplink on a gateway."""
     gateways = {host.name for host in fleet.in_group("gateway")}
     gateway_ports = {binding.key for binding in bindings if binding.host in gateways and binding.purpose == "uplink"}
     with_peers = {peer.router_id for peer in fleet.topology.bgp_peers.known}

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell for each uplink whether what leaves through it is answered, through any uplink (docs/internals/replies.md)."""
+"""Evaluate whether the traffic that leaves through each uplink gets replies, through any uplink (docs/internals/replies.md).
+
+Some connections always fail, so the conversations through one uplink (via_uplink) are compared with those through the other uplinks of the
+same router (via_others).
+"""
 
 from __future__ import annotations
 
@@ -23,6 +27,8 @@ from ..index import Fleet
 
 
 class UplinkTraffic(HostEntry, kw_only=True):
+    """The results of the connections that leave through one uplink."""
+
     interface: Annotated[str, "Name of the uplink."]
     key: Annotated[str, "Id of the virtual port."]
     completed: Annotated[int, "Sampled TCP connections that left through it and got a reply (count)."]
@@ -36,7 +42,7 @@ class UplinkTraffic(HostEntry, kw_only=True):
     shows_dropped_replies: Annotated[bool, "The samples of all gateways would show the replies that they drop."]
     loses_some: Annotated[bool, "Several VMs lose many of their connections with addresses that answer their other ones."]
     working: Annotated[list[str], "The gateways whose other uplinks of this router get replies."]
-    p_value: Annotated[float, "The chance of so many failures if it were as good as those, as a ratio."]
+    p_value: Annotated[float, "The probability of this many failures if it were as good as the other uplinks, as a ratio."]
     sample_hosts: Annotated[list[str], "The hosts whose flows can tell more."]
     sample_addresses: Annotated[list[str], "The addresses of those flows."]
     shares_state: Annotated[bool, "Every gateway at which its replies may enter is sent their flow state."] = True
@@ -47,6 +53,8 @@ class UplinkTraffic(HostEntry, kw_only=True):
 
 
 class _Results(Struct, frozen=True):
+    """The numbers of connections, or of remote addresses, that succeeded and failed."""
+
     successes: int
     failures: int
 
@@ -55,78 +63,93 @@ class _Results(Struct, frozen=True):
         return self.successes + self.failures
 
 
-_MIN_LOST = 3  # connections
+# An uplink counts as lossy from this number and this share of failed connections.
+_MIN_LOST = 3
 _LOSSY_RATIO = 0.25
-_MIN_CONTROLS = 10  # a path that loses every second connection passes so many once in a thousand times
-# Healthy uplinks have some failures in every run, so chance must be far less likely than for a total loss.
+_MIN_CONTROLS = 10  # on a path that loses half of all connections, this many succeed in a row only once in a thousand times
+# Healthy uplinks have some failures in every run, so a partial loss needs a far lower p-value than a total loss.
 _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
 
 @fleet_fact("uplink_traffic")
 def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[UplinkTraffic] | None]:
-    """The sampled connections that leave through each active uplink, and its counters."""
+    """Summarise the sampled connections that leave through each active uplink, and its counters."""
     if not any(host.facts["flow_sample"] for host in fleet.agents):
         return from_samples(fleet, [])
+    # A packet that leaves through an uplink has that router port's MAC address as its source.
     by_exit = group_by(conversations, lambda conversation: (conversation.egress, conversation.sent.source_mac))
     return_paths = FlowState(fleet.topology).return_paths
     entries = []
     for uplinks in fleet.topology.uplinks.values():
         gateways = {port: host for port in uplinks if port.is_active and (host := fleet.member(port.host_id or ""))}
         traffic = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
-        for uplink, own in traffic.items():
-            others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
-            entry = _uplink_traffic(fleet, uplink, own, others, list(gateways.values()))
+        for uplink, via_uplink in traffic.items():
+            via_others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
+            entry = _traffic_entry(fleet, uplink, via_uplink, via_others, list(gateways.values()))
             entry.shares_state = all(path.shares_state for path in return_paths.get(uplink.id, ()))
-            entry.has_dropped_replies = _has_dropped_replies(own)
+            entry.has_dropped_replies = _has_dropped_replies(via_uplink)
             entry.has_bgp = _has_bgp(fleet, uplink)
             entries.append(entry)
     return from_samples(fleet, entries)
 
 
 def _has_dropped_replies(conversations: Sequence[Conversation]) -> bool:
+    """Return whether any reply to these conversations matches a datapath flow that drops it."""
     return any(reply.flow.sent is None for conversation in conversations for reply in conversation.replies)
 
 
 def _has_bgp(fleet: Fleet, uplink: Port) -> bool:
+    """Return whether NSDB has a BGP peer for this uplink."""
     return any(is_peer_of(uplink, peer) for peer in fleet.topology.bgp_peers.known)
 
 
-def _uplink_traffic(
-    fleet: Fleet, uplink: Port, own: Sequence[Conversation], others: Sequence[Conversation], gateways: Sequence[str]
+def _traffic_entry(
+    fleet: Fleet, uplink: Port, via_uplink: Sequence[Conversation], via_others: Sequence[Conversation], gateways: Sequence[str]
 ) -> UplinkTraffic:
+    """Build the entry that counts an uplink's completed and failed connections, and compares them with the router's other uplinks.
+
+    Conversations whose replies a gateway drops are left out of the significance tests, because this uplink did deliver their requests.
+
+    Args:
+        via_uplink: The sampled conversations that leave through this uplink.
+        via_others: The sampled conversations that leave through the router's other active uplinks.
+        gateways: The inventory names of the hosts with an active uplink of this router.
+    """
     host = fleet.by_name[fleet.member(uplink.host_id or "")]
-    worst_first = sorted(own, key=lambda conversation: -conversation.failed)
-    comparable = list(filterfalse(_is_dropped_on_return, own))
+    worst_first = sorted(via_uplink, key=lambda conversation: -conversation.failed)
+    comparable = list(filterfalse(_is_dropped_on_return, via_uplink))
     requests, _responses = _by_direction(comparable)
     failing_vms = {request.port_id for request in requests if request.failed}
-    succeeding = [conversation for conversation in others if conversation.completed]
+    succeeding = [conversation for conversation in via_others if conversation.completed]
+    # Rule out a fault of one VM: several VMs must fail here, or the failing VM must succeed through another uplink.
     has_control = len(failing_vms) > 1 or any(conversation.port_id in failing_vms for conversation in succeeding)
-    by_address = _compare_addresses(comparable, others)
+    address_p_value = _p_value_by_address(comparable, via_others)
     entry = UplinkTraffic(
         host=host.name,
         interface=str(uplink.interface),
         key=uplink.id,
-        completed=_count_connections(own).successes,
-        failed=_count_connections(own).failures,
+        completed=_count_connections(via_uplink).successes,
+        failed=_count_connections(via_uplink).failures,
         answered_requests=_count_connections(requests).successes,
         silent_addresses=_count_addresses(comparable).failures,
         silent_servers=_count_addresses(requests).failures,
         failing_vms=len(failing_vms),
-        lossy_servers=_lossy_servers(requests, others),
-        is_worse=has_control and by_address <= _PARTIAL_LOSS_SIGNIFICANCE,
+        lossy_servers=_count_lossy_servers(requests, via_others),
+        is_worse=has_control and address_p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
         shows_dropped_replies=all(is_searched(fleet, fleet.by_name[gateway]) for gateway in gateways),
-        loses_some=_loses_some(own, others),
+        loses_some=_has_partial_loss(via_uplink, via_others),
         working=sorted({conversation.egress for conversation in succeeding}),
-        p_value=min(by_address, _compare_connections(comparable, others)),
+        p_value=min(address_p_value, _p_value_by_connection(comparable, via_others)),
         sample_hosts=list(dict.fromkeys([*gateways, *(conversation.host for conversation in worst_first)])),
         sample_addresses=addresses_of(worst_first),
     )
-    if _may_lack_replies(fleet, own):
+    if _may_lack_replies(fleet, via_uplink):
         _add_one_way_traffic(entry, host)
     return entry
 
 
 def _add_one_way_traffic(entry: UplinkTraffic, host: Host) -> None:
+    """Fill in the number and mean size of the packets that the uplink sent, if it received at most one packet a second."""
     link = host.link(entry.interface)
     if not link or not (delta := link["delta"]):
         return
@@ -136,57 +159,74 @@ def _add_one_way_traffic(entry: UplinkTraffic, host: Host) -> None:
         entry.sent_mean_bytes = (delta["tx_bytes"] or 0) // delta["tx_packets"]
 
 
-def _service(conversation: Conversation) -> tuple[str, str, bool, int]:
-    """Identify a conversation regardless of its uplink: the VM, the address outside, the direction and the server's port."""
+def _service_key(conversation: Conversation) -> tuple[str, str, bool, int]:
+    """Identify a conversation regardless of its uplink, as (VM's port UUID, remote address, opened by the VM, server's port)."""
     sent = conversation.sent
     server_port = sent.destination_port if conversation.is_request else sent.source_port
     return conversation.port_id, sent.destination, conversation.is_request, server_port
 
 
-def _may_lack_replies(fleet: Fleet, own: Sequence[Conversation]) -> bool:
-    """Tell whether the sampled flows leave it open that the packets on an uplink are unanswered requests."""
-    if not own:
+def _may_lack_replies(fleet: Fleet, via_uplink: Sequence[Conversation]) -> bool:
+    """Return whether, given the sampled flows, the packets that an uplink sends could be unanswered requests.
+
+    Two cases rule that out. Complete samples show no conversation through the uplink. Or its conversations include neither a new nor a
+    failed connection, and at least one has replies, which may return through another uplink.
+    """
+    if not via_uplink:
         return not all(has_whole_sample(fleet, agent) for agent in fleet.agents)
-    has_handshakes = any(conversation.is_request or conversation.failed for conversation in own)
-    return has_handshakes or not any(conversation.replies for conversation in own)
+    has_handshakes = any(conversation.is_request or conversation.failed for conversation in via_uplink)
+    return has_handshakes or not any(conversation.replies for conversation in via_uplink)
 
 
 def _is_dropped_on_return(conversation: Conversation) -> bool:
-    """Tell whether the replies that gateways drop account for its failures. The hosts count at slightly different times."""
+    """Return whether a conversation failed because a gateway drops its replies.
+
+    The drops need to cover only half of the failures, because the hosts are sampled at slightly different times.
+    """
     dropped = sum(reply.handshakes["failed"] for reply in conversation.replies if reply.handshakes and reply.flow.sent is None)
     return 0 < conversation.failed <= 2 * dropped
 
 
-def _loses_some(own: Sequence[Conversation], others: Sequence[Conversation]) -> bool:
-    """Tell whether connections fail that could have worked, as they do if a fault is new, or affects only one way back."""
-    alive = {_service(conversation) for conversation in (*own, *others) if conversation.completed}
-    viable = [conversation for conversation in own if _service(conversation) in alive]
+def _has_partial_loss(via_uplink: Sequence[Conversation], via_others: Sequence[Conversation]) -> bool:
+    """Return whether several VMs lose many connections through this uplink to services that they otherwise reach.
+
+    This happens if a fault is new, or affects only one return path. Losses that a single remote server explains do not count.
+    """
+    working_services = {_service_key(conversation) for conversation in (*via_uplink, *via_others) if conversation.completed}
+    viable = [conversation for conversation in via_uplink if _service_key(conversation) in working_services]
     results = _count_connections(viable)
-    losers = {conversation.port_id for conversation in viable if conversation.failed}
-    is_lossy = len(losers) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * results.total)
+    failing_vms = {conversation.port_id for conversation in viable if conversation.failed}
+    is_lossy = len(failing_vms) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * results.total)
     return is_lossy and not _is_one_servers_fault(viable)
 
 
 def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
-    """Tell whether all failures are with one address, while enough connections with others succeed."""
-    failing = {conversation.sent.destination for conversation in conversations if conversation.failed}
-    controls = sum(conversation.completed for conversation in conversations if conversation.sent.destination not in failing)
-    return len(failing) == 1 and controls >= _MIN_CONTROLS
+    """Return whether all failed connections go to one remote address, while enough connections to other addresses succeed."""
+    failing_addresses = {conversation.sent.destination for conversation in conversations if conversation.failed}
+    other_successes = sum(conversation.completed for conversation in conversations if conversation.sent.destination not in failing_addresses)
+    return len(failing_addresses) == 1 and other_successes >= _MIN_CONTROLS
 
 
-def _lossy_servers(requests: Sequence[Conversation], others: Sequence[Conversation]) -> int:
-    """Count the servers that the same VMs reach less often through this uplink, as with a filter or a broken link of a bundle."""
-    shared = set(map(_service, requests)).intersection(map(_service, others))
-    here = [request for request in requests if _service(request) in shared]
-    there = [request for request in others if _service(request) in shared]
-    if _fisher_exact(_count_connections(here), _count_connections(there)) > _PARTIAL_LOSS_SIGNIFICANCE:
+def _count_lossy_servers(requests: Sequence[Conversation], via_others: Sequence[Conversation]) -> int:
+    """Count the remote servers to which a VM's connections fail through this uplink but succeed through another.
+
+    A filter or a broken member of a link aggregation has this effect. Return 0 unless the difference is statistically significant.
+
+    Args:
+        requests: The conversations that VMs opened through this uplink.
+        via_others: The conversations through the router's other uplinks.
+    """
+    shared_services = set(map(_service_key, requests)).intersection(map(_service_key, via_others))
+    tested = [request for request in requests if _service_key(request) in shared_services]
+    control = [request for request in via_others if _service_key(request) in shared_services]
+    if _fisher_exact(_count_connections(tested), _count_connections(control)) > _PARTIAL_LOSS_SIGNIFICANCE:
         return 0
-    alive = {_service(request) for request in there if request.completed}
-    return len({request.sent.destination for request in here if request.failed and _service(request) in alive})
+    working_services = {_service_key(request) for request in control if request.completed}
+    return len({request.sent.destination for request in tested if request.failed and _service_key(request) in working_services})
 
 
 def _by_direction(conversations: Sequence[Conversation]) -> tuple[list[Conversation], list[Conversation]]:
-    """Separate the VMs' requests from their responses, which scanners often leave unanswered."""
+    """Split conversations into the VMs' (requests, responses). Scanners often leave responses unanswered, so the two differ."""
     requests = [conversation for conversation in conversations if conversation.is_request]
     responses = [conversation for conversation in conversations if not conversation.is_request]
     return requests, responses
@@ -198,38 +238,50 @@ def _count_connections(conversations: Sequence[Conversation]) -> _Results:
 
 
 def _count_addresses(conversations: Sequence[Conversation]) -> _Results:
+    """Count the remote addresses with a completed connection (successes), and those with only failed connections (failures)."""
     answering = {conversation.sent.destination for conversation in conversations if conversation.completed}
     silent = {conversation.sent.destination for conversation in conversations if conversation.failed} - answering
     return _Results(len(answering), len(silent))
 
 
-def _compare_addresses(own: Sequence[Conversation], others: Sequence[Conversation]) -> float:
-    """Count each address outside once, because all connections to a dead server may be hashed to one uplink."""
-    directions = zip(_by_direction(own), _by_direction(others), strict=True)
-    return prod(_fisher_exact(_count_addresses(here), _count_addresses(there)) for here, there in directions)
+def _p_value_by_address(via_uplink: Sequence[Conversation], via_others: Sequence[Conversation]) -> float:
+    """Return the p-value for more remote addresses being unreachable through this uplink than through the others.
+
+    Each address counts once, because all connections to a dead server may be hashed to one uplink. Requests and responses are tested
+    separately, and the two p-values are multiplied.
+    """
+    directions = zip(_by_direction(via_uplink), _by_direction(via_others), strict=True)
+    return prod(_fisher_exact(_count_addresses(tested), _count_addresses(control)) for tested, control in directions)
 
 
-def _compare_connections(own: Sequence[Conversation], others: Sequence[Conversation]) -> float:
-    """Count each connection with the addresses that one VM uses through this uplink, and reaches through another."""
-    alive = {_service(conversation) for conversation in others if conversation.completed}
-    addresses = {conversation.sent.destination for conversation in own if _service(conversation) in alive}
-    here = [conversation for conversation in own if conversation.sent.destination in addresses]
-    there = [conversation for conversation in others if conversation.sent.destination in addresses]
-    return _fisher_exact(_count_connections(here), _count_connections(there))
+def _p_value_by_connection(via_uplink: Sequence[Conversation], via_others: Sequence[Conversation]) -> float:
+    """Return the p-value for more connections failing through this uplink than through the others.
+
+    To exclude dead servers, an address counts only if a VM that uses it through this uplink reaches the same service through another.
+    """
+    working_services = {_service_key(conversation) for conversation in via_others if conversation.completed}
+    addresses = {conversation.sent.destination for conversation in via_uplink if _service_key(conversation) in working_services}
+    tested = [conversation for conversation in via_uplink if conversation.sent.destination in addresses]
+    control = [conversation for conversation in via_others if conversation.sent.destination in addresses]
+    return _fisher_exact(_count_connections(tested), _count_connections(control))
 
 
-def _fisher_exact(own: _Results, others: _Results) -> float:
-    """Return the chance that a group has at least as many failures as it does, if all results were dealt out at random."""
-    successes = own.successes + others.successes
-    failures = own.failures + others.failures
-    size = own.total
-    all_deals = _log_combinations(successes + failures, size)
+def _fisher_exact(group: _Results, control: _Results) -> float:
+    """Return the one-sided p-value of Fisher's exact test for `group` failing more often than `control`.
+
+    This is the probability that the group would have at least as many failures if all results were distributed at random.
+    """
+    successes = group.successes + control.successes
+    failures = group.failures + control.failures
+    size = group.total
+    log_all_draws = _log_combinations(successes + failures, size)
     probability = sum(
-        exp(_log_combinations(failures, dealt) + _log_combinations(successes, size - dealt) - all_deals)
-        for dealt in range(own.failures, min(size, failures) + 1)
+        exp(_log_combinations(failures, drawn_failures) + _log_combinations(successes, size - drawn_failures) - log_all_draws)
+        for drawn_failures in range(group.failures, min(size, failures) + 1)
     )
-    return round(probability, 9)  # or rounding errors would put an exact 1/20 above 0.05
+    return round(probability, 9)  # otherwise floating-point errors would put an exact 1/20 above 0.05
 
 
 def _log_combinations(total: int, chosen: int) -> float:
+    """Return the natural logarithm of the binomial coefficient C(total, chosen)."""
     return lgamma(total + 1) - lgamma(chosen + 1) - lgamma(total - chosen + 1)
