@@ -22,6 +22,8 @@ from ..majority import most_common
 
 
 class RingNode(HostEntry, kw_only=True):
+    """A Cassandra node, as `nodetool status` shows it on all nodes."""
+
     address: Annotated[str | None, "Address of the node."] = None
     key: Annotated[str, "The same, as key."]
     running: Annotated[bool | None, "Whether Cassandra runs on its host; null if no host that responded has this address."] = None
@@ -40,6 +42,8 @@ class RingNode(HostEntry, kw_only=True):
 
 
 class CassandraConfig(HostEntry, kw_only=True):
+    """One Cassandra server's configuration."""
+
     config: Config | None = None
     common_cluster_name: Annotated[str | None, "The cluster name that most servers have."] = None
     same_cluster: Annotated[bool | None, "Whether it has that name."] = None
@@ -54,10 +58,10 @@ _RECENT_REJECTION_S = 600
 
 @fleet_fact("ring")
 def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
-    """Every node of the Cassandra ring as all nodes that answered see it."""
+    """List every node of the Cassandra ring, as seen by all nodes that responded."""
     nodes = fleet.in_group("cassandra")
     viewers = [host for host in nodes if host.cassandra["ring"] is not None]
-    ring = _ring(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
+    ring = _combine_views(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
     return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])
 
 
@@ -78,13 +82,18 @@ class _DownReports(Struct, frozen=True):
     missing_for: list[str]
 
     def without(self, hosts: set[str]) -> _DownReports:
+        """Return a copy without the reports made by these hosts."""
         down_for = [host for host in self.down_for if host not in hosts]
         missing_for = [host for host in self.missing_for if host not in hosts]
         return _DownReports(down_for, missing_for)
 
 
-def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
-    """One entry per node, combining the views of all nodes that answered."""
+def _combine_views(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
+    """Return one entry for each address in the ring, counting the hosts that see the node as up, as down, or not at all.
+
+    Args:
+        viewers: The hosts on which `nodetool status` listed the ring.
+    """
     rows_by_address = _rows_by_address(viewers)
     # A node that is absent from a partial view may still be in the ring.
     complete_viewers = {host.name for host in viewers if host.is_complete("cassandra", _STATUS_COMMAND_ID)}
@@ -122,6 +131,7 @@ def _ring(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
 
 
 def _rows_by_address(viewers: list[Host]) -> dict[str, list[_StatusRow]]:
+    """Group the `nodetool status` rows from all these hosts by the address of the node that each row describes."""
     rows = (_StatusRow(host.name, member) for host in viewers for member in host.cassandra["ring"] or ())
     return group_by(rows, lambda row: row.member["address"])
 
@@ -129,26 +139,30 @@ def _rows_by_address(viewers: list[Host]) -> dict[str, list[_StatusRow]]:
 def _credible_down_reports(
     fleet: Fleet, rows_by_address: dict[str, list[_StatusRow]], complete_viewers: set[str], viewer_count: int
 ) -> dict[str, _DownReports]:
-    """By node address, the hosts that see it as down or don't list it.
+    """Return, by node address, the hosts that see the node as down or do not list it.
 
-    An outsider, which most hosts complain about, says the same of them. So its complaints count only against other outsiders.
+    A node that most hosts report is isolated, and reports the same of them. Its reports therefore count only against other isolated nodes.
+
+    Args:
+        complete_viewers: The hosts whose `nodetool status` was not truncated. Only they can show that a node is missing.
+        viewer_count: The number of hosts that listed the ring at all.
     """
     down_reports = {}
-    outsiders = set()
+    isolated_hosts = set()
     for address, rows in rows_by_address.items():
         down_for = [row.viewer for row in rows if row.member["up"] is False]
         missing_for = sorted(complete_viewers - {row.viewer for row in rows})
         down_reports[address] = _DownReports(down_for, missing_for)
         if 2 * len(down_for + missing_for) > viewer_count:
-            outsiders.add(fleet.named(address))
+            isolated_hosts.add(fleet.named(address))
     for address, report in down_reports.items():
-        if fleet.named(address) not in outsiders:
-            down_reports[address] = report.without(outsiders)
+        if fleet.named(address) not in isolated_hosts:
+            down_reports[address] = report.without(isolated_hosts)
     return down_reports
 
 
 def _compare_schemas(fleet: Fleet) -> dict[str, bool]:
-    """By address, whether the node's schema version differs from that of most nodes."""
+    """Map each node's address to whether its schema version differs from the most common one."""
     versions: dict[str, str] = {}
     for host in fleet.hosts:
         for schema in host.cassandra["schema_versions"] or ():
@@ -159,7 +173,7 @@ def _compare_schemas(fleet: Fleet) -> dict[str, bool]:
 
 
 def _rejects_tables(host: Host | None) -> bool:
-    """Whether a node recently logged requests for tables that it does not know."""
+    """Return whether a node logged a request for an unknown table in the last ten minutes."""
     if host is None or host.cassandra["log"] is None:
         return False
     for record in host.cassandra["log"]["newest"]:
@@ -171,6 +185,7 @@ def _rejects_tables(host: Host | None) -> bool:
 
 
 def _unseen_node(host: Host) -> RingNode:
+    """Build a placeholder entry for a Cassandra host, for when no node listed the ring."""
     reason = "no node reported the state of the ring"
     if host.facts["cassandra"] is None:
         reason = host.why("cassandra")
@@ -182,16 +197,21 @@ def _unseen_node(host: Host) -> RingNode:
 
 @fleet_fact("cassandra_configs")
 def build_cassandra_configs(fleet: Fleet) -> Built[list[CassandraConfig]]:
-    """Each server's cassandra.yaml settings, compared with the others."""
+    """List each server's cassandra.yaml settings, compared with those of the others."""
     nodes = fleet.in_group("cassandra")
     names = (host.cassandra_config["cluster_name"] for host in nodes)
     # In a tie, prefer the agents' default name.
     common_name = most_common(filter(None, names), preferred="midonet")
-    configs = [_config(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
+    configs = [_config_entry(fleet, host, common_name, is_only_node=len(nodes) == 1) for host in nodes]
     return configs, about(evidence=["cassandra.config", "underlay.ip_addr"])
 
 
-def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: bool) -> CassandraConfig:
+def _config_entry(fleet: Fleet, host: Host, common_name: str | None, is_only_node: bool) -> CassandraConfig:
+    """Build the entry that checks the cluster name, seeds, rpc_address and listen_address in a node's cassandra.yaml.
+
+    Args:
+        common_name: The cluster name that most nodes have.
+    """
     config = host.cassandra["config"]
     entry = CassandraConfig(host=host.name, config=config, common_cluster_name=common_name)
     if config is None:
@@ -208,13 +228,17 @@ def _config(fleet: Fleet, host: Host, common_name: str | None, is_only_node: boo
 
 
 def _may_be_in_inventory(fleet: Fleet, seed: str, is_only_node: bool) -> bool:
+    """Return whether a Cassandra seed may be an inventory host.
+
+    Any host name may be, since it could be an alias. A loopback address is accepted on a single node.
+    """
     if is_only_node and ip.is_loopback(seed):
         return True
     return bool(fleet.named(seed)) or not ip.is_address(seed)
 
 
 def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool | None:
-    """Whether the host has the address. An empty address means the host's own name."""
+    """Return whether Cassandra's listen_address belongs to the host; None if unknown. An empty value means the host's own name."""
     if not listen_address or listen_address == "localhost":
         return True
     if not ip.is_address(listen_address):
@@ -224,5 +248,5 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
 
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:
-    """Whether an agent on another host is configured to use Cassandra."""
+    """Return whether an agent on another host is configured to use Cassandra."""
     return any(host.servers("cassandra") for host in fleet.agents if host is not node)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connectivity test apart from its tunnels: each host's own ports, the way out, the times, and what earlier tests left behind."""
+"""Summarise the connectivity test's local ports, egress probe and timings, and find the leftovers of earlier tests."""
 
 from __future__ import annotations
 
@@ -25,6 +25,8 @@ from .paths import NOT_RUN, ProbedPath, why_unfinished
 
 
 class ProbedAgent(HostEntry, kw_only=True):
+    """The results of one agent's two test ports."""
+
     plugged: Annotated[bool | None, "The agent added both test ports to the datapath."] = None
     answers_arp: Annotated[bool | None, "The virtual router answered ARP on both ports."] = None
     endpoint: Annotated[Endpoint | None, "The first of them. DHCP should offer it its address."] = None
@@ -35,6 +37,8 @@ class ProbedAgent(HostEntry, kw_only=True):
 
 
 class EgressProbe(HostEntry, kw_only=True):
+    """The result of probing an external address from a test port."""
+
     address: Annotated[str | None, "The endpoint's address on the external network."] = None
     target: Annotated[str | None, "What it probed."] = None
     gateway_answers: Annotated[bool | None, "The edge router answered ARP."] = None
@@ -48,7 +52,7 @@ class EgressProbe(HostEntry, kw_only=True):
 
 @fleet_fact("probed_agents")
 def build_probed_agents(fleet: Fleet) -> Built[list[ProbedAgent] | None]:
-    """How each agent served its two ports in the connectivity test; null without a test."""
+    """List how each agent served its two ports in the connectivity test; null without a test."""
     hosts = _hosts_in_test(fleet)
     if not hosts:
         return None, about("not_applicable", NOT_RUN)
@@ -57,7 +61,7 @@ def build_probed_agents(fleet: Fleet) -> Built[list[ProbedAgent] | None]:
 
 @fleet_fact("ways_out")
 def build_egress_probes(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -> Built[list[EgressProbe] | None]:
-    """The connectivity test's probe through the gateways; null without midonet_external_address."""
+    """Summarise the connectivity test's probe through the gateways; null without midonet_external_address."""
     for host in _hosts_in_test(fleet):
         test = host.facts["connectivity"]
         if test and test["outside"]:
@@ -66,18 +70,23 @@ def build_egress_probes(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -
 
 
 def _hosts_in_test(fleet: Fleet) -> list[Host]:
+    """Return the agent hosts on which the connectivity test was attempted, whether or not it produced results."""
     return [host for host in fleet.agents if "connectivity" in host.about and host.state("connectivity") != "not_applicable"]
 
 
 def _probed_agent(host: Host) -> ProbedAgent:
+    """Build the entry that shows whether the agent plugged in its two test ports, answered ARP and DHCP, and routed between them.
+
+    An ARP reply also proves that a port was plugged in.
+    """
     test = host.facts["connectivity"]
     if test is None:
         return ProbedAgent(host=host.name, reason=host.why("connectivity"))
     first, second = test["endpoints"][:2]
-    local = next((probe for probe in test["probes"] or () if probe["address"] == first["address"]), None)
-    forward_ms = local["times"]["routed_udp_ms"] if local else None
-    # Silence means nothing if the other endpoint may have ended.
-    was_tried = local is not None and test["batches"] is not None
+    local_probe = next((probe for probe in test["probes"] or () if probe["address"] == first["address"]), None)
+    forward_ms = local_probe["times"]["routed_udp_ms"] if local_probe else None
+    # A missing reply proves nothing if the other endpoint may already have exited.
+    was_tried = local_probe is not None and test["batches"] is not None
     return ProbedAgent(
         host=host.name,
         plugged=all(endpoint["plugged_ms"] is not None or endpoint["arp_ms"] is not None for endpoint in (first, second)),
@@ -92,6 +101,12 @@ def _probed_agent(host: Host) -> ProbedAgent:
 
 
 def _egress_probe(host: Host, test: Connectivity, outside: Outside, pairs: list[GatewayPair]) -> EgressProbe:
+    """Build the entry for a host's probe of an external target, which it sends from its last test endpoint.
+
+    Args:
+        outside: The probe's results. Without a target, the entry has only the reason why there are none.
+        pairs: The reply counts for each combination of outbound and return gateway.
+    """
     if outside["target"] is None:
         return EgressProbe(host=host.name, reason=outside["error"] or why_unfinished(host))
     endpoint = test["endpoints"][-1]
@@ -112,7 +127,7 @@ def _egress_probe(host: Host, test: Connectivity, outside: Outside, pairs: list[
 # --- how long the steps took
 
 
-_STEPS = {
+_STEP_LABELS = {
     "plugged_ms": "port",
     "arp_ms": "ARP",
     "dhcp_ms": "DHCP",
@@ -131,6 +146,8 @@ _STEPS = {
 
 
 class StepTimes(Struct, kw_only=True):
+    """The duration of each step of the connectivity test."""
+
     steps: Annotated[str | None, "Each step that succeeded anywhere, with its median and longest time in milliseconds: ARP 3/12, …"] = None
     reason: Annotated[str | None, "Why no host has results; else null."] = None
 
@@ -139,7 +156,7 @@ class StepTimes(Struct, kw_only=True):
 def build_test_times(
     probed_agents: list[ProbedAgent] | None, probed_paths: Iterable[ProbedPath] | None, ways_out: list[EgressProbe] | None
 ) -> Built[list[StepTimes] | None]:
-    """The times of the connectivity test: one entry. Null without a test."""
+    """Summarise the median and longest time of each step of the connectivity test in one entry; null without a test."""
     if not probed_agents:
         return None, about("not_applicable", NOT_RUN)
     source = about(evidence=[START, PROBE])
@@ -148,14 +165,15 @@ def build_test_times(
     round_trips = filter(None, (path.times for path in probed_paths))
     endpoints = filter(None, (agent.endpoint for agent in probed_agents))
     by_step = _times_by_step(chain(endpoints, map(asdict, probed_agents), round_trips, map(asdict, ways_out or ())))
-    steps = [f"{label} {median(by_step[key]):.0f}/{max(by_step[key]):.0f}" for key, label in _STEPS.items() if key in by_step]
+    steps = [f"{label} {median(by_step[key]):.0f}/{max(by_step[key]):.0f}" for key, label in _STEP_LABELS.items() if key in by_step]
     return [StepTimes(steps=", ".join(steps))], source
 
 
 def _times_by_step(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[float]]:
+    """Gather the measured times in milliseconds from all entries, keyed by step, such as "arp_ms"."""
     by_step: dict[str, list[float]] = defaultdict(list)
     for entry in entries:
-        for key in _STEPS:
+        for key in _STEP_LABELS:
             if entry.get(key) is not None:
                 by_step[key].append(entry[key])
     return by_step
@@ -168,27 +186,33 @@ _CHAIN_NAME = re.compile(r"(midonet-diagnostics-[0-9a-f]{7})-until-([0-9]{8}T[0-
 
 
 class ProbeNetwork(Struct, kw_only=True):
-    name: Annotated[str, "How the names of its objects begin."]
+    """A virtual network that a connectivity test created."""
+
+    name: Annotated[str, "The prefix of its objects' names."]
     expired_s: Annotated[float | None, "Seconds since it should have been removed; negative while its test may be running."] = None
 
 
 @fleet_fact("test_networks")
 def build_test_networks(fleet: Fleet) -> Built[list[ProbeNetwork] | None]:
-    """The virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
+    """List the virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.shared("topology.rest")
     if fleet.topology.is_part:
         return None, about("unknown", fleet.topology.origin.reason, shared=shared)
     if not fleet.topology.chains.was_read:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
     now_s = fleet.readers_time_s
-    names = (_CHAIN_NAME.fullmatch(chain.name or "") for chain in fleet.topology.test_chains)
-    networks = [ProbeNetwork(name=name[1], expired_s=_seconds_since(name[2], now_s)) for name in names if name]
-    if fleet.test_hosts:  # the list is from before this run's test, which has dealt with the expired ones
+    networks = []
+    for test_chain in fleet.topology.test_chains:
+        if match := _CHAIN_NAME.fullmatch(test_chain.name or ""):
+            name, expiry = match.groups()
+            networks.append(ProbeNetwork(name=name, expired_s=_seconds_since(expiry, now_s)))
+    if fleet.test_hosts:  # the list predates this run's own test, which cleans up expired networks
         networks = [network for network in networks if (network.expired_s or 0) <= 0]
     return networks, about(shared=shared)
 
 
 def _seconds_since(timestamp: str, now_s: float | None) -> float | None:
+    """Return the seconds from a timestamp such as "20240131T120000Z" to the Unix time now_s; None if it is invalid or now_s is None."""
     try:
         expiry = datetime.strptime(timestamp, "%Y%m%dT%H%M%SZ").replace(tzinfo=timezone.utc)
     except ValueError:
