@@ -193,7 +193,7 @@ def test_three_agents_outvote_the_simulator_unless_one_agrees(against, in_favour
 
 
 def test_an_outvoted_simulator_makes_the_run_incomplete_and_advises_no_restart(tmp_path, monkeypatch):
-    monkeypatch.setattr(flows, "_AGENTS_TO_OUTVOTE_US", 1)
+    monkeypatch.setattr(flows, "_MIN_AGENTS_TO_OUTVOTE", 1)
     verdict = pipeline.diagnose(record_with(tmp_path, *[[DENIED]] * 3, name=STALE))["verdict"]
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
     assert "simulator may be wrong" in verdict["not_checked"][0]["text"]

@@ -113,10 +113,9 @@ def outages(host: str, all_series: Iterable[Series]) -> list[str]:
     A line describes only the start of its outage, so it does not change while the outage lasts.
     """
     timelines = [_Timeline(host, "", series) for series in all_series]
-    beginnings = []
+    beginnings: list[tuple[float, str, str]] = []
     for timeline in timelines:
-        for episode in timeline.outages:
-            beginnings.append((episode["start_s"], timeline.label, episode["state"]))
+        beginnings += [(episode["start_s"], timeline.label, episode["state"]) for episode in timeline.outages]
     beginnings.sort()
     return [t("watch.outage", time=_clock_time(start), thing=label, state=state.replace("_", " ")) for start, label, state in beginnings]
 

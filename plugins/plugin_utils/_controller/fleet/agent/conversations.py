@@ -17,7 +17,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
-from .flows import MAX_FLOWS, FlowReplay, from_samples, sample_size
+from .flows import MAX_FLOWS, FlowReplay, with_sample_provenance, sample_size
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
 _MAX_FLOWS_READ = 20_000  # the most flows that roles/overlay/files/sample_flows.py reads
@@ -79,7 +79,7 @@ def has_whole_sample(fleet: Fleet, host: Host) -> bool:
     return not reached_limit and sample["installed"] <= _MAX_FLOWS_READ
 
 
-def is_searched(fleet: Fleet, host: Host) -> bool:
+def has_conclusive_sample(fleet: Fleet, host: Host) -> bool:
     """Return whether the host's flow sample would contain the flows under investigation if they existed.
 
     It would if it covers all conversations, or if it comes from a confirmation round, which samples the addresses in question.
@@ -170,4 +170,4 @@ def build_new_connections(fleet: Fleet, conversations: list[Conversation]) -> Bu
         NewConnections(host=host, completed=sum(request.completed for request in requests), failed=sum(request.failed for request in requests))
         for host, requests in by_host.items()
     ]
-    return from_samples(fleet, entries)
+    return with_sample_provenance(fleet, entries)

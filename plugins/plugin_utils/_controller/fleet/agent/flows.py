@@ -179,7 +179,7 @@ def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -
     return InstalledFlow(port_id, packet(sampled["received"]), sampled["is_opening"], sent, output)
 
 
-def from_samples(fleet: Fleet, fact: T) -> Built[T | None]:
+def with_sample_provenance(fleet: Fleet, fact: T) -> Built[T | None]:
     """Return (fact, provenance) for a fleet fact derived from flow samples. The fact becomes None if no agent's sample was read."""
     if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
         return None, about("unknown", fleet.agents[0].why("flow_sample"))
@@ -192,7 +192,7 @@ def build_flow_counts(fleet: Fleet, replays: list[FlowReplay]) -> Built[FlowCoun
     verdicts = Counter(replay.verdict for replay in replays)
     installed = sum(sample["installed"] for host in fleet.agents if (sample := host.facts["flow_sample"]))
     counts = FlowCounts(installed=installed, replayed=len(replays), agreeing=verdicts["agrees"], undecided=verdicts["undecided"])
-    return from_samples(fleet, counts)
+    return with_sample_provenance(fleet, counts)
 
 
 @fleet_fact("revalidated_flows")

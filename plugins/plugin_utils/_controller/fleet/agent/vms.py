@@ -118,7 +118,7 @@ def shows_all_vms(host: Host) -> bool:
     return host.state("libvirt") in ("known", "not_applicable")
 
 
-def condition_behind(host: Host, tap: str | None) -> str:
+def vm_condition_of_tap(host: Host, tap: str | None) -> str:
     """Return the condition of a tap's VM, such as "running" or "stopped", from this host's libvirt alone; "unknown" without a VM."""
     state = find_vm_state(host.facts["libvirt"], PortOnHost(host.name, tap)) if tap else None
     return state.condition if state else "unknown"

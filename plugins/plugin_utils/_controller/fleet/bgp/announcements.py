@@ -32,7 +32,7 @@ class Announcement(Struct, frozen=True):
     networks: set[str]
 
 
-def of_agents(fleet: Fleet) -> list[Announcement]:
+def list_agent_announcements(fleet: Fleet) -> list[Announcement]:
     """Return the announced networks of each agent-run BGP daemon whose AS number and routes are known."""
     announcements = []
     for host in fleet.in_group("gateway"):

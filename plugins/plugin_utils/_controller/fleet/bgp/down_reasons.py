@@ -97,7 +97,7 @@ _DIRECTION = re.compile(r"\b(received|sen[dt]|sending)\b")
 _SLACK_S = 60  # a log is read some time after the daemon has shown its sessions
 
 
-def of_session(host: Host, daemon: Daemon, peer: Peer) -> DownReason | None:
+def find_down_reason(host: Host, daemon: Daemon, peer: Peer) -> DownReason | None:
     """Return why the session with a peer is down, or None if it is not known to be down or no reason was reported.
 
     The sources are the session's last reset, the daemon's log and the kernel's log. The last reset is corrected first: the peer's state may

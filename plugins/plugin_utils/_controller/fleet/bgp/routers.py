@@ -86,7 +86,7 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     as_by_port_address = _as_numbers_by_port_address(fleet)
     nsdb_peers = fleet.topology.bgp_peers
     nsdb_as_by_peer = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
-    all_announcements = announcements.of_agents(fleet)
+    all_announcements = announcements.list_agent_announcements(fleet)
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
     for host in bgp_hosts(fleet):
@@ -311,7 +311,7 @@ def _peers_refused_for_as(host: Host, daemon: Daemon) -> list[str] | None:
     """Return the addresses of the peers whose session is down with Bad Peer AS; None without the neighbour details."""
     if daemon["sessions"] is None:
         return None
-    reasons = {peer["address"]: down_reasons.of_session(host, daemon, peer) for peer in peers_of(daemon)}
+    reasons = {peer["address"]: down_reasons.find_down_reason(host, daemon, peer) for peer in peers_of(daemon)}
     return sorted(address for address, reason in reasons.items() if reason and reason.pattern == down_reasons.BAD_AS)
 
 

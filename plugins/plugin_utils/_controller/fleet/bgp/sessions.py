@@ -98,7 +98,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
     if not host.is_in("gateway") and peer["address"]:
         entry.peer = fleet.named(peer["address"])
         entry.key = _plain_router_key(entry)
-    down_reason = down_reasons.of_session(host, daemon, peer)
+    down_reason = down_reasons.find_down_reason(host, daemon, peer)
     if down_reason:
         entry.down_reason = down_reason.reason
         entry.down_remedy = down_reason.remedy

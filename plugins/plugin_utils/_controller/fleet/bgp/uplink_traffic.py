@@ -18,8 +18,8 @@ from msgspec import Struct
 from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
-from ..agent.conversations import Conversation, addresses_of, has_whole_sample, is_searched
-from ..agent.flows import from_samples
+from ..agent.conversations import Conversation, addresses_of, has_whole_sample, has_conclusive_sample
+from ..agent.flows import with_sample_provenance
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
 from ..hosts import Host
@@ -75,7 +75,7 @@ _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Built[Iterable[UplinkTraffic] | None]:
     """Summarise the sampled connections that leave through each active uplink, and its counters."""
     if not any(host.facts["flow_sample"] for host in fleet.agents):
-        return from_samples(fleet, [])
+        return with_sample_provenance(fleet, [])
     # A packet that leaves through an uplink has that router port's MAC address as its source.
     by_exit = group_by(conversations, lambda conversation: (conversation.egress, conversation.sent.source_mac))
     return_paths = FlowState(fleet.topology).return_paths
@@ -90,7 +90,7 @@ def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Bui
             entry.has_dropped_replies = _has_dropped_replies(via_uplink)
             entry.has_bgp = _has_bgp(fleet, uplink)
             entries.append(entry)
-    return from_samples(fleet, entries)
+    return with_sample_provenance(fleet, entries)
 
 
 def _has_dropped_replies(conversations: Sequence[Conversation]) -> bool:
@@ -136,7 +136,7 @@ def _traffic_entry(
         failing_vms=len(failing_vms),
         lossy_servers=_count_lossy_servers(requests, via_others),
         is_worse=has_control and address_p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
-        shows_dropped_replies=all(is_searched(fleet, fleet.by_name[gateway]) for gateway in gateways),
+        shows_dropped_replies=all(has_conclusive_sample(fleet, fleet.by_name[gateway]) for gateway in gateways),
         loses_some=_has_partial_loss(via_uplink, via_others),
         working=sorted({conversation.egress for conversation in succeeding}),
         p_value=min(address_p_value, _p_value_by_connection(comparable, via_others)),

@@ -14,8 +14,8 @@ from ...topology.explain import names
 from ...topology.flow_state import FlowState
 from ...topology.model import Topology, group_by
 from ...topology.simulation import Disposition, simulate
-from ..agent.conversations import Conversation, addresses_of, is_searched
-from ..agent.flows import FlowReplay, from_samples
+from ..agent.conversations import Conversation, addresses_of, has_conclusive_sample
+from ..agent.flows import FlowReplay, with_sample_provenance
 from ..agent.packet_processing import current_metrics
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
@@ -57,7 +57,7 @@ def build_flow_state(
         ports = [binding.port for binding in bindings[host]]
         entries += [_delivery(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, ports) for peer in sorted(by_peer)]
     _mark_working_tunnels(entries, tunnel_traffic or ())
-    return from_samples(fleet, entries)
+    return with_sample_provenance(fleet, entries)
 
 
 def _mark_working_tunnels(entries: Iterable[FlowStateDelivery], tunnels: Iterable[TunnelTraffic]) -> None:
@@ -76,7 +76,7 @@ def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_n
     ends = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
     metrics = current_metrics(peer)
     gets_no_state = metrics is not None and metrics["flow_state"] == 0
-    is_partial = not is_searched(fleet, peer)
+    is_partial = not has_conclusive_sample(fleet, peer)
     # A partial sample favours failures, so only the sender knows how many connections work.
     completed = sum(request.completed for request in requests) if is_partial and dropped else 0
     is_unanswered = all(request.is_unanswered for request in requests)

@@ -15,7 +15,7 @@ from msgspec import Struct
 from .....module_utils._host.underlay.links import Delta, Link
 from ..agent.packet_processing import has_stopped
 from ..agent.transitional_states import TransitionalStates
-from ..agent.vms import condition_behind
+from ..agent.vms import vm_condition_of_tap
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -80,7 +80,7 @@ def build_discards(
 def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:
     deltas = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
     # The tap of a guest that does not run drops everything, and vm.guest.state says why.
-    deltas = [delta for delta in deltas if condition_behind(host, delta.link) in ("running", "unknown")]
+    deltas = [delta for delta in deltas if vm_condition_of_tap(host, delta.link) in ("running", "unknown")]
     deltas = [delta for delta in deltas if delta.link not in transitional_taps]
     if deltas:
         return [_counter(host, delta) for delta in deltas]
@@ -149,7 +149,7 @@ def _starves_vms(host: Host) -> bool:
 def _victims_at_vm(host: Host, link: Link, delta: Delta) -> Victims:
     is_passing = delta["rx_packets"] or delta["tx_packets"]
     # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
-    if not is_passing and condition_behind(host, link["name"]) == "running":
+    if not is_passing and vm_condition_of_tap(host, link["name"]) == "running":
         return "strays"
     is_vm_overloaded = is_passing and (delta["tx_dropped"] or 0) > (delta["rx_dropped"] or 0) and not _starves_vms(host)
     return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
