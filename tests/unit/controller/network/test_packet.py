@@ -10,6 +10,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import MalformedAddress
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Packet, is_multicast_mac, mac_number
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 from msgspec.structs import replace
 
 A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"
@@ -32,7 +33,7 @@ def test_an_arp_reply_comes_from_the_mac_that_was_asked_for():
 
 @pytest.mark.parametrize(("packet", "flow"), [(SEGMENT, (6, "10.0.0.1", 40000, "10.0.0.2", 80)), (PING, (1, "10.0.0.1", 7, "10.0.0.2", 7))])
 def test_a_reply_has_the_reversed_flow(packet, flow):
-    assert packet.flow == flow
+    assert packet.flow == Flow(*flow)
     assert packet.reply().flow == packet.flow.reversed()
 
 

@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import Cell
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import Node
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}
@@ -114,8 +115,8 @@ def test_services_are_drawn_worst_first_and_nothing_unknown_looks_healthy() -> N
     drawn = draw(diagnosis(DiagnosisInput(hosts=[], findings=[])), found, {"gw3": {"role": "gateway"}})
     assert drawn["bgp"] == [
         ("gw3", []),
-        ("gw2", [("192.0.2.2", "gw2", "fail", "active")]),
-        ("gw1", [("192.0.2.1", "gw1", "warn", "established, 190 prefixes")]),
+        ("gw2", [Node("192.0.2.2", "gw2", "fail", "active")]),
+        ("gw1", [Node("192.0.2.1", "gw1", "warn", "established, 190 prefixes")]),
     ]
     assert [one.detail for one in drawn["cassandra"]] == ["not checked", "up"]
     assert drawn["zookeeper"] == []
