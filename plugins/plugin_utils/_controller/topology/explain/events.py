@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The transactions of ZooKeeper's log in the operator's words: what was changed, when, by whom, and what it was before."""
+"""Describe the transactions in ZooKeeper's log for an operator: what changed, when, who changed it, and the previous value."""
 
 from __future__ import annotations
 
@@ -28,25 +28,34 @@ WRITERS = {
     "binding": "by a binding on a host (mm-ctl)",
     "health_monitor": "by a health monitor",
 }
-# One request writes many nodes. The first of these kinds among them says best what was asked for.
+# One API request writes many nodes. The node whose kind comes first in this list describes the request best.
 _LEADING_KINDS = (
     *("HostAlive", "FloatingIp", "NeutronRouter", "NeutronPort", "NeutronNetwork", "NeutronSubnet", "SecurityGroup", "SecurityGroupRule"),
     *("Router", "Network", "Port", "Chain", "LoadBalancer", "Pool", "BgpPeer"),
 )
-# What it means that an agent's node is missing, and that it exists.
+# For the state nodes that agents write: (wording if the node was deleted, wording if it exists).
 _STATES = {"HostAlive": ("left NSDB", "joined NSDB"), "PortActive": ("became inactive", "became active")}
-_VERBS = {(False, True): "created", (True, True): "changed", (True, False): "deleted"}  # by whether it exists before and after
-_OWNERS = ("chainId", "router_id", "routerId", "network_id", "security_group_id", "next_hop_port_id")
-_LABELS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", "address", "port_address", "ip_address")
+_VERBS = {(False, True): "created", (True, True): "changed", (True, False): "deleted"}  # key: (existed before, exists after)
+_OWNER_FIELDS = ("chainId", "router_id", "routerId", "network_id", "security_group_id", "next_hop_port_id")
+_LABEL_FIELDS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", "address", "port_address", "ip_address")
 _BACK_REFERENCE = re.compile(r"\w+_ids|subnets|ruleList")
-_MARK = re.compile(rf"{UUID.pattern}|\b\d[\d.]*\d\b")
-_UNSHOWN = ("at", "id", "tenant_id", "tunnel_key", "version", "security_group_id")
+_UUID_OR_NUMBER = re.compile(rf"{UUID.pattern}|\b\d[\d.]*\d\b")
+_HIDDEN_FIELDS = ("at", "id", "tenant_id", "tunnel_key", "version", "security_group_id")
 _MAX_VALUE_LENGTH = 240
-_TOGETHER_MS = 30_000  # agents that are cut off at once expire within their session timeout
+_BURST_WINDOW_MS = 30_000  # agents that are cut off at once expire within their session timeout
 
 
 class Event(Struct, frozen=True):
-    """A change. owner: the port, network, router, group or host that it is about. text: a clause, as is former, if there was a value."""
+    """A change to the topology, described for an operator.
+
+    Attributes:
+        owner: The port, network, router, group or host that the change concerns.
+        age_s: The age of the change when the topology was read, in seconds.
+        writer: The component that made the change, as a key of WRITERS, or None if unknown.
+        text: A clause that describes the change.
+        time_ms: The time in milliseconds since the epoch, or None if the event does not come from the transaction log.
+        former: A clause that gives the previous value, or "" if there is none to show.
+    """
 
     owner: NamedObject
     age_s: int
@@ -57,67 +66,90 @@ class Event(Struct, frozen=True):
 
 
 def timeline(topology: Topology) -> list[Event]:
-    """All that the log shows, newest first. Agents' sessions that ended together are one event."""
+    """Return the notable events in the transaction log, newest first, or [] if the log was not read.
+
+    Agent sessions that ended in the same way at about the same time are merged into one event.
+    """
     if topology.history is None:
         return []
     describer = TransactionDescriber(topology, topology.history)
-    by_ending = group_by(filter(is_notable, topology.history.transactions), _agents_ending)
-    found = list(map(describer.event, by_ending.pop("", ())))
-    found += (describer.sessions(burst) for endings in by_ending.values() for burst in _bursts(endings))
-    return sorted(found, key=lambda event: event.time_ms or 0)[::-1]
+    by_ending = group_by(filter(is_notable, topology.history.transactions), _agent_session_ending)
+    events = list(map(describer.event, by_ending.pop("", ())))  # the transactions that end no agent's session
+    for endings in by_ending.values():
+        events += map(describer.sessions, _group_into_bursts(endings))
+    return sorted(events, key=lambda event: event.time_ms or 0)[::-1]
 
 
 def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = "") -> Event | None:
-    """The logged change to these objects that shares most addresses, numbers and UUIDs with the problem's text; of equals, the last.
+    """Find the logged change to the given objects that most likely caused a problem.
 
-    None also if a second look has seen a write that is newer than the log.
+    A change scores a point for each address, number or UUID that it overwrote or deleted and that the problem's text mentions. The newest
+    change wins a tie. Renames and the state that agents report are ignored.
+
+    Returns:
+        The change, or None if the log has none. Also None if a confirmation round saw a write to one of the objects after the log ends.
     """
     history = topology.history
     if history is None or any(topology.versions.get(uuid or "", 0) * 1000 > history.until_ms for uuid in uuids):
         return None
     describer = TransactionDescriber(topology, history)
-    marks = set(_MARK.findall(problem))
+    problem_tokens = set(_UUID_OR_NUMBER.findall(problem))
 
     def rank(transaction: Transaction) -> tuple[int, int]:
-        written = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
+        deleted_uuids = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
         event = describer.event(transaction)
-        former = event.former.removeprefix(f"{event.owner} ")  # a port's name has its address, whatever was changed
-        shared = marks.intersection(_MARK.findall(f"{former} {written}"))
+        former = event.former.removeprefix(f"{event.owner} ")  # a port's name contains its address, which would always match
+        shared = problem_tokens.intersection(_UUID_OR_NUMBER.findall(f"{former} {deleted_uuids}"))
         return len(shared), transaction.zxid
 
     touching = (transaction for uuid in uuids for transaction in history.by_object.get(uuid, ()))
-    edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agents(transaction)]
+    edits = [transaction for transaction in touching if may_matter(transaction) and not _is_agent_state_change(transaction)]
     return describer.event(max(edits, key=rank)) if edits else None
 
 
 def may_matter(transaction: Transaction) -> bool:
-    """Whether it is notable, and does more than rename something. Even for that, Neutron makes a port's rules anew."""
-    return is_notable(transaction) and not _is_cosmetic(min(transaction.writes, key=_rank))
+    """Return whether a transaction may affect traffic: it is notable, and does more than rename an object.
+
+    Only the main write is examined, because Neutron recreates a port's rules even for a rename.
+    """
+    return is_notable(transaction) and not _is_cosmetic(min(transaction.writes, key=_main_write_first))
 
 
-def _is_agents(transaction: Transaction) -> bool:
-    """Whether it only changes the state that agents report."""
+def _is_agent_state_change(transaction: Transaction) -> bool:
+    """Return whether a transaction only ends a ZooKeeper session or updates the runtime state that agents report."""
     return bool(transaction.ending) or all(write.kind in (*_STATES, "LearnedRoute", "MemberStatus") for write in transaction.writes)
 
 
 def _is_cosmetic(write: Write) -> bool:
-    return set(_changed_fields(write)) <= ({"name", "status"} if write.kind.startswith("Neutron") else {"name"})
+    """Return whether a write changes nothing but an object's name or its Neutron status."""
+    cosmetic_fields = {"name", "status"} if write.kind.startswith("Neutron") else {"name"}
+    return set(_changed_fields(write)) <= cosmetic_fields
 
 
 def is_notable(transaction: Transaction) -> bool:
-    """Whether it is more than an address that a bridge has learned, and no part of our own connectivity test."""
+    """Return whether a transaction is worth showing to the operator.
+
+    Addresses that a bridge has learned are not, nor are the temporary objects of this collection's connectivity test. The end of a session
+    is shown even if it also deletes nodes of that test.
+    """
     is_configured = any(write.node.get("version", PERSISTENT) == PERSISTENT for write in transaction.writes)
-    return is_configured and not any(has_test_id(str(write.node["at"])) for write in transaction.writes if not transaction.ending)
+    if not is_configured:
+        return False
+    if transaction.ending:
+        return True
+    return not any(has_test_id(str(write.node["at"])) for write in transaction.writes)
 
 
-def _agents_ending(transaction: Transaction) -> str:
+def _agent_session_ending(transaction: Transaction) -> str:
+    """Return "expired" or "closed" if the transaction ends an agent's ZooKeeper session, and "" otherwise."""
     return transaction.ending if any(write.kind == "HostAlive" for write in transaction.writes) else ""
 
 
-def _bursts(endings: Sequence[Transaction]) -> list[list[Transaction]]:
+def _group_into_bursts(endings: Sequence[Transaction]) -> list[list[Transaction]]:
+    """Group session endings, given oldest first, into bursts that each span at most _BURST_WINDOW_MS."""
     bursts: list[list[Transaction]] = []
     for ending in endings:
-        if not bursts or ending.time_ms - bursts[-1][0].time_ms > _TOGETHER_MS:
+        if not bursts or ending.time_ms - bursts[-1][0].time_ms > _BURST_WINDOW_MS:
             bursts.append([])
         bursts[-1].append(ending)
     return bursts
@@ -128,91 +160,123 @@ def _changed_fields(write: Write) -> list[str]:
     return [name for name in old | new if old.get(name) != new.get(name)]
 
 
-def _rank(write: Write) -> tuple[bool, int, str, str]:
+def _main_write_first(write: Write) -> tuple[bool, int, str, str]:
+    """Return a sort key that is lowest for the write that best describes its transaction.
+
+    A write that only updates back-references, such as a router's port_ids, is a side effect and sorts last.
+    """
     is_only_reference = all(map(_BACK_REFERENCE.fullmatch, _changed_fields(write)))
     position = _LEADING_KINDS.index(write.kind) if write.kind in _LEADING_KINDS else len(_LEADING_KINDS)
     return is_only_reference, position, write.kind, str(write.node["at"])
 
 
 class TransactionDescriber(Struct, frozen=True):
-    """Describes transactions with the names that objects have in this topology."""
+    """A converter from ZooKeeper transactions to events, which takes the names of objects from the topology."""
 
     topology: Topology
     history: History[Topology]
 
     def event(self, transaction: Transaction) -> Event:
-        """A transaction, by its leading write."""
-        if _agents_ending(transaction):
+        """Describe a transaction by its main write, as in "router r1 was changed at 03:12:40 UTC (before: …; after: …)"."""
+        if _agent_session_ending(transaction):
             return self.sessions([transaction])
-        write = min(transaction.writes, key=_rank)
-        at = f"at {self.history.clock(transaction.time_ms)}"
+        write = min(transaction.writes, key=_main_write_first)
+        at_time = f"at {self.history.clock(transaction.time_ms)}"
         if write.kind in _STATES:
             owner = self._owner_of_state(write)
-            return self._event(transaction, owner, f"{owner} {_STATES[write.kind][bool(write.new)]} {at}")
-        owner, subject = self._subject(write, transaction)
-        by = self._by(transaction)
+            return self._build_event(transaction, owner, f"{owner} {_STATES[write.kind][bool(write.new)]} {at_time}")
+        owner, subject = self._owner_and_subject(write, transaction)
+        by_writer = self._writer_suffix(transaction)
         if write.old is None and write.kind in _LEADING_KINDS:
-            return self._event(transaction, owner, f"{subject} was created {at}{by}")
-        lost, gained = self._difference(write)
-        details = "; ".join(filter(None, (lost and f"before: {lost}", gained and f"after: {gained}")))
-        text = f"{subject} was {_VERBS[bool(write.old), bool(write.new)]} {at}{by}" + (details and f" ({details})")
-        former = f"{subject} {'was:' if write.kind == 'Rule' else 'had'} {lost}"
-        return self._event(transaction, owner, text, former if lost and not _is_cosmetic(write) else "")
+            return self._build_event(transaction, owner, f"{subject} was created {at_time}{by_writer}")
+        old_values, new_values = self._format_difference(write)
+        verb = _VERBS[bool(write.old), bool(write.new)]
+        text = f"{subject} was {verb} {at_time}{by_writer}"
+        details = [f"{label}: {values}" for label, values in (("before", old_values), ("after", new_values)) if values]
+        if details:
+            text += f" ({'; '.join(details)})"
+        former = ""
+        if old_values and not _is_cosmetic(write):
+            former = f"{subject} was: {old_values}" if write.kind == "Rule" else f"{subject} had {old_values}"
+        return self._build_event(transaction, owner, text, former)
 
     def sessions(self, endings: Sequence[Transaction]) -> Event:
-        """Agents' sessions that ended in the same way."""
+        """Describe the end of one or more agent sessions as a single event.
+
+        Args:
+            endings: The transactions that ended the sessions, oldest first. The sessions must all have expired, or all have been closed.
+        """
         writes = (write for ending in endings for write in ending.writes if write.kind == "HostAlive")
         hosts = list(dict.fromkeys(names.of_kind(self.topology, uuid_of(write.node), "Host") for write in writes))
-        subject, was = ("sessions of the agents", "were") if hosts[1:] else ("session of the agent", "was")
+        subject, was = ("sessions of the agents", "were") if len(hosts) > 1 else ("session of the agent", "was")
         verb = "expired" if endings[0].ending == "expired" else f"{was} closed"
         times = " to ".join(dict.fromkeys(self.history.clock(ending.time_ms) for ending in (endings[0], endings[-1])))
-        return self._event(endings[0], hosts[0], f"the {subject} on {names.listing(host.name for host in hosts)} {verb} at {times}")
+        return self._build_event(endings[0], hosts[0], f"the {subject} on {names.listing(host.name for host in hosts)} {verb} at {times}")
 
-    def _event(self, transaction: Transaction, owner: NamedObject, text: str, former: str = "") -> Event:
+    def _build_event(self, transaction: Transaction, owner: NamedObject, text: str, former: str = "") -> Event:
+        """Build the Event for a transaction, with its age measured from the end of the log. `former` describes the previous value."""
         age_s = max(0, self.history.until_ms - transaction.time_ms) // 1000
         # A backtick in a tenant's name must not start a command.
         return Event(owner, age_s, transaction.writer, text.replace("`", "'"), transaction.time_ms, former.replace("`", "'"))
 
-    def _by(self, transaction: Transaction) -> str:
+    def _writer_suffix(self, transaction: Transaction) -> str:
+        """Return a suffix that says who made a change, such as " by Neutron", or "".
+
+        A direct edit of MidoNet is only remarkable in a cloud that Neutron manages.
+        """
         if transaction.writer not in (None, "api"):
             return f" {WRITERS[str(transaction.writer)]}"
-        return ", not through Neutron" if self.topology.neutron.ports and not _is_agents(transaction) else ""
+        return ", not through Neutron" if self.topology.neutron.ports and not _is_agent_state_change(transaction) else ""
 
-    def _subject(self, write: Write, transaction: Transaction) -> tuple[NamedObject, str]:
-        """The owner of a node, and a name for the node."""
+    def _owner_and_subject(self, write: Write, transaction: Transaction) -> tuple[NamedObject, str]:
+        """Return the object that a written node belongs to, and a phrase that names the node.
+
+        An object that exists in the topology goes by its own name. Any other node is named after its parent if possible, as in "route
+        10.0.0.0/24 of router r1". Floating IPs and Neutron ports are always named without a parent.
+        """
         node, noun = write.node, names.noun_of(write.kind)
         label = _label(node)
-        is_part = _is_below_its_owner(write)
-        if not is_part and (itself := self._first_known(node["at"])):
-            return self._owner(itself), f"DHCP of {itself}" if write.kind == "Dhcp" else self._name(itself)
-        holder = self._holder(write, transaction)
+        is_part = _is_stored_under_owner(write)
+        if not is_part and (existing := self._first_known_object(node["at"])):
+            return self._chain_owner_or_self(existing), f"DHCP of {existing}" if write.kind == "Dhcp" else self._display_name(existing)
+        parent = self._find_parent(write, transaction)
         named = NamedObject(noun, uuid_of(node), label or uuid_of(node)[:8])
-        if holder is None or write.kind in ("FloatingIp", "NeutronPort"):
+        if parent is None or write.kind in ("FloatingIp", "NeutronPort"):
             return named, str(named)
-        return self._owner(holder), f"{named if label or not is_part else f'one {noun}'} of {self._name(holder)}"
+        node_name = f"one {noun}" if is_part and not label else str(named)
+        return self._chain_owner_or_self(parent), f"{node_name} of {self._display_name(parent)}"
 
     def _owner_of_state(self, write: Write) -> NamedObject:
-        """In 5.x, the path names the writing host first."""
+        """Return the host of a HostAlive node, or the port of a PortActive node.
+
+        node["at"] lists the IDs in the node's ZooKeeper path. In 5.x, the path starts with the writing host, so the object comes last.
+        """
         uuid = write.node["at"][0 if self.topology.origin.is_legacy_nsdb else -1]
         return names.of_kind(self.topology, str(uuid), "Host" if write.kind == "HostAlive" else "Port")
 
-    def _holder(self, write: Write, transaction: Transaction) -> NamedObject | None:
-        """The object that a node lies below, refers to, or is listed by. A port's routes are its router's."""
-        node = write.node
-        listing = (uuid_of(other.node) for other in transaction.writes if _lists(other, uuid_of(node)))
-        holder = self._first_known([*reversed(node["at"]), *map(node.get, _OWNERS), *listing])
-        if holder and holder.id in self.topology.ports and write.kind.endswith("Route"):
-            return names.device(self.topology, self.topology.ports[holder.id].device_id)
-        return holder
+    def _find_parent(self, write: Write, transaction: Transaction) -> NamedObject | None:
+        """Find the object that a written node is part of, or return None.
 
-    def _owner(self, named: NamedObject) -> NamedObject:
+        The candidates are, in order: the UUIDs in the node's path, those in its owner fields, and the objects that list it in a field that
+        the same transaction changed. A route stored under a port is attributed to the port's router.
+        """
+        node = write.node
+        listed_by = (uuid_of(other.node) for other in transaction.writes if _changes_list_with(other, uuid_of(node)))
+        parent = self._first_known_object([*reversed(node["at"]), *map(node.get, _OWNER_FIELDS), *listed_by])
+        if parent and parent.id in self.topology.ports and write.kind.endswith("Route"):
+            return names.device(self.topology, self.topology.ports[parent.id].device_id)
+        return parent
+
+    def _chain_owner_or_self(self, named: NamedObject) -> NamedObject:
+        """Return the port, router or security group that a chain was created for. Any other object is returned unchanged."""
         return names.describe_chain(self.topology, named.id)[0] if named.kind == "chain" else named
 
-    def _name(self, named: NamedObject) -> str:
+    def _display_name(self, named: NamedObject) -> str:
+        """Return a phrase that names an object. A chain is named by its purpose, as in "the egress filter of port web1"."""
         return names.describe_chain(self.topology, named.id)[1] if named.kind == "chain" else str(named)
 
-    def _first_known(self, uuids: Iterable[object]) -> NamedObject | None:
-        """The first of these that is the UUID of a named object."""
+    def _first_known_object(self, uuids: Iterable[object]) -> NamedObject | None:
+        """Look up each candidate UUID in the topology, and return the first object found, or None."""
         topology = self.topology
         catalogs: dict[str, Container[str]] = {
             "Port": topology.ports,
@@ -224,59 +288,73 @@ class TransactionDescriber(Struct, frozen=True):
             "Host": topology.hosts,
             "TunnelZone": topology.zones,
         }
-        return next((names.of_kind(topology, uuid, kind) for uuid in map(str, uuids) for kind in catalogs if uuid in catalogs[kind]), None)
+        for uuid in map(str, uuids):
+            for kind, catalog in catalogs.items():
+                if uuid in catalog:
+                    return names.of_kind(topology, uuid, kind)
+        return None
 
-    def _difference(self, write: Write) -> list[str]:
-        """What only the old node has, and what only the new one has."""
+    def _format_difference(self, write: Write) -> list[str]:
+        """Format the values that a write changed, as [text before, text after]. Either text may be empty.
+
+        A rule is shown in full. Back-references such as port_ids are shown only if nothing else changed.
+        """
         if write.kind == "Rule":
-            return [self._rule(write.old), self._rule(write.new)]
+            return [self._format_rule(write.old), self._format_rule(write.new)]
         fields = _changed_fields(write)
         fields = [name for name in fields if not _BACK_REFERENCE.fullmatch(name)] or fields
-        sides = ((write.old or {}, write.new or {}), (write.new or {}, write.old or {}))
-        values = ({name: _without(own.get(name), other.get(name)) for name in fields} for own, other in sides)
-        return [textwrap.shorten(self._words(value), _MAX_VALUE_LENGTH, placeholder=" …") for value in values]
+        old = write.old or {}
+        new = write.new or {}
+        removed = {name: _without_common_elements(old.get(name), new.get(name)) for name in fields}
+        added = {name: _without_common_elements(new.get(name), old.get(name)) for name in fields}
+        return [textwrap.shorten(self._format_value(values), _MAX_VALUE_LENGTH, placeholder=" …") for values in (removed, added)]
 
-    def _rule(self, node: Node | None) -> str:
+    def _format_rule(self, node: Node | None) -> str:
+        """Describe the rule stored in an NSDB node, or return "" if the node is missing or malformed."""
         rule = self.history.rule_of(node) if node else None
         if rule is None:
             return ""
         target = f" to {names.describe_chain(self.topology, rule.jump_chain)[1]}" if rule.jump_chain else ""
         return names.effect(self.topology, rule) + target
 
-    def _words(self, value: object) -> str:
-        """A value under NSDB's own names for its fields, and with the names of the objects that it refers to."""
+    def _format_value(self, value: object) -> str:
+        """Format a JSON value from NSDB as text, keeping NSDB's field names and replacing known UUIDs with the objects' names."""
         if isinstance(value, dict):
-            return ", ".join(f"{name} {words}" for name in value if name not in _UNSHOWN and (words := self._words(value[name])))
+            texts = {name: self._format_value(value[name]) for name in value if name not in _HIDDEN_FIELDS}
+            return ", ".join(f"{name} {text}" for name, text in texts.items() if text)
         if isinstance(value, list):
-            return names.listing(f"[{self._words(element)}]" if isinstance(element, dict) else self._words(element) for element in value)
+            return names.listing(f"[{self._format_value(element)}]" if isinstance(element, dict) else self._format_value(element) for element in value)
         if isinstance(value, bool):
             return str(value).lower()
-        known = self._first_known([value])
+        known = self._first_known_object([value])
         if known:
             return names.chain(self.topology, known.id).name if known.kind == "chain" else known.name
         return "" if value is None else str(value)
 
 
 def _label(node: Node) -> str:
-    """A node's own name or address; empty if it has neither."""
-    in_fields = (get_str(part, name) for part in (node, *get_objects(node, "fixed_ips")) for name in _LABELS)
+    """Return a name or address for an NSDB node, taken from its fields, its fixed IPs or its path, or "" if there is none."""
+    in_fields = (get_str(part, name) for part in (node, *get_objects(node, "fixed_ips")) for name in _LABEL_FIELDS)
     in_path = (step for step in map(str, node["at"]) if "." in step)
     return next(filter(None, (*in_fields, *in_path)), "")
 
 
-def _is_below_its_owner(write: Write) -> bool:
-    """Whether a node has no UUID of its own."""
+def _is_stored_under_owner(write: Write) -> bool:
+    """Return whether the written node is stored under another object and has no UUID of its own, like a table entry."""
     return len(write.node["at"]) > 1 or write.kind in ROWS
 
 
-def _lists(write: Write, uuid: str) -> bool:
-    """Whether a node has begun or ceased to list an object."""
+def _changes_list_with(write: Write, uuid: str) -> bool:
+    """Return whether a write changes a list field that contains `uuid` before or after the change."""
     return any(uuid in get_strings(node or {}, name) for name in _changed_fields(write) for node in (write.old, write.new))
 
 
-def _without(own: object, other: object) -> object:
-    """Of a list, the elements that the other lacks, unless only their order differs. Any other value stays."""
-    if not isinstance(own, list) or not isinstance(other, list):
-        return own
+def _without_common_elements(value: object, other: object) -> object:
+    """Remove from the list `value` the elements that the list `other` also has, so that only the difference is shown.
+
+    `value` is returned unchanged if the lists differ only in order, or if either argument is not a list.
+    """
+    if not isinstance(value, list) or not isinstance(other, list):
+        return value
     others = set(map(str, other))
-    return own if others == set(map(str, own)) else [element for element in own if str(element) not in others]
+    return value if others == set(map(str, value)) else [element for element in value if str(element) not in others]

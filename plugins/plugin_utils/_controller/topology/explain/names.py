@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The operator's words for MidoNet's objects: Neutron's names where there are any."""
+"""Name and describe MidoNet's objects for an operator, using Neutron's names where they exist."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _NOUNS = {
     "TraceRequest": "trace request",
     "Vip": "VIP",
 }
-_CHAINS = {
+_CHAIN_NAMES_BY_ROLE = {
     "OS_PORT_INBOUND": "the egress filter",
     "OS_PORT_OUTBOUND": "the ingress filter",
     "OS_PORT_ANTI_SPOOF": "the anti-spoofing chain",
@@ -43,14 +43,18 @@ _CHAINS = {
     "OS_PRE_ROUTING": "the inbound chain",
     "OS_POST_ROUTING": "the outbound chain",
 }
-_SHORT_ID = 8
+_SHORT_ID_LENGTH = 8
 _MAX_NAME_LENGTH = 64
-# Backticks mark the commands in our texts.
+# Backticks are escaped too, because they mark commands in our messages.
 _ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
 
 class NamedObject(Struct, frozen=True):
-    """An object. kind: network, router, load balancer, port, security group, firewall, floating IP, subnet, chain, …"""
+    """A topology object with its display name. str() gives a phrase such as "router r1".
+
+    Attributes:
+        kind: A noun such as network, router, load balancer, port, security group, firewall, floating IP, subnet or chain.
+    """
 
     kind: str
     id: str
@@ -61,7 +65,10 @@ class NamedObject(Struct, frozen=True):
 
 
 def device(topology: Topology, device_id: str) -> NamedObject:
-    """A bridge or router. A load balancer is a router of its own, without a name."""
+    """Name a bridge (as a "network") or a router, falling back on its UUID.
+
+    MidoNet implements a load balancer as a separate, unnamed router. Such a router is presented as the load balancer.
+    """
     router = topology.routers.get(device_id)
     if router is None:
         return from_list("network", device_id, topology.bridges)
@@ -71,7 +78,10 @@ def device(topology: Topology, device_id: str) -> NamedObject:
 
 
 def port(topology: Topology, port_id: str) -> NamedObject:
-    """A port, by its server's name, by its own, or else by its address or interface."""
+    """Name a port after its VM, its Neutron name, its address or its interface, falling back on its UUID.
+
+    An uplink is named after its binding, as in "eth1 on gw1".
+    """
     neutron_port = topology.neutron.ports.get(port_id)
     if neutron_port:
         kind = "DHCP port" if neutron_port.kind == "network:dhcp" else "port"
@@ -84,110 +94,135 @@ def port(topology: Topology, port_id: str) -> NamedObject:
     return NamedObject("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 
-def _port_name(neutron_port: NeutronPort, whose: Owner) -> str:
-    """Such as: "acme/shop-1" (10.0.1.11). Nova gives a port no name, and many tenants use the same addresses."""
+def _port_name(neutron_port: NeutronPort, port_owner: Owner) -> str:
+    """Return the display name of a Neutron port, such as '"acme/web-1" (10.0.1.11)'.
+
+    The project and VM are included when known, because Nova leaves ports unnamed and many tenants use the same addresses.
+    """
     addresses = ", ".join(neutron_port.addresses or ()) or neutron_port.id
-    if whose.server_name:
-        project = whose.project_name or whose.project
-        return f"{quoted(*filter(None, (project, whose.server_name)))} ({addresses})"
-    if whose.server and not neutron_port.name:
-        return f"{addresses} ({owner(whose)})"
+    if port_owner.server_name:
+        project = port_owner.project_name or port_owner.project
+        return f"{quoted(*filter(None, (project, port_owner.server_name)))} ({addresses})"
+    if port_owner.server and not neutron_port.name:
+        return f"{addresses} ({owner(port_owner)})"
     return neutron_port.name or addresses
 
 
 def lasting(topology: Topology, named: NamedObject) -> NamedObject:
-    """A name that is stable across runs, for waivers and comparisons. It omits a port's server, which is unknown if its host is down."""
+    """Return the object with a name that is stable across runs, for waivers and comparisons.
+
+    Only ports are affected. Their VM's name is omitted, because it is unknown while the VM's host is down.
+    """
     neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
     return replace(named, name=_port_name(neutron_port, Owner())) if neutron_port else named
 
 
 def spellings(topology: Topology, port_id: str) -> list[str]:
-    """What an operator may call a VM: by its port's name, or by its server's UUID, NAME or PROJECT/NAME."""
-    whose = topology.owner(port_id)
-    return list(filter(None, (lasting(topology, port(topology, port_id)).name, whose.server, *whose.spellings)))
+    """Return the names by which an operator may refer to the VM on a port: the port's name, and the VM's UUID, NAME and PROJECT/NAME."""
+    port_owner = topology.owner(port_id)
+    return list(filter(None, (lasting(topology, port(topology, port_id)).name, port_owner.server, *port_owner.spellings)))
 
 
 def quoted(*parts: str) -> str:
-    """A tenant's free text as one short line in quotes, which it cannot close. Several parts are joined by slashes."""
+    """Join tenant-supplied names with slashes, and put the result in double quotes.
+
+    The names are untrusted. Each is truncated and escaped, so that it can neither close the quotes nor break the line.
+    """
     shown = "/".join(part if len(part) <= _MAX_NAME_LENGTH else part[: _MAX_NAME_LENGTH - 1] + "…" for part in parts)
     escaped = (_ESCAPES.get(char, char) if char.isprintable() else ascii(char)[1:-1] for char in shown)
     return '"' + "".join(escaped) + '"'
 
 
-def owner(whose: Owner, with_ids: bool = False) -> str:
-    """Such as: server "shop-1" of project "acme". An ID stands in for an unknown name. Empty if neither ID is known."""
+def owner(port_owner: Owner, with_ids: bool = False) -> str:
+    """Describe a VM and its project, as in 'VM "web-1" of project "acme"', or return "" if neither ID is known.
+
+    An unknown name is replaced by the ID. With `with_ids`, each name is followed by its ID in brackets.
+    """
     words = []
-    for noun, identity, name in (("VM", whose.server, whose.server_name), ("project", whose.project, whose.project_name)):
-        if identity and name:
-            words.append(f"{noun} {quoted(name)} ({identity})" if with_ids else f"{noun} {quoted(name)}")
-        elif identity:
-            words.append(f"{noun} {identity}")
+    for noun, object_id, name in (("VM", port_owner.server, port_owner.server_name), ("project", port_owner.project, port_owner.project_name)):
+        if object_id and name:
+            words.append(f"{noun} {quoted(name)} ({object_id})" if with_ids else f"{noun} {quoted(name)}")
+        elif object_id:
+            words.append(f"{noun} {object_id}")
     return " of ".join(words)
 
 
 def host(topology: Topology, host_id: str | None) -> str:
+    """Return the name of a MidoNet host, or its UUID if the name is unknown."""
     return from_list("host", str(host_id), topology.hosts).name
 
 
 def group(topology: Topology, group_id: str) -> NamedObject:
+    """Name a Neutron security group, falling back on its UUID."""
     return from_list("security group", group_id, topology.neutron.security_groups)
 
 
-def from_list(noun: str, identity: str, objects: Mapping[str, Any]) -> NamedObject:
-    """By its name in a catalog, or else by its UUID."""
-    name = objects[identity].name if identity in objects else None
-    return NamedObject(noun, identity, name or identity)
+def from_list(noun: str, object_id: str, objects: Mapping[str, Any]) -> NamedObject:
+    """Name an object by looking up its UUID in `objects`. If it is missing or unnamed, the UUID serves as its name."""
+    name = objects[object_id].name if object_id in objects else None
+    return NamedObject(noun, object_id, name or object_id)
 
 
 def chain(topology: Topology, chain_id: str | None) -> NamedObject:
-    """The security group or firewall that a chain stands for, or else the chain itself."""
+    """Name the security group or firewall that a rule chain implements, or the chain itself if it implements neither."""
     role, owner = topology.chain_owner(chain_id)
     if role.startswith("OS_SG_"):
         return group(topology, owner)
     if role.startswith("OS_FW_"):
-        return NamedObject("firewall", owner, owner[:_SHORT_ID])
+        return NamedObject("firewall", owner, owner[:_SHORT_ID_LENGTH])
     return from_list("chain", str(chain_id), topology.chains)
 
 
 def describe_chain(topology: Topology, chain_id: str) -> tuple[NamedObject, str]:
-    """The object that a chain was made for, and a name for the chain."""
+    """Return the object that a chain was created for, and a phrase such as "the egress filter of port web1".
+
+    A chain without one of Neutron's standard roles is named as by chain().
+    """
     role, owner_id = topology.chain_owner(chain_id)
-    if role not in _CHAINS:
+    if role not in _CHAIN_NAMES_BY_ROLE:
         named = chain(topology, chain_id)
         return named, str(named)
     holder = group(topology, owner_id) if role.startswith("OS_SG_") else of_kind(topology, owner_id, "object")
-    return holder, f"{_CHAINS[role]} of {holder}"
+    return holder, f"{_CHAIN_NAMES_BY_ROLE[role]} of {holder}"
 
 
-def of_kind(topology: Topology, identity: str, kind: str) -> NamedObject:
-    """Any object, by its UUID and its class in NSDB."""
-    if identity in topology.ports or identity in topology.neutron.ports:
-        return port(topology, identity)
-    if identity in topology.routers or identity in topology.bridges:
-        return device(topology, identity)
+def of_kind(topology: Topology, object_id: str, kind: str) -> NamedObject:
+    """Name any object, given its UUID and its NSDB class, such as "Host" or "TunnelZone".
+
+    Ports, bridges and routers are recognised by UUID alone. An address group is presented as a security group if it has a security group's
+    ingress chain.
+    """
+    if object_id in topology.ports or object_id in topology.neutron.ports:
+        return port(topology, object_id)
+    if object_id in topology.routers or object_id in topology.bridges:
+        return device(topology, object_id)
     if kind in ("Host", "Binding"):
-        return NamedObject("host", identity, host(topology, identity))
+        return NamedObject("host", object_id, host(topology, object_id))
     if kind == "IPAddrGroup":
-        listed = group(topology, identity)
-        return listed if topology.chain_for("OS_SG_INGRESS", identity) else replace(listed, kind="address group")
+        security_group = group(topology, object_id)
+        return security_group if topology.chain_for("OS_SG_INGRESS", object_id) else replace(security_group, kind="address group")
     if kind in ("TunnelZone", "ZoneMember"):
-        return from_list("tunnel zone", identity, topology.zones)
+        return from_list("tunnel zone", object_id, topology.zones)
     if kind == "Dhcp":
-        return from_list("subnet", identity, topology.neutron.subnets)
-    return NamedObject(noun_of(kind), identity, identity)
+        return from_list("subnet", object_id, topology.neutron.subnets)
+    return NamedObject(noun_of(kind), object_id, object_id)
 
 
 def noun_of(kind: str) -> str:
-    """The word for one of NSDB's classes."""
+    """Convert an NSDB class name to a noun, such as "TunnelZone" to "tunnel zone", or "NeutronPort" to "port"."""
     return _NOUNS.get(kind) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", kind.removeprefix("Neutron")).lower()
 
 
 def protocol(number: int) -> str:
+    """Return the name of an IP protocol, such as "tcp", or "protocol 89" for an uncommon one."""
     return _PROTOCOL_NAMES.get(number, f"protocol {number}")
 
 
 def service(packet: Packet) -> str:
-    """Such as tcp/80, icmp, icmp/3/4, "udp (later fragment)" or ARP."""
+    """Format a packet's service, such as "tcp/80", "icmp" (a ping), "icmp/3/4", "udp (later fragment)" or "ARP".
+
+    For ICMP, the packet's port fields hold the type and code.
+    """
     if packet.ether_type == ARP:
         return "ARP"
     text = protocol(packet.protocol)
@@ -196,39 +231,46 @@ def service(packet: Packet) -> str:
         text += f"/{packet.destination_port}"
     elif packet.is_icmp and not is_echo:
         text += f"/{packet.source_port}/{packet.destination_port}"
-    return text + _fragment(packet)
+    return text + _fragment_suffix(packet)
 
 
 def headers(packet: Packet) -> str:
-    """Such as "tcp 10.0.1.11:49152 > 10.0.2.11:5432"."""
+    """Format a packet's protocol, source and destination, as in "tcp 10.0.1.11:49152 > 10.0.2.11:5432"."""
     if packet.has_ports:
         ends = f"{packet.source}:{packet.source_port} > {packet.destination}:{packet.destination_port}"
-        return f"{protocol(packet.protocol)}{_fragment(packet)} {ends}"
+        return f"{protocol(packet.protocol)}{_fragment_suffix(packet)} {ends}"
     return f"{service(packet)} {packet.source} > {packet.destination}"
 
 
-def _fragment(packet: Packet) -> str:
+def _fragment_suffix(packet: Packet) -> str:
     return f" ({packet.fragment} fragment)" if packet.fragment else ""
 
 
-def route(listed: Route) -> str:
-    via = f" via {listed.gateway}" if listed.gateway else ""
-    source = f" from {listed.source}" if listed.source not in (None, "0.0.0.0/0") else ""
-    return f"{_without_host_bits(listed.destination)}{source}{via}"
+def route(table_entry: Route) -> str:
+    """Format a route, as in "10.0.2.0/24 from 10.0.1.0/24 via 10.0.1.5". The source is omitted if it is unrestricted."""
+    via = f" via {table_entry.gateway}" if table_entry.gateway else ""
+    source = f" from {table_entry.source}" if table_entry.source not in (None, "0.0.0.0/0") else ""
+    return f"{_without_host_bits(table_entry.destination)}{source}{via}"
 
 
-def of_route(listed: Route) -> NamedObject:
-    """A route as a named object. A learned route has no UUID, so its router's is used."""
-    return NamedObject("route", listed.id or listed.router_id, route(listed))
+def of_route(table_entry: Route) -> NamedObject:
+    """Return a route as a NamedObject. A learned route has no UUID, so its router's UUID is used."""
+    return NamedObject("route", table_entry.id or table_entry.router_id, route(table_entry))
 
 
 def _without_host_bits(prefix: str) -> str:
-    """Neutron's translation writes a subnet's route with the router's own address: 10.0.1.1/24."""
+    """Clear the host bits of a prefix. A malformed prefix is returned unchanged.
+
+    MidoNet's translation of a Neutron subnet writes the route with the router's own address, such as 10.0.1.1/24.
+    """
     return str(network_or_none(prefix) or prefix)
 
 
 def conditions(topology: Topology, rule: Rule) -> str:
-    """What a rule matches, such as "tcp, port 80, from 0.0.0.0/0"."""
+    """Describe the packets that a rule matches, as in "tcp, from 0.0.0.0/0, to port 80".
+
+    "IPv4" is omitted unless it is the only condition. In an ARP rule, the protocol field holds the opcode.
+    """
     words = []
     fields = set_fields(rule.condition)
     if fields.get("ether_type") == IPV4 and len(fields) > 1:
@@ -236,20 +278,24 @@ def conditions(topology: Topology, rule: Rule) -> str:
     for field, value in fields.items():
         negation = "not " if field in rule.condition.inverted else ""
         is_opcode = field == "protocol" and rule.condition.ether_type == ARP
-        words.append(negation + (f"opcode {value}" if is_opcode else _condition(topology, field, value)))
+        words.append(negation + (f"opcode {value}" if is_opcode else _format_match(topology, field, value)))
     text = ", ".join(words) or "everything"
     return f"all but {text}" if "all" in rule.condition.inverted else text
 
 
 def effect(topology: Topology, rule: Rule) -> str:
-    """Such as "snat from 10.0.0.5/32, as 203.0.113.5"."""
-    ports = (f":{target.first_port}-{target.last_port}" if target.last_port else "" for target in rule.nat_targets)
-    targets = "".join(f", as {addresses}{of_target}" for addresses, of_target in zip(rule.targets, ports, strict=True))
-    whole_only = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
-    return f"{rule.type} {conditions(topology, rule)}{targets}{whole_only}"
+    """Describe a rule's action, conditions and NAT targets, as in "snat from 10.0.0.5/32, as 203.0.113.5"."""
+    targets = ""
+    for target in rule.nat_targets:
+        targets += f", as {target.addresses}"
+        if target.last_port:
+            targets += f":{target.first_port}-{target.last_port}"
+    fragment_note = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
+    return f"{rule.type} {conditions(topology, rule)}{targets}{fragment_note}"
 
 
-def _condition(topology: Topology, field: str, value: object) -> str:
+def _format_match(topology: Topology, field: str, value: object) -> str:
+    """Format one field of a rule's Condition, such as "tcp", "to port 80-90" or "from members of web"."""
     side = "from" if field.startswith("source") else "to"
     if field == "protocol" and isinstance(value, int):
         return protocol(value)
@@ -268,7 +314,7 @@ def _condition(topology: Topology, field: str, value: object) -> str:
 
 
 def listing(words: Iterable[object], most: int = 3) -> str:
-    """Such as "a, b, c and 4 more"."""
+    """Join items into a phrase such as "a, b and c", or "a, b, c and 4 more" if there are more than `most`."""
     texts = list(map(str, words))
     if len(texts) > most:
         return f"{', '.join(texts[:most])} and {len(texts) - most} more"

@@ -13,37 +13,41 @@ from . import names
 from .drops import DropExplanation
 from .remedies import Command, midonet_cli, remedy
 
-_NEUTRON_MASK = 0x3FB30E769F5001F1250C3C4FB09A6A18  # the bits in which the UUIDs of a Neutron router and its stateful group differ
+_NEUTRON_MASK = 0x3FB30E769F5001F1250C3C4FB09A6A18  # XOR with a Neutron router's UUID gives the UUID of its stateful port group
 
 
-def unshared_state(topology: Topology, edge: str) -> DropExplanation:
-    """Name the uplinks outside the stateful group. The result is the same for every lost reply, so that they have one cause."""
-    router = names.device(topology, edge)
-    uplinks = sorted(topology.uplinks[edge], key=lambda port: (not port.is_active, names.port(topology, port.id).name))
-    group = _stateful_group(topology, edge)
-    outsiders = [port for port in uplinks if group is None or port.id not in group.members.known]
-    named = [names.port(topology, port.id) for port in outsiders]
+def unshared_state(topology: Topology, edge_id: str) -> DropExplanation:
+    """Explain that some uplinks of an edge router are not in a stateful port group, and give the command that adds them.
+
+    Gateways share flow state only through such a group. The result depends only on the router, so all lost replies get the same cause. At
+    least one uplink must be outside the group.
+    """
+    router = names.device(topology, edge_id)
+    uplinks = sorted(topology.uplinks[edge_id], key=lambda port: (not port.is_active, names.port(topology, port.id).name))
+    group = _stateful_group(topology, edge_id)
+    non_members = [port for port in uplinks if group is None or port.id not in group.members.known]
+    named_uplinks = [names.port(topology, port.id) for port in non_members]
     if group:
-        text = f"the stateful port group of {router} lacks {names.listing(named)}"
-        fix = remedy("Complete the group: `{}` on an API host.", _additions(group.id, outsiders))
-        return DropExplanation(named[0], text, fix, is_fault=True, nodes=[group.id])
-    # A new group also replaces one that is not stateful: 2015.06 cannot change the flag. That release demands a tenant.
+        text = f"the stateful port group of {router} lacks {names.listing(named_uplinks)}"
+        fix = remedy("Complete the group: `{}` on an API host.", _add_members_command(group.id, non_members))
+        return DropExplanation(named_uplinks[0], text, fix, is_fault=True, nodes=[group.id])
+    # Create a group even if a stateless one exists, because 2015.06 cannot change the flag. That release also requires a tenant.
     create = ("port-group", "create", "name", "uplinks", "stateful", "true", "tenant", uplinks[0].device.project or "admin")
-    script = str(_additions(Command("$0"), outsiders))
+    script = str(_add_members_command(Command("$0"), non_members))
     fix = remedy("Create one: `{} | xargs -r sh -c {}` on an API host.", midonet_cli(create), script)
-    return DropExplanation(named[0], f"{router} has no stateful port group for {names.listing(named)}", fix, is_fault=True)
+    return DropExplanation(named_uplinks[0], f"{router} has no stateful port group for {names.listing(named_uplinks)}", fix, is_fault=True)
 
 
-def _stateful_group(topology: Topology, edge: str) -> PortGroup | None:
-    """Return the stateful group with the most uplinks of a router, or else the one that Neutron made for them."""
-    uplinks = {port.id for port in topology.uplinks[edge]}
-    of_neutron = None
+def _stateful_group(topology: Topology, edge_id: str) -> PortGroup | None:
+    """Return the stateful port group that has most of a router's uplinks, or else the one that Neutron created for them, or None."""
+    uplinks = {port.id for port in topology.uplinks[edge_id]}
+    neutron_group_id = None
     with suppress(ValueError):
-        of_neutron = str(UUID(int=UUID(edge).int ^ _NEUTRON_MASK))
+        neutron_group_id = str(UUID(int=UUID(edge_id).int ^ _NEUTRON_MASK))
     stateful = (group for group in topology.port_groups.values() if group.shares_state)
-    candidates = (group for group in stateful if group.id == of_neutron or uplinks & group.member_set)
-    return max(candidates, key=lambda group: (len(uplinks & group.member_set), group.id == of_neutron, group.id), default=None)
+    candidates = (group for group in stateful if group.id == neutron_group_id or uplinks & group.member_set)
+    return max(candidates, key=lambda group: (len(uplinks & group.member_set), group.id == neutron_group_id, group.id), default=None)
 
 
-def _additions(group: str, ports: Sequence[Port]) -> Command:
+def _add_members_command(group: str, ports: Sequence[Port]) -> Command:
     return midonet_cli(*(("port-group", group, "add", "member", "port", port.id) for port in ports))

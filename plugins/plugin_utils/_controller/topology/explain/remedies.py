@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Advice with commands to paste. Values come from tenants and foreign records: none may start a command, or be more than one word of it."""
+"""Build repair advice with commands that are safe to paste into a shell.
+
+Values come from tenants and from other people's records. They are quoted so that none can start a command or span several arguments.
+"""
 
 from __future__ import annotations
 
@@ -13,15 +16,16 @@ _ROUTE_WEIGHT = 100  # as for the routes that MidoNet makes for Neutron; midonet
 
 
 class Command(str):
-    """Words that are already quoted for a shell."""
+    """A command line, or part of one, that is already shell-quoted and must not be quoted again."""
 
     @classmethod
     def of(cls, *words: object) -> Command:
+        """Shell-quote each word, and join the words with spaces."""
         return cls(" ".join(map(_quoted, words)))
 
 
 def rules_query(chain: object) -> tuple[str, ...]:
-    """The words with which midonet-cli lists a chain's rules."""
+    """Return the midonet-cli arguments that list the rules of the chain with this UUID."""
     return ("chain", str(chain), "list", "rule")
 
 
@@ -31,29 +35,44 @@ def remedy(template: str, *values: object) -> str:
 
 
 def add_route(router: str, destination: str, port: str, next_hop: str | None = None) -> str:
-    """Restores a route without touching the router's other traffic."""
+    """Return advice on adding a route with midonet-cli, which leaves the router's other traffic undisturbed.
+
+    The arguments are those of route_addition().
+    """
     return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
 
 
 def route_addition(router: str, destination: str, port: str, next_hop: str | None = None, source: str = "0.0.0.0/0") -> tuple[object, ...]:
-    """The words with which midonet-cli adds a route."""
+    """Return the midonet-cli arguments that add a route.
+
+    Args:
+        router: The router's UUID.
+        destination: A prefix in CIDR notation, as is `source`.
+        port: The UUID of the outgoing port.
+        next_hop: The gateway's address, or None for a directly connected network.
+    """
     via = ("gw", next_hop) if next_hop else ()
     route = ("type", "normal", "src", source, "dst", destination, *via, "port", port, "weight", _ROUTE_WEIGHT)
     return ("router", router, "add", "route", *route)
 
 
 def delete_route(route: Route) -> str:
+    """Return advice on deleting an unwanted route with midonet-cli."""
     return remedy("If it is not wanted, delete it: `midonet-cli -e router {} delete route {}` on an API host.", route.router_id, route.id)
 
 
 def delete_rule(rule: Rule, purpose: str) -> str:
-    """The fix that deletes a rule with midonet-cli. purpose: its opening sentence, without the full stop."""
+    """Return advice on deleting a rule with midonet-cli. It opens with `purpose`, a sentence without its full stop."""
     return purpose + remedy(": `{}` on an API host.", midonet_cli(("chain", rule.chain_id, "delete", "rule", rule.id)))
 
 
 def associate_again(floating_ip: str, port: str | None, fixed_address: str | None) -> str:
-    """The fix that detaches and reattaches a floating IP. Neutron needs the fixed address if the port has several."""
-    target = Command.of("--port", port, *(("--fixed-ip-address", fixed_address) if fixed_address else ()), floating_ip)
+    """Return advice on detaching a floating IP from its port and attaching it again.
+
+    Neutron needs `fixed_address` if the port has several addresses.
+    """
+    address_option = ("--fixed-ip-address", fixed_address) if fixed_address else ()
+    target = Command.of("--port", port, *address_option, floating_ip)
     return remedy(
         "Associate it again, which interrupts its traffic: `openstack floating ip unset --port {} && openstack floating ip set {}`.",
         floating_ip,
@@ -62,11 +81,12 @@ def associate_again(floating_ip: str, port: str | None, fixed_address: str | Non
 
 
 def midonet_cli(*commands: Iterable[object]) -> Command:
-    """One line that runs midonet-cli with each list of words."""
+    """Return one shell line that runs midonet-cli once for each list of arguments."""
     return Command("; ".join(Command.of("midonet-cli", "-e", *words) for words in commands))
 
 
 def _quoted(value: object) -> str:
+    """Shell-quote a value unless it is already a Command. Backticks are replaced, because they delimit commands in the advice."""
     if isinstance(value, Command):
         return value
     return shlex.quote(str(value).replace("`", "'"))

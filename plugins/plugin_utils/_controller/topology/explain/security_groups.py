@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Neutron's security group rules, read as Neutron means them."""
+"""Evaluate and describe security group rules with Neutron's semantics, regardless of how MidoNet translated them."""
 
 from __future__ import annotations
 
@@ -17,42 +17,62 @@ _RARE_PROTOCOLS = {"igmp": 2, "ipip": 4, "egp": 8, "dccp": 33, "rsvp": 46, "ospf
 
 
 def rules_of(topology: Topology, group: str) -> list[GroupRule]:
+    """Return the Neutron rules of the security group with this UUID, or [] if none are known."""
     return topology.neutron.rules_by_group.get(group, [])
 
 
 def groups_of(topology: Topology, port_id: str | None) -> list[str]:
+    """Return the UUIDs of a Neutron port's security groups, or [] if the port or its groups are unknown."""
     port = topology.neutron.ports.get(port_id or "")
-    return (port and port.security_groups) or []
+    if port is None:
+        return []
+    return port.security_groups or []
 
 
 def admits(topology: Topology, rule: GroupRule, packet: Packet) -> bool:
-    """Whether Neutron's rule is meant to let an IPv4 packet pass. Raises MalformedAddress."""
+    """Return whether a Neutron rule allows an IPv4 packet.
+
+    Raises:
+        MalformedAddress: The rule's remote prefix or the packet's address is invalid.
+    """
     remote = packet.source if rule.direction == "ingress" else packet.destination
-    return rule.ether_type != "ipv6" and _is_for_service(rule, packet) and admits_remote(topology, rule, remote)
+    return rule.ether_type != "ipv6" and _matches_protocol_and_port(rule, packet) and admits_remote(topology, rule, remote)
 
 
 def covers(rule: GroupRule, service: Service) -> bool:
-    """Whether a rule is for a service, from whomever. A service without a port stands for any port of its protocol."""
+    """Return whether a rule matches a service's protocol and port, ignoring the remote address.
+
+    If the service names no port, a rule for any port of its protocol matches.
+    """
     if service.has_ports and service.port is None:
         return protocol_number(rule) in (None, 0, service.protocol)
-    return _is_for_service(rule, first_packet("", "", "", "", service))
+    return _matches_protocol_and_port(rule, first_packet("", "", "", "", service))
 
 
 def admits_remote(topology: Topology, rule: GroupRule, remote: str) -> bool:
-    """Whether the address `remote` is in the rule's remote group or network. Raises MalformedAddress."""
+    """Return whether the address `remote` is in the rule's remote group or remote prefix.
+
+    Raises:
+        MalformedAddress: The prefix or the address is invalid.
+    """
     if rule.remote_group:
         return remote in topology.neutron.addresses_by_group.get(rule.remote_group, ())
     return contains(rule.remote or "0.0.0.0/0", remote)
 
 
 def protocol_number(rule: GroupRule) -> int | None:
-    """The rule's IP protocol number; None if it has no protocol, or one with an unknown name."""
+    """Return the rule's IP protocol number, or None if the rule has no protocol or its name is unknown."""
     protocol = (rule.protocol or "").lower()
-    return int(protocol) if protocol.isdecimal() else names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
+    if protocol.isdecimal():
+        return int(protocol)
+    return names.PROTOCOL_NUMBERS.get(protocol) or _RARE_PROTOCOLS.get(protocol)
 
 
 def protocol_name(rule: GroupRule) -> str | None:
-    """In one spelling, whether the rule has a name or a number. None: any."""
+    """Return the rule's protocol in a canonical form, or None if the rule matches any protocol.
+
+    Common protocols are given by name ("6" becomes "tcp"), and the others by number. An unknown name is returned unchanged.
+    """
     number = protocol_number(rule)
     if rule.protocol == "0":
         return None
@@ -60,7 +80,10 @@ def protocol_name(rule: GroupRule) -> str | None:
 
 
 def is_understood(rule: GroupRule) -> bool:
-    """Whether its protocol is known, and has ports or types if the rule names any."""
+    """Return whether this module can evaluate a rule.
+
+    It cannot if the protocol's name is unknown, or if the rule has a port range for a protocol other than TCP, UDP, SCTP and ICMP.
+    """
     protocol = protocol_number(rule)
     if protocol is None:
         return rule.protocol is None
@@ -68,23 +91,24 @@ def is_understood(rule: GroupRule) -> bool:
 
 
 def bounds_of(rule: GroupRule) -> list[int]:
-    """The first and last port, or ICMP's type and code, as far as the rule has them."""
+    """Return a rule's [first port, last port], or [type, code] for ICMP. Values that the rule does not set are left out."""
     return [int(bound) for bound in (rule.ports or "").split(":") if bound.isdecimal()]
 
 
-def _is_for_service(rule: GroupRule, packet: Packet) -> bool:
+def _matches_protocol_and_port(rule: GroupRule, packet: Packet) -> bool:
+    """Return whether a packet has the rule's protocol, and its destination port or ICMP type and code. Protocol "0" means any."""
     if rule.protocol in (None, "0"):
         return True
     if protocol_number(rule) != packet.protocol:
         return False
     bounds = bounds_of(rule)
-    if packet.protocol == ICMP:  # type and code
+    if packet.protocol == ICMP:  # the packet's port fields hold the type and code; the rule may omit the code, or both
         return bounds == [packet.source_port, packet.destination_port][: len(bounds)]
     return not bounds or bounds[0] <= packet.destination_port <= bounds[-1]
 
 
 def describe(topology: Topology, rule: GroupRule) -> str:
-    """Such as "ingress tcp/80 from 0.0.0.0/0"."""
+    """Format a rule, as in "ingress tcp/80 from 0.0.0.0/0"."""
     ports = "-".join(dict.fromkeys((rule.ports or "").split(":")))
     service = "/".join(filter(None, (rule.protocol or "anything", ports)))
     remote = rule.remote or "anywhere"
@@ -95,7 +119,7 @@ def describe(topology: Topology, rule: GroupRule) -> str:
 
 
 def create_command(rule: GroupRule) -> Command:
-    """The command that makes such a rule."""
+    """Return the `openstack security group rule create` command for a rule."""
     options = {
         "--ethertype": "IPv6" if rule.ether_type == "ipv6" else None,
         "--protocol": rule.protocol or "any",
@@ -103,11 +127,15 @@ def create_command(rule: GroupRule) -> Command:
         "--remote-ip": rule.remote,
         "--remote-group": rule.remote_group,
     }
-    words = [word for option, value in options.items() if value for word in (option, value)]
+    words = []
+    for option, value in options.items():
+        if value:
+            words += [option, value]
     return Command.of("openstack", "security", "group", "rule", "create", f"--{rule.direction}", *words, rule.group)
 
 
 def _port_options(rule: GroupRule) -> dict[str, str | None]:
+    """Return the openstack CLI options for a rule's port range, or its ICMP type and code, as {option: value}."""
     bounds = rule.ports.split(":") if rule.ports else []
     if protocol_number(rule) in (ICMP, REFUSED_PROTOCOLS["ipv6-icmp"]):
         return dict(zip(("--icmp-type", "--icmp-code"), bounds, strict=False))
@@ -115,7 +143,10 @@ def _port_options(rule: GroupRule) -> dict[str, str | None]:
 
 
 def rule_for(group: str, direction: str, packet: Packet) -> GroupRule:
-    """The narrowest rule that would let a packet pass."""
+    """Build the narrowest rule that would allow a packet, for the security group with the UUID `group`.
+
+    `direction` is "ingress" or "egress". The rule is only a proposal, so its ID is empty.
+    """
     remote = packet.source if direction == "ingress" else packet.destination
     return GroupRule(
         id="",

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The first translation that is skipped, unwanted, or not undone in the other direction."""
+"""Find the NAT fault that breaks a simulated round trip: a translation that is skipped, unwanted, or not undone in the reply."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from . import names
 from .drops import DropExplanation, guards_snat
 from .remedies import midonet_cli, remedy, rules_query
 
+# The rule types that undo each translation in the reply: (for static NAT, for dynamic NAT).
 _INVERSE_TYPES = {"snat": ("dnat", "rev_snat"), "dnat": ("snat", "rev_dnat")}
 
 
@@ -28,32 +29,39 @@ class _RouterTraversal(Struct, frozen=True):
 
     @property
     def before(self) -> Packet:
+        """The packet as it entered the router."""
         return self.steps[0].packet
 
     @property
     def after(self) -> Packet:
+        """The packet at its last step in the router, after any NAT."""
         return self.steps[-1].packet
 
     @property
     def out_port(self) -> str | None:
-        """None if it was not routed onward."""
+        """The UUID of the port that routing chose, or None if the packet was not routed onward."""
         return next((step.route.port_id for step in self.steps if step.route and step.route.type == "normal"), None)
 
     def applied(self, *types: str) -> Rule | None:
-        """The last rule of one of these types that matched."""
+        """Return the last rule of one of the given types, such as "snat", that matched the packet in this router, or None."""
         return next((step.rule for step in reversed(self.steps) if step.rule and step.rule.type in types), None)
 
 
 def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
-    """Why NAT makes a round trip fail; None if it does not.
+    """Explain the first NAT fault on the path of a failed round trip, or return None if there is none.
 
-    `outcomes` has the request's, then the reply's if one was sent. `goal` is where the last of them was meant to arrive.
-    Raises NotSimulated or MalformedAddress.
+    Args:
+        outcomes: The simulated request, followed by the reply if one was sent.
+        goal: The endpoint that the last of these packets should have reached.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read or cannot be simulated.
+        MalformedAddress: An address in the topology is invalid.
     """
     has_reply = len(outcomes) > 1
     replies = _traversals(topology, outcomes[1]) if has_reply else {}
     for router_id, request in _traversals(topology, outcomes[0]).items():
-        router = _Router(topology, router_id, request)
+        router = _RouterNat(topology, router_id, request)
         faults = router.faults_of_round_trip(replies.get(router_id)) if has_reply else router.faults_of_request(goal)
         if explanation := next(faults, None):
             return explanation
@@ -61,7 +69,7 @@ def find(topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint) -> Dro
 
 
 def _traversals(topology: Topology, outcome: Outcome) -> dict[str, _RouterTraversal]:
-    """By router UUID, the packet's first passage through that router, in the order of the path."""
+    """Return the packet's first pass through each router, keyed by router UUID in path order. ARP packets are ignored."""
     traversals: dict[str, _RouterTraversal] = {}
     steps: list[Step] = []
     for step in outcome.steps:
@@ -73,8 +81,11 @@ def _traversals(topology: Topology, outcome: Outcome) -> dict[str, _RouterTraver
     return traversals
 
 
-class _Router:
-    """What one router did to a request. Its NAT rules work only together, so it is the subject of each decision."""
+class _RouterNat:
+    """An analysis of the NAT that one router applied to a request.
+
+    NAT rules only work in combination, so the subject of each explanation is the router rather than a single rule.
+    """
 
     def __init__(self, topology: Topology, router_id: str, request: _RouterTraversal) -> None:
         self._topology = topology
@@ -83,21 +94,31 @@ class _Router:
         self._rules = nat_rules(topology, router_id)
 
     def faults_of_request(self, goal: Endpoint) -> Iterator[DropExplanation]:
-        """The NAT faults when no reply was sent: unwanted SNAT, DNAT to the wrong address, or a skipped rule."""
+        """Yield this router's NAT faults for a request that did not reach `goal`.
+
+        The faults are unwanted SNAT, DNAT to the wrong address, and a skipped rule. The first two are checked only at a router that is
+        linked to the goal's device, where the addresses should be final.
+        """
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
-        is_attached = device_of(self._topology, goal) in neighbours(self._topology, self._id)
+        is_goal_adjacent = device_of(self._topology, goal) in neighbours(self._topology, self._id)
         is_direct = request.before.destination == goal.address
-        if snat and is_attached and self._must_keep_source(is_direct):
-            yield self._unwanted(snat, request)
-        if dnat and is_attached and request.after.destination != goal.address:
+        if snat and is_goal_adjacent and self._must_keep_source(is_direct):
+            yield self._explain_unwanted_snat(snat, request)
+        if dnat and is_goal_adjacent and request.after.destination != goal.address:
             yield self._fault(f"sends {request.before.destination} to {request.after.destination} instead of {goal.address}", dnat)
         if not dnat and not is_direct:
-            yield from self._skipped("dnat", request, request.before.destination)
+            yield from self._skipped_rules("dnat", request, request.before.destination)
         yield from self._skipped_on_egress()
 
     def faults_of_round_trip(self, reply: _RouterTraversal | None) -> Iterator[DropExplanation]:
-        """The NAT faults when a reply was sent: a translation is skipped, not undone, or unwanted. reply: None if it never gets here."""
+        """Yield this router's NAT faults for a request that was answered: a translation is skipped, not undone, or unwanted.
+
+        A correct reply leaves the router with the request's original addresses swapped. Its destination is checked first, then its source.
+
+        Args:
+            reply: The reply's pass through this router, or None if the reply never reaches it.
+        """
         request = self._request
         snat, dnat = request.applied("snat"), request.applied("dnat")
         yield from self._skipped_on_egress()
@@ -105,22 +126,28 @@ class _Router:
             yield from self._reply_misses_router(snat, dnat)
             return
         was_routed = any(step.route for step in reply.steps)
+        # A filter that drops the reply before an existing inverse rule can run is not a NAT fault.
         was_stopped_early = not was_routed and reply.applied("drop", "reject") and self._has_inverse_for(request.after.source)
         if snat and reply.after.destination != request.before.source and not was_stopped_early:
-            yield self._not_undone(snat, request.before.source, request.after.source, reply)
+            yield self._explain_not_undone(snat, request.before.source, request.after.source, reply)
         has_left = any(step.kind is StepKind.OUT_OF_PORT for step in reply.steps)
         if not has_left or reply.after.source == request.before.destination:
             return
         if dnat:
-            yield from self._skipped("snat", reply, reply.before.source)
-            yield self._not_undone(dnat, request.before.destination, request.after.destination, reply)
+            yield from self._skipped_rules("snat", reply, reply.before.source)
+            yield self._explain_not_undone(dnat, request.before.destination, request.after.destination, reply)
         elif unwanted := reply.applied("snat"):
-            yield self._unwanted(unwanted, reply)
+            yield self._explain_unwanted_snat(unwanted, reply)
 
     def _reply_misses_router(self, snat: Rule | None, dnat: Rule | None) -> Iterator[DropExplanation]:
+        """Yield the NAT faults that explain why a reply never returns to this router.
+
+        The faults are SNAT without an inverse rule, a NAT gateway without an SNAT rule for the sender, and hairpin DNAT without SNAT.
+        `snat` and `dnat` are the rules that translated the request, if any.
+        """
         request = self._request
         if snat and not self._has_inverse_for(request.after.source):
-            yield self._not_undone(snat, request.before.source, request.after.source, None)
+            yield self._explain_not_undone(snat, request.before.source, request.after.source, None)
         reverse = next((rule for rule in self._rules if rule.type == "rev_snat"), None)
         if reverse and not snat and self._is_nat_gateway():
             yield self._fault(f"translates replies back, but has no snat rule for {request.before.source}", reverse)
@@ -129,47 +156,63 @@ class _Router:
             yield self._fault(text, dnat)
 
     def _must_keep_source(self, is_direct: bool) -> bool:
-        """Whether Neutron wants no SNAT here: from the gateway inwards, or between interfaces to the fixed address (`is_direct`)."""
-        in_port, out_port = self._request.steps[0].port, self._request.out_port
-        if in_port == out_port or self._neutron_kind(out_port) != "network:router_interface":
-            return False
-        return is_direct or self._neutron_kind(in_port) == "network:router_gateway"
+        """Return whether Neutron's semantics forbid SNAT for this request.
 
-    def _neutron_kind(self, port_id: str | None) -> str | None:
+        They do if the request leaves by a router interface other than the one it entered by, and either came from the external gateway or
+        was sent to the receiver's fixed address (`is_direct`).
+        """
+        in_port, out_port = self._request.steps[0].port, self._request.out_port
+        if in_port == out_port or self._device_owner(out_port) != "network:router_interface":
+            return False
+        return is_direct or self._device_owner(in_port) == "network:router_gateway"
+
+    def _device_owner(self, port_id: str | None) -> str | None:
+        """Return the device_owner of the Neutron port linked to a router port, such as "network:router_gateway", or None."""
         port = self._topology.ports.get(port_id or "")
         linked = self._topology.neutron.ports.get(str(port.peer_id)) if port else None
         return linked.kind if linked else None
 
     def _is_nat_gateway(self) -> bool:
-        """Whether this acts as a NAT gateway: it is no edge or Neutron router, and another router sends it private-to-public traffic."""
-        topology, source = self._topology, self._request.before.source
-        is_other_kind = self._id in topology.uplinks or self._id in topology.neutron.routers
-        is_neighbour = contains(topology.port(self._request.steps[0].port).network or "0.0.0.0/0", source)
-        return is_private(source) and not is_private(self._request.before.destination) and not is_other_kind and not is_neighbour
+        """Return whether this router appears to act as a NAT gateway for the request.
 
-    def _is_for(self, rule: Rule, address: str) -> bool:
+        It does if it is neither an edge router nor a Neutron router, and another router forwarded it a packet from a private to a public
+        address.
+        """
+        topology, source = self._topology, self._request.before.source
+        is_edge_or_neutron = self._id in topology.uplinks or self._id in topology.neutron.routers
+        is_sender_on_link = contains(topology.port(self._request.steps[0].port).network or "0.0.0.0/0", source)
+        return is_private(source) and not is_private(self._request.before.destination) and not is_edge_or_neutron and not is_sender_on_link
+
+    def _translates_address(self, rule: Rule, address: str) -> bool:
+        """Return whether `address` is among the addresses that a NAT rule rewrites."""
         return any(contains(prefix, address) for prefix in translated_prefixes(self._topology, rule))
 
     def _has_inverse_for(self, address: str) -> bool:
-        return any(rule.type in _INVERSE_TYPES["snat"] and self._is_for(rule, address) for rule in self._rules)
+        """Return whether the router has a dnat or rev_snat rule for replies sent to this SNAT address."""
+        return any(rule.type in _INVERSE_TYPES["snat"] and self._translates_address(rule, address) for rule in self._rules)
 
-    # The decisions
+    # Explanations
 
     def _skipped_on_egress(self) -> Iterator[DropExplanation]:
+        """Yield a fault for each SNAT rule that the request missed, if it left by a Neutron router's external gateway untranslated."""
         request = self._request
-        wanted = self._topology.neutron.routers.get(self._id)
+        neutron_router = self._topology.neutron.routers.get(self._id)
         port = self._topology.ports.get(request.out_port or "")
-        leaves_by_gateway = wanted and port and port.peer_id and port.peer_id == wanted.gateway_port_id
+        leaves_by_gateway = neutron_router and port and port.peer_id and port.peer_id == neutron_router.gateway_port_id
         if leaves_by_gateway and not request.applied("snat"):
-            yield from self._skipped("snat", request, request.before.source)
+            yield from self._skipped_rules("snat", request, request.before.source)
 
-    def _skipped(self, rule_type: str, traversal: _RouterTraversal, address: str) -> Iterator[DropExplanation]:
-        """A fault for each NAT rule that should have translated the address, unless one did or a filter dropped the packet."""
-        dropping = traversal.applied("drop", "reject")
-        is_filtered = dropping is not None and not guards_snat(self._topology, dropping)
+    def _skipped_rules(self, rule_type: str, traversal: _RouterTraversal, address: str) -> Iterator[DropExplanation]:
+        """Yield a fault for each "snat" or "dnat" rule that should have translated `address`, static rules first.
+
+        Nothing is yielded if a rule of this type did apply, or if a filter dropped the packet. Neutron's drop rules for untranslated
+        packets do not count as filters, because hitting one is a symptom of the missed translation.
+        """
+        drop_rule = traversal.applied("drop", "reject")
+        is_filtered = drop_rule is not None and not guards_snat(self._topology, drop_rule)
         if is_filtered or traversal.applied(rule_type):
             return
-        candidates = [rule for rule in self._rules if rule.type == rule_type and self._is_for(rule, address)]
+        candidates = [rule for rule in self._rules if rule.type == rule_type and self._translates_address(rule, address)]
         candidates.sort(key=nat.is_static, reverse=True)
         for rule in candidates:
             if _is_meant_for(rule, traversal):
@@ -178,53 +221,61 @@ class _Router:
                 )
 
     def _why_skipped(self, rule: Rule, traversal: _RouterTraversal) -> str:
+        """Return a clause that says why a NAT rule did not apply to the packet."""
         if traversal.before.fragment and rule.condition.fragments != "any":
             return "its NAT rule matches no fragments"
         last = traversal.applied("accept", "return")
         if last and last.type == "accept" and rule.type == "snat":
-            return f"{self._describe(last)} accepts the packet before its NAT rule"
+            return f"{self._describe_rule(last)} accepts the packet before its NAT rule"
         return f"the packet misses its NAT rule, which matches {names.conditions(self._topology, rule)}"
 
-    def _unwanted(self, rule: Rule, traversal: _RouterTraversal) -> DropExplanation:
+    def _explain_unwanted_snat(self, rule: Rule, traversal: _RouterTraversal) -> DropExplanation:
+        """Explain that an SNAT rule rewrote a source address that should have been kept, naming the router's skip-SNAT chain if any."""
         translation = f"{traversal.before.source} to {traversal.after.source}"
         exemption = self._topology.chain_for("OS_SKIP_SNAT", self._id)
         why = f", because {names.chain(self._topology, exemption)} does not exempt it first" if exemption else ""
         return self._fault(f"translates {translation} in traffic that must keep its addresses{why}", rule)
 
-    def _not_undone(self, rule: Rule, original: str, translated: str, reply: _RouterTraversal | None) -> DropExplanation:
+    def _explain_not_undone(self, rule: Rule, original: str, translated: str, reply: _RouterTraversal | None) -> DropExplanation:
+        """Explain that `rule` translated an address in the request, and the reply was translated back wrongly or not at all.
+
+        `reply` is None if the reply never reached this router.
+        """
         forward = f"translates {original} to {translated}"
         inverse_types = _INVERSE_TYPES[rule.type]
         inverse = reply.applied(*inverse_types) if reply else None
         if inverse:
             return self._fault(f"{forward}, but translates the reply to {names.listing(inverse.targets)}", rule, inverse)
-        missing = inverse_types[0] if nat.is_static(rule) else inverse_types[1]
-        return self._fault(f"{forward}, but no {missing} rule translates the reply back", rule)
+        missing_type = inverse_types[0] if nat.is_static(rule) else inverse_types[1]
+        return self._fault(f"{forward}, but no {missing_type} rule translates the reply back", rule)
 
-    def _describe(self, rule: Rule) -> str:
+    def _describe_rule(self, rule: Rule) -> str:
         return f"rule {rule.position} of {names.chain(self._topology, rule.chain_id)}"
 
-    def _fault(self, what: str, *rules: Rule) -> DropExplanation:
+    def _fault(self, complaint: str, *rules: Rule) -> DropExplanation:
+        """Build an explanation that reads "<router> <complaint> (<rules>)", with advice on reviewing the router's NAT rules."""
         router = names.device(self._topology, self._id)
-        text = f"{router} {what} ({names.listing(map(self._describe, rules))})"
-        listing = midonet_cli(*map(rules_query, shared_filters(self._topology, self._id)))
+        text = f"{router} {complaint} ({names.listing(map(self._describe_rule, rules))})"
+        list_command = midonet_cli(*map(rules_query, shared_filters(self._topology, self._id)))
         fix = remedy(
             "Compare its NAT rules, their order and the chains that they jump to with those of a router that works: `{}` on an API host. "
             "Add the right rule before you delete a wrong one.",
-            listing,
+            list_command,
         )
         nodes = [node for rule in rules for node in (rule.id, rule.chain_id)]
         return DropExplanation(router, text, fix, nodes=nodes)
 
 
 def _is_meant_for(rule: Rule, traversal: _RouterTraversal) -> bool:
-    """Whether a NAT rule should apply to this packet. Port forwarding does not count, as it is for one service only.
+    """Return whether a NAT rule that matches the packet's address should have applied to the packet.
 
-    Static NAT always applies. Dynamic SNAT applies to unfragmented TCP, UDP and pings that leave by the rule's port.
+    A rule with a protocol is port forwarding for a single service, and is never expected to apply. Other static NAT always applies. Dynamic
+    SNAT applies to unfragmented TCP, UDP and pings that leave by one of the rule's ports.
     """
     if rule.condition.protocol is not None:
         return False
     if nat.is_static(rule):
         return True
     packet = traversal.before
-    is_carried = packet.protocol in (TCP, UDP) or packet.is_echo_request
-    return is_carried and not packet.fragment and traversal.out_port in rule.condition.out_ports
+    is_translatable = packet.protocol in (TCP, UDP) or packet.is_echo_request
+    return is_translatable and not packet.fragment and traversal.out_port in rule.condition.out_ports

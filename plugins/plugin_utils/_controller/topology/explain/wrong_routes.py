@@ -18,87 +18,114 @@ from .changes import nodes_dating_loss
 from .drops import DropExplanation
 from .remedies import add_route, midonet_cli, remedy, route_addition
 
-_KEPT_DISTANCES = 16
+_DISTANCE_CACHE_SIZE = 16
 _DEAD_HOPS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
 
 
 class WrongRoutes:
-    """For the round trips of one topology. One wrong route can fail thousands, so it keeps the latest distances."""
+    """A finder of routing faults in the failed round trips of one topology.
+
+    One wrong route can break thousands of round trips, so the most recently used distance tables are cached.
+    """
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        self._distances_from = lru_cache(_KEPT_DISTANCES)(partial(distances_from, topology))
+        self._distances_from = lru_cache(_DISTANCE_CACHE_SIZE)(partial(distances_from, topology))
 
     def find(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
-        """Why routing loses the last packet of a round trip; None if no route is at fault. Raises NotSimulated or MalformedAddress."""
+        """Explain which wrong or missing route loses the last packet of a round trip, or return None if no route is at fault.
+
+        Args:
+            outcomes: The simulated request, followed by the reply if one was sent.
+            goal: The endpoint that the last of these packets should have reached.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
         distances = self._distances_from(self._target_devices(outcomes, goal))
         return _Leg(self._topology, outcomes, goal, distances).wrong_route()
 
     def _target_devices(self, outcomes: Sequence[Outcome], goal: Endpoint) -> tuple[str, ...]:
-        """The devices that the last packet must reach: for a reply to SNAT, the router that did it; else the edge or the goal's device."""
+        """Return the UUIDs of the devices that the last packet of a round trip should be routed towards.
+
+        A reply to an SNAT address must return to the router that translated the request. A packet for the outside must reach an edge
+        router, and any other packet the device that `goal` is attached to.
+        """
         destination = outcomes[-1].terminations[0].packet.destination
-        translated = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
-        owners = tuple(step.device for step in translated if step.packet.source == destination)
-        if len(outcomes) > 1 and owners:
-            return owners
+        snat_steps = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
+        snat_routers = tuple(step.device for step in snat_steps if step.packet.source == destination)
+        if len(outcomes) > 1 and snat_routers:
+            return snat_routers
         if goal.kind == "outside":
             return tuple(self._topology.uplinks)
         return tuple(filter(None, [device_of(self._topology, goal)]))
 
 
 def replace_route(route: Route, port: Port, next_hop: str | None) -> str:
-    """The fix for a route with a wrong port or next hop."""
+    """Return advice on replacing a route with one for the same prefixes that uses the given port and next hop."""
     addition = route_addition(route.router_id, str(parse_network(route.destination)), port.id, next_hop, route.source)
     command = midonet_cli(addition, ("router", route.router_id, "delete", "route", route.id))
     return remedy("Replace the route: `{}` on an API host.", command)
 
 
 class _Leg:
-    """The path of one packet, compared with the shortest one to the device that has its destination address."""
+    """One direction of a round trip, compared with the shortest path to the device that has the destination address."""
 
     def __init__(self, topology: Topology, outcomes: Sequence[Outcome], goal: Endpoint, distances: Mapping[str, int]) -> None:
         self._topology = topology
         self._goal = goal
-        self._distances = distances  # in links, by device
+        self._distances = distances  # device UUID -> number of links to the target device
         self._is_reply = len(outcomes) > 1
         self._steps = outcomes[-1].steps
         self._termination = outcomes[-1].terminations[0]
         self._destination = self._termination.packet.destination
 
     def wrong_route(self) -> DropExplanation | None:
+        """Explain the first route that leads the packet astray, or else a dead next hop or a missing route. Otherwise return None."""
         routed = [(step.route, self._steps[index:]) for index, step in enumerate(self._steps) if step.route]
-        for route, rest in routed:
-            if self._strays(route, rest):
-                return self._stray_route(route, rest)
+        for route, remaining_steps in routed:
+            if self._leads_astray(route, remaining_steps):
+                return self._explain_stray_route(route, remaining_steps)
         if self._termination.reason in _DEAD_HOPS and routed:
-            return self._dead_next_hop(routed[-1][0])
+            return self._explain_dead_next_hop(routed[-1][0])
         if self._termination.reason is DropReason.NO_ROUTE:
-            return self._missing_route(self._termination.device)
+            return self._explain_missing_route(self._termination.device)
         return None
 
-    # The right way
+    # The expected path
 
     def _distance(self, device: str) -> float:
+        """Return the number of links from a device to the packet's target device, or infinity if they are not connected."""
         return self._distances.get(device, inf)
 
     def _port_towards_goal(self, device: str) -> Port | None:
-        ports = self._topology.device(device).ports.all()
-        return next((port for port in ports if port.peer and self._distance(port.peer.device_id) < self._distance(device)), None)
+        """Return the device's first port that is linked to a device closer to the packet's target, or None."""
+        for port in self._topology.device(device).ports.all():
+            if port.peer and self._distance(port.peer.device_id) < self._distance(device):
+                return port
+        return None
 
     def _next_hop_behind(self, port: Port) -> str | None:
-        """The address of the next router on the way; None if the destination is on the port's own network."""
+        """Return the gateway address that a route through this router port needs to reach the packet's target.
+
+        The next router is linked to the port directly or across a bridge. The result is None if there is no such router, or if the
+        destination is on the port's own network.
+        """
         if port.peer is None or self._is_on_link(port):
             return None
         onward = self._port_towards_goal(port.peer.device_id) if port.peer.kind == "bridge" else port
         return onward.peer.address if onward and onward.peer else None
 
     def _is_on_link(self, port: Port) -> bool:
+        """Return whether the packet's destination is in the subnet of this router port."""
         return port.network is not None and contains(port.network, self._destination)
 
-    def _should_know_the_way(self, router: str) -> bool:
-        """Whether the router is expected to have a route to the destination.
+    def _should_have_route(self, router: str) -> bool:
+        """Return whether the router is expected to have a route to the packet's destination.
 
-        Tenants reuse private addresses, so a VM's own address must be routed only on its network, and by routers that carried the request.
+        Tenants reuse private addresses, so a VM's fixed address only has to be routed by the routers on its network and, for a reply, by
+        those that carried the request. An edge router is not expected to route replies to private addresses.
         """
         if self._goal.kind == "outside" or self._distance(router) == 1:
             return True
@@ -107,67 +134,88 @@ class _Leg:
         is_private_at_edge = router in self._topology.uplinks and is_private(self._destination)
         return self._is_reply and not is_private_at_edge
 
-    def _strays(self, route: Route, rest: Sequence[Step]) -> bool:
-        """Whether the packet never gets closer after this route. A detour over a router that is just as close, as for NAT, is no fault."""
-        if route.type != "normal" or rest[0].packet.destination != self._destination:
+    def _leads_astray(self, route: Route, remaining_steps: Sequence[Step]) -> bool:
+        """Return whether a route sends the packet in the wrong direction, so that it never gets closer to its target.
+
+        A detour through an equally close router, such as a NAT gateway, is not a fault. Routes taken before the destination address was
+        last translated are not examined.
+
+        Args:
+            remaining_steps: The simulation steps from this route onwards.
+        """
+        if route.type != "normal" or remaining_steps[0].packet.destination != self._destination:
             return False
-        here = self._distance(route.router_id)
+        current_distance = self._distance(route.router_id)
         right_port = self._port_towards_goal(route.router_id)
-        entered = [step.device for step in rest if step.kind is StepKind.INTO_PORT]
-        next_routers = [device for device in entered if device in self._topology.routers]
-        closest = min(map(self._distance, next_routers), default=inf)
-        if right_port is None or closest < here:
+        entered_devices = [step.device for step in remaining_steps if step.kind is StepKind.INTO_PORT]
+        next_routers = [device for device in entered_devices if device in self._topology.routers]
+        closest_distance = min(map(self._distance, next_routers), default=inf)
+        if right_port is None or closest_distance < current_distance:
             return False
-        if route.router_id in entered:  # a loop
+        if route.router_id in entered_devices:  # a loop
             return True
         if route.port_id == right_port.id:  # only the next hop can be wrong
-            return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered)
+            return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered_devices)
+        # A packet for a VM's fixed address has also gone astray if it ends at an edge router.
         is_private_at_edge = self._destination == self._goal.address and self._termination.device in self._topology.uplinks
-        return closest > here or (self._goal.kind == "vm" and is_private_at_edge)
+        return closest_distance > current_distance or (self._goal.kind == "vm" and is_private_at_edge)
 
-    # The decisions
+    # Explanations
 
-    def _stray_route(self, route: Route, rest: Sequence[Step]) -> DropExplanation | None:
-        """Explain a route that leads away from the goal; None if the router is not to blame. rest: the steps from this route on."""
+    def _explain_stray_route(self, route: Route, remaining_steps: Sequence[Step]) -> DropExplanation | None:
+        """Explain a route that leads away from the goal, or return None if the router is not to blame.
+
+        If a packet for an internal destination took the default route, the fault is that a more specific route is missing.
+
+        Args:
+            remaining_steps: The simulation steps from this route onwards.
+        """
         if is_default_route(route) and self._goal.kind != "outside":
-            return self._missing_route(route.router_id)
-        if not self._should_know_the_way(route.router_id):
+            return self._explain_missing_route(route.router_id)
+        if not self._should_have_route(route.router_id):
             return None
-        later = [step.route for step in rest[1:] if step.route]
-        if route in later[1:]:
-            other = names.device(self._topology, later[0].router_id)
-            return self._wrong(route, f"which makes a loop with the route of {other} for {names.route(later[0])}")
-        if self._termination.reason in _DEAD_HOPS and not later:
-            return self._dead_next_hop(route)
-        return self._wrong(route, f"which leads away from {self._goal.label}")
+        later_routes = [step.route for step in remaining_steps[1:] if step.route]
+        if route in later_routes[1:]:
+            other = names.device(self._topology, later_routes[0].router_id)
+            return self._blame_route(route, f"which makes a loop with the route of {other} for {names.route(later_routes[0])}")
+        if self._termination.reason in _DEAD_HOPS and not later_routes:
+            return self._explain_dead_next_hop(route)
+        return self._blame_route(route, f"which leads away from {self._goal.label}")
 
-    def _dead_next_hop(self, route: Route) -> DropExplanation | None:
+    def _explain_dead_next_hop(self, route: Route) -> DropExplanation | None:
+        """Explain that a route's next hop is unreachable or missing.
+
+        Return None for a gatewayless route to the port's own subnet: that route is correct, and the destination itself does not answer.
+        """
         port = self._topology.port(route.port_id)
         if route.gateway:
-            return self._wrong(route, f"but nobody has that next hop behind {names.port(self._topology, port.id)}")
+            return self._blame_route(route, f"but nobody has that next hop behind {names.port(self._topology, port.id)}")
         if self._is_on_link(port):
             return None
-        return self._wrong(route, "but that route has no next hop")
+        return self._blame_route(route, "but that route has no next hop")
 
-    def _wrong(self, route: Route, why: str) -> DropExplanation:
+    def _blame_route(self, route: Route, complaint: str) -> DropExplanation:
+        """Build an explanation that reads "<router> routes <prefix>, <complaint>", with advice on correcting the route."""
         router = names.device(self._topology, route.router_id)
         subject = names.of_route(route)
-        text = f"{router} routes {subject.name}, {why}"
+        text = f"{router} routes {subject.name}, {complaint}"
         return DropExplanation(subject, text, self._correction(route), nodes=[route.id])
 
     def _correction(self, route: Route) -> str:
+        """Return advice on correcting a wrong route, with a placeholder for the next hop if the right one cannot be determined."""
         if route.learned:
             return "BGP has learned this route, so correct the next hop that the upstream router announces."
         port = self._port_towards_goal(route.router_id)
-        # Tenants choose their way out, such as by a NAT gateway, so the shortest one need not be right.
+        # A tenant may route egress traffic through a NAT gateway, for example, so the shortest path need not be the right one.
         may_be_detour = self._goal.kind == "outside" and port is not None and port.id != route.port_id
         if port is None or may_be_detour:
             return "Find out the right port and next hop. " + replace_route(route, self._topology.port(route.port_id), "ADDRESS")
         return replace_route(route, port, self._next_hop_behind(port))
 
-    def _missing_route(self, router_id: str) -> DropExplanation | None:
+    def _explain_missing_route(self, router_id: str) -> DropExplanation | None:
+        """Explain that a router lacks a route to the destination, or return None if adding one there is not the right fix."""
         port = self._port_towards_goal(router_id)
-        if port is None or not self._should_know_the_way(router_id) or self._is_left_to_neutron(router_id):
+        if port is None or not self._should_have_route(router_id) or self._needs_neutron_gateway(router_id):
             return None
         router = names.device(self._topology, router_id)
         prefix = self._missing_prefix(port)
@@ -175,12 +223,16 @@ class _Leg:
         nodes = nodes_dating_loss(self._topology, port.id)
         return DropExplanation(router, f"{router} has no route to {prefix}", fix, nodes=nodes)
 
-    def _is_left_to_neutron(self, router_id: str) -> bool:
-        """Whether a tenant's Neutron router lacks a way out. The fix for that is a gateway in Neutron, not a route added by hand."""
-        is_tenants = router_id in self._topology.neutron.routers and router_id not in self._topology.uplinks
-        return is_tenants and self._termination.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
+    def _needs_neutron_gateway(self, router_id: str) -> bool:
+        """Return whether a tenant's Neutron router has no route to a destination beyond its own networks.
+
+        The fix for that is to set an external gateway in Neutron, not to add a route by hand.
+        """
+        is_tenant_router = router_id in self._topology.neutron.routers and router_id not in self._topology.uplinks
+        return is_tenant_router and self._termination.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
 
     def _missing_prefix(self, port: Port) -> str:
+        """Return the prefix for a new route through `port`: 0.0.0.0/0 for the outside, or else the destination's subnet or its /32."""
         if self._goal.kind == "outside":
             return "0.0.0.0/0"
         bridge = self._topology.bridges.get(device_of(self._topology, self._goal) or "")
