@@ -1,17 +1,21 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the cloud promises, compared with what it does.
+"""Verify intents: the connections that should work according to the cloud's configuration. Start at problems().
 
-Promises detect, and the audit's differences explain. See docs/reference/topology.md, and docs/internals/topology-code.md for the terms.
+A violated intent shows that traffic is broken, and the audit's differences from Neutron explain why. See docs/reference/topology.md, and
+docs/internals/topology-code.md for the terms.
 
-grants       what security groups allow, as sets of connections
-promises     the connections that Neutron's objects promise; implied: those that MidoNet's own objects do
-paths        the violations of these promises; exemptions, deliberate: the losses that are none
-experiments  the route or rule behind such a violation
-filters      the violations of security groups and anti-spoofing
-dead_ends    pool members, failover addresses, service containers and announcements
-deleted_ports  the addresses that they leave in security groups, and who gets in by them
-violations   their record, and their join with the differences
+allowed_traffic      the traffic that security groups allow, as sets of connections
+neutron_intents      the intents that follow from Neutron's objects
+implied_intents      the intents that follow from MidoNet's own objects
+paths                verifies both kinds of intent end to end
+exemptions           lost traffic that does not count as a violation
+deliberate_filters   distinguishes deliberate drop rules from faulty ones
+what_if              finds the route or rule that causes a violation
+filters              verifies each VM's security groups and anti-spoofing
+dead_ends            checks pool members, failover addresses, service containers and BGP announcements
+deleted_ports        checks the addresses that deleted ports leave in security groups
+violations           the Violation record, and its merge with the audit's differences
 """
 
 from __future__ import annotations
@@ -34,36 +38,50 @@ __all__ = ["differences", "problems"]
 
 
 def problems(topology: Topology) -> list[Problem]:
-    """All problems, in a stable order. Never raises: without sets, there are the audit's, and one of the kind NOT_COMPUTED."""
-    vms, explainer, deleted = RunningVms(topology), DropExplainer(topology), DeletedPorts(topology)
+    """Return all problems of a topology, from intent verification and from the audit, in a stable order.
+
+    This never raises. If the sets of connections cannot be computed, a problem of the kind NOT_COMPUTED replaces the violations.
+    """
+    vms = RunningVms(topology)
+    explainer = DropExplainer(topology)
+    deleted_ports = DeletedPorts(topology)
     try:
-        violations, verified = _verify(topology, vms, explainer, deleted)
+        violations, verified_ports = _verify(topology, vms, explainer, deleted_ports)
     except NotComputed as error:
-        violations, verified = [not_computed(str(error))], set()
+        violations, verified_ports = [not_computed(str(error))], set()
     violations += map(Violation, dead_ends.problems(Cloud(topology), vms, explainer))
-    violations += map(Violation, deleted.warnings())
-    return join(violations, explainer.problems, verified)
+    violations += map(Violation, deleted_ports.warnings())
+    return join(violations, explainer.problems, verified_ports)
 
 
 def differences(topology: Topology) -> list[Problem]:
-    """The audit's differences from Neutron, graded by their effect on the VMs' filters. Faster than problems(): it follows no path."""
-    vms, audited = RunningVms(topology), audit.problems(topology)
+    """Return the audit's differences between MidoNet and Neutron, graded by their effect on the VMs' port filters.
+
+    This is faster than problems(), because it follows no path through the network. If the sets of connections cannot be computed, the
+    differences are returned ungraded.
+    """
+    vms = RunningVms(topology)
+    audit_problems = audit.problems(topology)
     try:
         with header_space(topology) as space:
             violations, _verified = Filters(Engine(topology, space), SecurityGroupPolicy(topology, space, vms), vms).verify()
     except NotComputed:
-        return audited
-    return join(violations, audited, vms.by_port.keys())
+        return audit_problems
+    return join(violations, audit_problems, vms.by_port.keys())
 
 
-def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, deleted: DeletedPorts) -> tuple[list[Violation], set[str]]:
-    """The violations, and the UUIDs of the ports whose filters were verified. Raises NotComputed."""
+def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, deleted_ports: DeletedPorts) -> tuple[list[Violation], set[str]]:
+    """Verify the VMs' port filters and the end-to-end intents, and return (violations, UUIDs of the ports with verified filters).
+
+    Raises:
+        NotComputed: The sets of connections could not be computed.
+    """
     if not vms.running:
         return [], set()
-    topology.rules.load()  # frees the nodes of the reading, so that the engine can have their memory
+    topology.rules.load()  # decoding the rules frees the snapshot's raw nodes, and the engine can reuse their memory
     with header_space(topology) as space:
         engine = Engine(topology, space, routed_upstream=True)  # dead_ends.py checks the announcements
         policy = SecurityGroupPolicy(topology, space, vms)
-        of_filters, verified = Filters(engine, policy, vms).verify()
-        of_filters += map(Violation, deleted.faults(engine, vms))
-        return [*of_filters, *Paths(engine, policy, vms, explainer).verify()], verified
+        filter_violations, verified_ports = Filters(engine, policy, vms).verify()
+        filter_violations += map(Violation, deleted_ports.faults(engine, vms))
+        return [*filter_violations, *Paths(engine, policy, vms, explainer).verify()], verified_ports

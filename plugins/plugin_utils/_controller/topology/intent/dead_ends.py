@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Dead ends of the topology: lost pool members, unclaimed failover addresses, stopped containers and unannounced networks."""
+"""Find dead ends: unreachable pool members, unclaimed failover addresses, stopped service containers and unannounced networks."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ..running_vms import RunningVms
 from ..simulation import Disposition, DropReason, Outcome, StepKind, Termination, balancer, simulate
 from ..traceroute import DropExplainer
 
-# By service type: what it is for, and what happens without it.
+# Service type -> (the container's purpose, the consequence if it stops).
 _CONTAINERS = {
     "haproxy": ("the health monitors", "the states of the members are frozen"),
     "ipsec": ("the VPN", "its tunnels are down"),
@@ -34,11 +34,14 @@ _CONTAINERS = {
 
 
 def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Problem]:
-    """All dead ends. Never raises: an inspection stops at what cannot be simulated."""
+    """Return a problem for each unreachable pool member, unclaimed failover address, unannounced network and stopped container.
+
+    This never raises. Each inspection is a generator that stops at the first thing that cannot be simulated, keeping its earlier results.
+    """
     topology = cloud.topology
     inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
-    inspections += [_dead_failover(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
-    inspections += [_unannounced(cloud, vms, explainer), _stopped_containers(cloud)]
+    inspections += [_unclaimed_failover_addresses(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
+    inspections += [_unannounced_networks(cloud, vms, explainer), _stopped_containers(cloud)]
     found: list[Problem] = []
     for inspection in inspections:
         with suppress(NotSimulated, MalformedAddress):
@@ -46,51 +49,73 @@ def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Pr
     return found
 
 
-def _dead_failover(cloud: Cloud, port: Port) -> Iterator[Problem]:
-    """Report each address that a port reserves for VMs to share, and that none of them has claimed.
+def _unclaimed_failover_addresses(cloud: Cloud, port: Port) -> Iterator[Problem]:
+    """Yield a problem for each failover address that an unbound port reserves and that no VM has taken over.
 
-    With a floating IP and a standby VM, it counts as in use and is a DEAD_END. Otherwise it is a CHOICE.
+    VMs share such an address through allowed address pairs. It is unclaimed while the bridge's ARP and MAC tables still lead to the
+    reserving port. With a floating IP and more than one VM, it is evidently in use (DEAD_END). Otherwise it may be idle on purpose
+    (CHOICE).
     """
     topology = cloud.topology
-    reserving = topology.neutron.ports.get(port.id)
-    if reserving is None:
+    neutron_port = topology.neutron.ports.get(port.id)
+    if neutron_port is None:
         return
     bridge = topology.bridges.resolve(port.device_id)
-    for address in filter(is_ipv4, reserving.addresses or ()):
+    for address in filter(is_ipv4, neutron_port.addresses or ()):
         is_unclaimed = bridge.port_of_mac(str(bridge.mac_of_address(address))) == port.id
-        sharing = cloud.vms_among(sharing_ports(topology, port.id, address)) if is_unclaimed else []
-        sharing = [vm for vm in sharing if _is_pair_of(topology.neutron.ports[vm], address)]
-        if not sharing:
+        if not is_unclaimed:
             continue
-        problem = Problem.of(drops.unclaimed_address(topology, port.id, address, sharing), sharing, Kind.CHOICE)
-        public = [floating.address for floating in floating_ips(topology, port.id) if floating.fixed_address == address]
-        kind = Kind.DEAD_END if len(sharing) > 1 else Kind.CHOICE
-        yield replace(problem, kind=kind, text=f"floating IP {public[0]} is dead: {problem.text}") if public else problem
+        candidates = cloud.vms_among(sharing_ports(topology, port.id, address))
+        sharing_vms = [vm for vm in candidates if _has_failover_pair(topology.neutron.ports[vm], address)]
+        if not sharing_vms:
+            continue
+        problem = Problem.of(drops.unclaimed_address(topology, port.id, address, sharing_vms), sharing_vms, Kind.CHOICE)
+        floating_addresses = [floating.address for floating in floating_ips(topology, port.id) if floating.fixed_address == address]
+        if floating_addresses:
+            kind = Kind.DEAD_END if len(sharing_vms) > 1 else Kind.CHOICE
+            problem = replace(problem, kind=kind, text=f"floating IP {floating_addresses[0]} is dead: {problem.text}")
+        yield problem
 
 
-def _is_pair_of(port: NeutronPort, address: str) -> bool:
-    """Whether a port has an allowed pair for failover of this address. A pair that also covers its own address is for routing."""
+def _has_failover_pair(port: NeutronPort, address: str) -> bool:
+    """Return whether a port has an allowed address pair that is meant for taking over `address`.
+
+    A pair wide enough to cover the port's own fixed IPs too is meant for routing, and does not count.
+    """
     covering = (pair for pair in port.address_pairs or () if contains(pair, address))
-    return any(not contains(pair, own) for pair in covering for own in filter(is_ipv4, port.addresses or ()))
+    return any(not contains(pair, fixed_ip) for pair in covering for fixed_ip in filter(is_ipv4, port.addresses or ()))
 
 
 def _dead_members(cloud: Cloud, router: Router) -> Iterator[Problem]:
-    """Report the pool members that are sent connections but cannot receive them. Raises NotSimulated or MalformedAddress."""
+    """Yield a problem for each pool member that a router's load balancer sends connections to, but that cannot receive them.
+
+    A TCP packet from an external client is simulated to each VIP, following every choice of member.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read or cannot be simulated.
+        MalformedAddress: An address in the topology is invalid.
+    """
     topology = cloud.topology
-    entry = next((port for port in router.ports.all() if port.peer_id), None)
-    if entry is None:
+    entry_port = next((port for port in router.ports.all() if port.peer_id), None)
+    if entry_port is None:
         return
     for vip in filter(lambda vip: is_ipv4(vip.address), balancer.enabled_vips(topology, str(router.balancer_id))):
-        packet = first_packet(REMOTE_MAC, str(entry.mac), str(outside().address), str(vip.address), Service(TCP, vip.port))
-        for outcome in simulate(topology, entry.id, packet):
-            member = next((step.packet for step in outcome.steps if step.kind is StepKind.BALANCE), None)
-            why = _why_lost(topology, outcome) if member else ""
-            if member and why:
-                yield _dead_member(cloud, router, vip, member.destination, why)
+        packet = first_packet(REMOTE_MAC, str(entry_port.mac), str(outside().address), str(vip.address), Service(TCP, vip.port))
+        for outcome in simulate(topology, entry_port.id, packet):
+            balanced_packet = next((step.packet for step in outcome.steps if step.kind is StepKind.BALANCE), None)
+            if balanced_packet is None:
+                continue
+            reason = _why_lost(topology, outcome)
+            if reason:
+                yield _dead_member_problem(cloud, router, vip, balanced_packet.destination, reason)
 
 
 def _why_lost(topology: Topology, outcome: Outcome) -> str:
-    """Why a packet for a member does not reach a running VM, as a clause; empty if it does, or may."""
+    """Return a clause that says why a pool member cannot receive a load-balanced packet, or "" if the member is not at fault.
+
+    The member is not blamed for a drop on the way to it, for a disabled port, or for a rule that drops our sample client address, because
+    that rule may admit the real clients.
+    """
     termination = outcome.terminations[0]
     if outcome.disposition is Disposition.DELIVERED:
         stopped = all(topology.port(delivery.port).active is False for delivery in outcome.deliveries)
@@ -102,23 +127,28 @@ def _why_lost(topology: Topology, outcome: Outcome) -> str:
 
 
 def is_at_member(topology: Topology, termination: Termination) -> bool:
-    """Whether a balanced packet was lost at its member, and not on the way there."""
+    """Return whether a load-balanced packet was lost at the pool member, rather than on the way there.
+
+    It was if it ended at a VM's bridge port, or if the ARP request for the member's address went unanswered.
+    """
     port = topology.ports.get(termination.port or "")
     if port:
         return port.kind == "bridge" and not port.peer_id
     return termination.reason is DropReason.NO_ARP_ANSWER and termination.detail == termination.packet.destination
 
 
-def _dead_member(cloud: Cloud, router: Router, vip: Vip, address: str, why: str) -> Problem:
+def _dead_member_problem(cloud: Cloud, router: Router, vip: Vip, address: str, reason: str) -> Problem:
+    """Build the problem for the unreachable member with this address in a VIP's pool."""
     pool = str(vip.pool_id)
-    member = next(part for part in balancer.members_up(cloud.topology, pool) if part.address == address)
-    text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {why}"
+    member = next(candidate for candidate in balancer.members_up(cloud.topology, pool) if candidate.address == address)
+    text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {reason}"
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
     subject = names.NamedObject("pool member", member.id, address)
     return Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(router.id), nodes=[member.id])
 
 
 def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
+    """Yield a problem for each service container, such as HAProxy, IPsec or Quagga, that has a port and is stopped or has failed."""
     topology = cloud.topology
     for container in topology.containers.values():
         port = topology.ports.get(container.port_id or "")
@@ -126,40 +156,49 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
             continue
         purpose, effect = _CONTAINERS.get(str(container.kind), (str(container.kind), "its service is down"))
         device = names.device(topology, port.device_id)
-        host = container.host_id and names.host(topology, container.host_id)
+        host = names.host(topology, container.host_id) if container.host_id else None
         state = f"is in state {str(container.status).upper()} on {host}" if host else "runs on no host"
-        said = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
-        text = f"the container for {purpose} of {device} {state}{said}, so {effect}"
+        detail = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
+        text = f"the container for {purpose} of {device} {state}{detail}, so {effect}"
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
         subject = names.NamedObject("container", container.id, container.id)
         with suppress(NotSimulated):
             yield Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(port.device_id))
 
 
-def _unannounced(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:
-    """The public networks that VMs use and their edge does not announce. Raises NotSimulated or MalformedAddress."""
-    topology, announcements = cloud.topology, explainer.announcements
+def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:
+    """Yield a problem for each public network that VMs use but that their edge router does not announce over BGP.
+
+    An edge router that announces nothing at all is reported even if no such network is found.
+
+    Raises:
+        NotSimulated: A required part of the topology was not read or cannot be simulated.
+        MalformedAddress: An address in the topology is invalid.
+    """
+    topology = cloud.topology
+    announcements = explainer.announcements
     for edge, announced in announcements.networks.items():
-        missing: dict[str | None, list[str]] = defaultdict(list)
+        vms_by_network: dict[str | None, list[str]] = defaultdict(list)
         for address, vm in _public_addresses(cloud, vms):
             network = announcements.public_network(address)
             if network and announcements.is_missing(edge, address) and _edge_of(topology, vm) == edge:
-                missing[network].append(vm)
-        if not announced and not missing:
-            missing[None] = cloud.affected_by(edge)
-        for network, affected in missing.items():
+                vms_by_network[network].append(vm)
+        if not announced and not vms_by_network:
+            vms_by_network[None] = cloud.affected_by(edge)
+        for network, affected in vms_by_network.items():
             yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
 
 
-def _edge_of(topology: Topology, vm: str) -> str:
-    return nearest_uplinks(topology, topology.ports[vm].device_id)[0].device_id
+def _edge_of(topology: Topology, port_id: str) -> str:
+    """Return the UUID of the edge router nearest to a VM's port."""
+    return nearest_uplinks(topology, topology.ports[port_id].device_id)[0].device_id
 
 
 def _public_addresses(cloud: Cloud, vms: RunningVms) -> Iterator[tuple[str, str]]:
-    """Each address that a VM may leave with, and the VM's port."""
+    """Yield (public address, VM's port UUID) for each floating IP, fixed IP on an external network, and SNAT address that a VM uses."""
     neutron = cloud.topology.neutron
     for vm in vms.running:
-        yield from ((one.address, vm.port_id) for one in floating_ips(cloud.topology, vm.port_id) if is_ipv4(one.address))
+        yield from ((floating.address, vm.port_id) for floating in floating_ips(cloud.topology, vm.port_id) if is_ipv4(floating.address))
         if cloud.topology.ports[vm.port_id].device_id in neutron.external_networks:
             yield vm.address, vm.port_id
     for router in neutron.routers.values():

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""MidoNet 5 keeps a deleted port's address in the lists of its groups. That is one warning, and a fault where a stranger gets in by it."""
+"""Check the addresses that deleted ports leave behind in security groups.
+
+MidoNet 5 keeps a deleted port's address in the address lists of its groups. All such addresses together produce one warning. An address
+becomes a fault when it gives an unrelated port access.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +25,11 @@ from ..running_vms import RunningVms
 from ..symbolic import Disposition, Engine
 
 _SUBJECT = names.NamedObject("address lists", "address-lists", "of security groups")
-_PUBLIC = "public"
+_PUBLIC = "public"  # the address realm of the external networks
 
 
 class _AddressReuse(Struct, frozen=True, order=True):
-    """A port that now has a leftover address of a group, as a fixed or floating one or by its router's SNAT."""
+    """A port that now uses an address left over in a security group, as its fixed IP, floating IP or SNAT address."""
 
     group: str
     address: str
@@ -33,48 +37,57 @@ class _AddressReuse(Struct, frozen=True, order=True):
 
 
 class DeletedPorts:
-    """Finds leftover addresses in security groups, and the ports that have them now. No method raises for a broken topology."""
+    """The addresses that deleted ports left in security groups, and the ports that use them now. No method raises for a broken topology."""
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self._neutron = topology.neutron
         unused = {group: addresses - self._used_by_members(group) for group, addresses in topology.leftover_addresses.items()}
-        self._unwanted = {group: addresses for group, addresses in unused.items() if addresses}
+        self._stale_by_group = {group: addresses for group, addresses in unused.items() if addresses}
 
     def warnings(self) -> Iterator[Problem]:
-        """One warning for all leftover addresses, if there are any."""
+        """Yield a single warning that lists the leftover addresses and the ports that reuse them, or nothing if there are no leftovers."""
         topology = self._topology
-        if not self._unwanted:
+        if not self._stale_by_group:
             return
-        kept = (f"{address} in {names.group(topology, group).name}" for group, left in self._unwanted.items() for address in sorted(left))
-        text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(kept)})"
+        entries = (f"{address} in {names.group(topology, group).name}" for group, stale in self._stale_by_group.items() for address in sorted(stale))
+        text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(entries)})"
         reuses = names.listing(
             dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
         )
         effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up, [])
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up_advice, [])
 
     def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
-        """A fault for each suspicious holder of a leftover address that reaches more than it would after the clean-up."""
-        topology, space = self._topology, engine.space
-        suspects = [(reuse, why) for reuse in self._address_reuses if (why := self._reason_to_suspect(reuse))]
+        """Yield a TOO_OPEN problem for each VM that gains improper access by reusing a deleted port's address.
+
+        The VM's reachability is computed with and without the leftover addresses. Any port that it reaches only with them, and whose rules
+        admit the group, is exposed.
+        """
+        topology = self._topology
+        space = engine.space
+        suspects = [(reuse, reason) for reuse in self._address_reuses if (reason := self._reason_to_suspect(reuse))]
         if not suspects:
             return
-        cleaned = Engine(self._cleaned(), space, routed_upstream=True)
-        for reuse, why in suspects:
+        cleaned_engine = Engine(self._cleaned_topology(), space, routed_upstream=True)
+        for reuse, reason in suspects:
             for vm in vms.by_port.get(reuse.port, ()):
-                gained = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned.reach(vm).labelled(Disposition.ANSWERED)
+                extra_access = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned_engine.reach(vm).labelled(Disposition.ANSWERED)
                 exposed = sorted(
-                    port_id for port_id in self._admitting[reuse.group] if gained & space.receiver.equal_to(port_id) & space.valid
+                    port_id for port_id in self._ports_admitting[reuse.group] if extra_access & space.receiver.equal_to(port_id) & space.valid
                 )
                 if exposed:
-                    subject, port = names.group(topology, reuse.group), names.port(topology, reuse.port)
-                    text = f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {why}"
-                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up, exposed, nodes=[reuse.group])
+                    subject = names.group(topology, reuse.group)
+                    port = names.port(topology, reuse.port)
+                    text = f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {reason}"
+                    yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up_advice, exposed, nodes=[reuse.group])
 
     def _reason_to_suspect(self, reuse: _AddressReuse) -> str:
-        """Why it would be a fault if this port got in by its leftover address, as a clause; empty if it would not."""
-        projects = {self._neutron.ports[port].project for port in self._admitting[reuse.group]}
+        """Return a clause that says why access through this reused address would be a fault, or "" if it only merits the warning.
+
+        It is a fault if the access crosses projects, or if the group's address list was last edited directly through MidoNet's API.
+        """
+        projects = {self._neutron.ports[port].project for port in self._ports_admitting[reuse.group]}
         if projects - {self._neutron.ports[reuse.port].project}:
             return "it belongs to another project"
         change = self._topology.last_changes.get(reuse.group)
@@ -82,35 +95,45 @@ class DeletedPorts:
 
     @cached_property
     def _address_reuses(self) -> list[_AddressReuse]:
-        """The non-members that have a leftover address. Tenants reuse private addresses, so these count only within one address realm."""
+        """The ports that use a security group's leftover address without being members of that group.
+
+        Tenants reuse private addresses, so a private address counts only in the address realm of a port that admits the group.
+        """
         ports = self._neutron.ports
         reuses = []
-        for group, addresses in self._unwanted.items():
-            realms = {_PUBLIC, *(self._realms.get(ports[vm].network_id, "") for vm in self._admitting[group])}
+        for group, addresses in self._stale_by_group.items():
+            realms = {_PUBLIC, *(self._realms.get(ports[vm].network_id, "") for vm in self._ports_admitting[group])}
             members = {port.id for port in self._neutron.ports_by_group.get(group, ())}
             for realm, address in product(realms, addresses):
-                reuses += [_AddressReuse(group, address, port) for port in self._holders[realm, address] - members]
+                reuses += [_AddressReuse(group, address, port) for port in self._ports_by_address[realm, address] - members]
         return sorted(reuses)
 
     @cached_property
-    def _holders(self) -> dict[tuple[str, str], set[str]]:
-        """The ports of VMs, by realm and address."""
+    def _ports_by_address(self) -> dict[tuple[str, str], set[str]]:
+        """The UUIDs of the VM ports that send from each address, keyed by (address realm, address).
+
+        A port has its fixed IPs in its network's realm. In the public realm it has its floating IPs, or else its routers' SNAT addresses.
+        """
         gateways = (port for port in self._neutron.ports.values() if port.kind == "network:router_gateway")
         gateways_by_realm = group_by(gateways, lambda port: self._realms.get(port.device_id))
         gateways_by_realm.pop(_PUBLIC, None)
         holders = defaultdict(set)
         for port in filterfalse(is_neutrons_own, self._neutron.ports.values()):
             realm = self._realms.get(port.network_id, "")
-            by_snat = [address for gateway in gateways_by_realm.get(realm, ()) for address in gateway.addresses or ()]
+            snat_addresses = [address for gateway in gateways_by_realm.get(realm, ()) for address in gateway.addresses or ()]
             for address in port.addresses or ():
                 holders[realm, address].add(port.id)
-            for address in self._floating(port.id) or by_snat:
+            for address in self._floating_addresses(port.id) or snat_addresses:
                 holders[_PUBLIC, address].add(port.id)
         return holders
 
     @cached_property
     def _realms(self) -> dict[str | None, str]:
-        """By device, the name of its address realm (RFC 2663): all devices that are linked without SNAT are in the same one."""
+        """The address realm (RFC 2663) of each bridge and router, keyed by device UUID.
+
+        Devices that are linked without SNAT share a realm, which a flood fill finds. The external networks are filled first, as _PUBLIC.
+        Every other realm is named after one of its bridges.
+        """
         gateways = {router.gateway_port_id for router in self._neutron.routers.values() if router.snat is not False}
         links = (port for port in self._topology.ports.values() if gateways.isdisjoint((port.id, port.peer_id)))
         links_by_device = group_by(links, lambda port: port.device_id)
@@ -124,34 +147,42 @@ class DeletedPorts:
         return realms
 
     @cached_property
-    def _admitting(self) -> dict[str | None, set[str]]:
-        """By group, the ports that let its members in."""
+    def _ports_admitting(self) -> dict[str | None, set[str]]:
+        """For each security group with leftover addresses, the UUIDs of the ports that have it as the remote group of an ingress rule."""
         admitting: dict[str | None, set[str]] = defaultdict(set)
         for rule in self._neutron.security_group_rules.values():
-            if rule.direction == "ingress" and rule.remote_group in self._unwanted:
+            if rule.direction == "ingress" and rule.remote_group in self._stale_by_group:
                 members = self._neutron.ports_by_group.get(str(rule.group), ())
                 admitting[rule.remote_group].update(port.id for port in members if port.id in self._topology.ports)
         return admitting
 
     def _used_by_members(self, group: str) -> set[str]:
-        """The allowed address pairs and floating IPs of a group's members, which may depend on these entries in the list."""
-        members = self._neutron.ports_by_group.get(group, ())
-        return {address.removesuffix("/32") for port in members for address in (*(port.address_pairs or ()), *self._floating(port.id))}
+        """Return the allowed address pairs and floating IPs of a security group's members.
 
-    def _floating(self, port_id: str) -> list[str]:
+        The members may rely on these entries in the group's address list, so they are not treated as leftovers.
+        """
+        members = self._neutron.ports_by_group.get(group, ())
+        addresses: list[str] = []
+        for port in members:
+            addresses += port.address_pairs or ()
+            addresses += self._floating_addresses(port.id)
+        return {address.removesuffix("/32") for address in addresses}
+
+    def _floating_addresses(self, port_id: str) -> list[str]:
         return [floating.address for floating in floating_ips(self._topology, port_id)]
 
-    def _cleaned(self) -> Topology:
+    def _cleaned_topology(self) -> Topology:
+        """Return a copy of the topology with the addresses of deleted ports removed from its address groups."""
         groups = copy(self._topology.address_groups)
-        for group, unwanted in self._unwanted.items():
-            remaining = set(groups[group].members.known) - unwanted
+        for group, stale in self._stale_by_group.items():
+            remaining = set(groups[group].members.known) - stale
             groups[group] = Group(group)
             groups[group].members.fill(remaining)
         return replace(self._topology, address_groups=groups)
 
     @cached_property
-    def _clean_up(self) -> str:
-        """The fix that deletes the unwanted addresses."""
-        deletions = [api_repairs.delete_address(group, address) for group, left in self._unwanted.items() for address in sorted(left)]
+    def _clean_up_advice(self) -> str:
+        """The advice on deleting all leftover addresses from the security groups."""
+        deletions = [api_repairs.delete_address(group, address) for group, stale in self._stale_by_group.items() for address in sorted(stale)]
         purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
         return api_repairs.repair("addresses", ["all"], purpose, deletions)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a security group's rule allows passes a VM's filters, and what no rule allows does not."""
+"""Verify that each VM's port filters pass the traffic that its security groups allow, and nothing else."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from .deliberate_filters import allowed_per_rule
 from .neutron_intents import within_any
 from .violations import SimulatorMismatch, Violation, not_simulated
 
-_MAX_SERVICES = 4
+_MAX_SERVICES = 4  # services that a message names before "and N more"
 
 
-class _Part(Struct, frozen=True):
-    """Connections that one rule of a VM's filter decides. rule: None if they pass without one."""
+class _Mismatch(Struct, frozen=True):
+    """Connections that one rule of a VM's port filter wrongly accepts or drops. `rule` is None if they pass without matching a rule."""
 
     vm: RunningVm
     port: Port
@@ -46,14 +46,22 @@ class _Part(Struct, frozen=True):
 
     @property
     def chain(self) -> str | None:
+        """The UUID of the port's filter chain for this direction. The VM's egress is inbound from MidoNet's point of view."""
         return self.port.in_filter if self.direction == "egress" else self.port.out_filter
 
-    def only(self, connections: Connections) -> _Part:
+    def only(self, connections: Connections) -> _Mismatch:
+        """Return a copy that is restricted to the given connections."""
         return replace(self, connections=self.connections & connections)
 
 
 class _Witness(Struct, frozen=True):
-    """One connection of a part. traffic: all of the part with this far end, such as "tcp/22 in from 192.0.2.1"."""
+    """One example connection that demonstrates a mismatch.
+
+    Attributes:
+        remote: The address of the VM's peer.
+        traffic: All mismatched traffic with that peer, such as "tcp/22 in from 192.0.2.1".
+        command: The command that traces the connection.
+    """
 
     packet: Packet
     remote: str
@@ -62,7 +70,10 @@ class _Witness(Struct, frozen=True):
 
 
 class Filters:
-    """Compares the filters of VMs with their security groups, for whole packets. The promises of paths cover fragments."""
+    """A comparison of the VMs' port filters in MidoNet with their security groups in Neutron.
+
+    Only unfragmented packets are compared. paths.py covers fragments.
+    """
 
     def __init__(self, engine: Engine, policy: SecurityGroupPolicy, vms: RunningVms) -> None:
         space = self._space = engine.space
@@ -73,19 +84,26 @@ class Filters:
         self._formatter = SetFormatter(space)
         self._compared = space.valid & space.unfragmented
         # Anti-spoofing exempts DHCP's ports in every protocol, and ICMP's type and code count as ports.
-        self._spoofable = self._compared & (space.pings | ~(space.icmp | (space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT))))
+        to_dhcp_port = space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT)
+        self._spoofable = self._compared & (space.pings | ~(space.icmp | to_dhcp_port))
 
     def verify(self) -> tuple[list[Violation], set[str]]:
-        """The violations, and the UUIDs of the ports that were compared in full. Never raises for a broken topology."""
+        """Check the filters and anti-spoofing of every running VM whose security groups are known.
+
+        Nothing is checked unless all chains were read. A broken topology never makes this raise.
+
+        Returns:
+            The violations, and the UUIDs of the ports that were compared in full.
+        """
         violations: list[Violation] = []
         verified = set()
-        known = [vm for vm in self._vms.running if self._policy.is_known(vm.port_id) and self._topology.chains.is_whole]
-        for vm in tracked(known, "checking the filters of VMs"):
+        checkable_vms = [vm for vm in self._vms.running if self._policy.is_known(vm.port_id) and self._topology.chains.is_whole]
+        for vm in tracked(checkable_vms, "checking the filters of VMs"):
             self._space.collect_garbage()
             port = self._topology.ports[vm.port_id]
             try:
-                violations += self._check(vm, port, "ingress")
-                violations += self._check(vm, port, "egress")
+                violations += self._check_direction(vm, port, "ingress")
+                violations += self._check_direction(vm, port, "egress")
                 violations += self._check_own_addresses(vm, port)
                 violations += self._check_spoofing(vm, port)
                 verified.add(port.id)
@@ -95,39 +113,54 @@ class Filters:
                 violations.append(not_simulated(error, [port.id]))
         return violations, verified
 
-    def _check(self, vm: RunningVm, port: Port, direction: Direction) -> Iterator[Violation]:
-        allowance = self._policy.of_port(port.id, direction)
-        made = self._engine.port_filter(port, direction == "egress", vm.address, vm.mac)
-        passed = self._space.union(flow.connections for flow in made.passed)
-        differs = ((passed - allowance.permitted) | (allowance.required - passed)) & self._compared
-        for rule, connections in made.by_deciding_rule().items() if differs else ():
-            if rule is None or rule.type == "accept":
-                wrong, explain = connections - allowance.permitted, self._too_open
-            else:
-                wrong, explain = connections & allowance.required, self._too_closed
-            if wrong & self._compared:
-                yield from explain(_Part(vm, port, direction, rule, wrong & self._compared))
-        if made.unknown:
-            raise NotSimulated(min(made.unknown))
+    def _check_direction(self, vm: RunningVm, port: Port, direction: Direction) -> Iterator[Violation]:
+        """Yield the violations where a port's filter passes traffic that its security groups forbid, or drops traffic that they allow.
 
-    def _witness(self, part: _Part) -> _Witness:
-        """An example of a part. Raises Disagreement unless the simulator finds that the same rule decides it."""
-        space, vm = self._space, part.vm
-        example = space.example(part.connections)
-        if part.direction == "egress":
-            remote, way = example.server, "out to"
+        Raises:
+            NotSimulated: The filter could not be evaluated for some traffic. The violations in the rest are yielded first.
+        """
+        allowed = self._policy.of_port(port.id, direction)
+        filter_result = self._engine.port_filter(port, direction == "egress", vm.address, vm.mac)
+        passed = self._space.union(flow.connections for flow in filter_result.passed)
+        differs = ((passed - allowed.permitted) | (allowed.required - passed)) & self._compared
+        if differs:
+            for rule, connections in filter_result.by_deciding_rule().items():
+                if rule is None or rule.type == "accept":
+                    wrongly_passed = (connections - allowed.permitted) & self._compared
+                    if wrongly_passed:
+                        yield from self._explain_too_open(_Mismatch(vm, port, direction, rule, wrongly_passed))
+                else:
+                    wrongly_dropped = connections & allowed.required & self._compared
+                    if wrongly_dropped:
+                        yield from self._explain_too_closed(_Mismatch(vm, port, direction, rule, wrongly_dropped))
+        if filter_result.unknown:
+            raise NotSimulated(min(filter_result.unknown))
+
+    def _confirmed_witness(self, mismatch: _Mismatch) -> _Witness:
+        """Pick an example from the wrongly filtered connections, and confirm it with the single-packet simulator.
+
+        Raises:
+            SimulatorMismatch: In the simulator, a different rule accepts or drops the example.
+        """
+        space = self._space
+        vm = mismatch.vm
+        example = space.example(mismatch.connections)
+        if mismatch.direction == "egress":
+            remote, preposition = example.server, "out to"
             packet = first_packet(vm.mac, REMOTE_MAC, vm.address, example.server, example.service)
             question = Question(vm.endpoint(), address(example.server), example.service)
         else:
-            remote, way = example.client, "in from"
+            remote, preposition = example.client, "in from"
             packet = first_packet(REMOTE_MAC, vm.mac, example.client, vm.address, example.service)
-            question = Question(self._sender(part.port, example.client), replace(vm.endpoint(), target_address=None), example.service)
-        if deciding_rule(self._topology, part.port, packet, is_inbound=part.direction == "egress") is not part.rule:
+            question = Question(self._sender(mismatch.port, example.client), replace(vm.endpoint(), target_address=None), example.service)
+        if deciding_rule(self._topology, mismatch.port, packet, is_inbound=mismatch.direction == "egress") is not mismatch.rule:
             raise SimulatorMismatch(question)
-        services = self._formatter.services(space.server.given(space.client.given(part.connections, example.client), example.server))
-        return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {way} {remote}", trace_command(question))
+        between_endpoints = space.server.given(space.client.given(mismatch.connections, example.client), example.server)
+        services = self._formatter.services(between_endpoints)
+        return _Witness(packet, remote, f"{names.listing(services, _MAX_SERVICES)} {preposition} {remote}", trace_command(question))
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
+        """Return the endpoint for the source address `client`: a VM in the receiver's project if one has it, or else an external host."""
         vm = self._by_project_and_address.get((receiver.project, client))
         return vm.endpoint() if vm else outside(client)
 
@@ -135,77 +168,102 @@ class Filters:
     def _by_project_and_address(self) -> dict[tuple[str | None, str], RunningVm]:
         return {(self._topology.ports[vm.port_id].project, vm.address): vm for vm in self._vms.running}
 
-    # Too closed
+    # Filters that block too much
 
-    def _too_closed(self, part: _Part) -> Iterator[Violation]:
-        topology, port_id = self._topology, part.port.id
-        if part.rule and not drops.is_default_deny(topology, part.rule):
-            yield self._dropped(part)
+    def _explain_too_closed(self, mismatch: _Mismatch) -> Iterator[Violation]:
+        """Yield the violations for connections that Neutron allows but a VM's filter drops.
+
+        An explicit drop rule is reported itself. If the connections fall through to the default deny rule, the blame goes to each security
+        group rule that should have accepted them, or to the port if it should not be filtered at all.
+        """
+        topology = self._topology
+        port_id = mismatch.port.id
+        if mismatch.rule and not drops.is_default_deny(topology, mismatch.rule):
+            yield self._explain_explicit_drop(mismatch)
             return
         if not self._policy.is_filtered(port_id):
             subject = names.port(topology, port_id)
             text = f"{subject} has no port security in Neutron, but MidoNet filters its traffic"
-            explanation = DropExplanation(subject, text, resend("port", [port_id]), nodes=[part.chain])
-            yield _violation(explanation, Kind.NOT_MADE, part, self._witness(part))
-        for rule in self._policy.rules(port_id, part.direction):
-            lost = part.only(self._policy.of_rule(rule).required)
+            explanation = DropExplanation(subject, text, resend("port", [port_id]), nodes=[mismatch.chain])
+            yield _violation(explanation, Kind.NOT_MADE, mismatch, self._confirmed_witness(mismatch))
+        for rule in self._policy.rules(port_id, mismatch.direction):
+            lost = mismatch.only(self._policy.of_rule(rule).required)
             if lost.connections:
-                witness = self._witness(lost)
-                explanation = self._differs(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
-                yield _violation(explanation, Kind.NOT_MADE, part, witness, [rule.remote_group, port_id])
+                witness = self._confirmed_witness(lost)
+                explanation = self._explain_rule_difference(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
+                yield _violation(explanation, Kind.NOT_MADE, mismatch, witness, [rule.remote_group, port_id])
 
-    def _differs(self, rule: GroupRule, how: str) -> DropExplanation:
+    def _explain_rule_difference(self, rule: GroupRule, difference: str) -> DropExplanation:
+        """Explain that MidoNet's version of a security group rule differs from Neutron's. `difference` completes "rule … is"."""
         topology = self._topology
-        text = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)}) is {how}"
+        text = f"rule {rule.id} of {names.group(topology, str(rule.group))} ({security_groups.describe(topology, rule)}) is {difference}"
         return DropExplanation(
             names.NamedObject("security group rule", rule.id, rule.id), text, correct_rule(topology, rule.id), nodes=[rule.id]
         )
 
-    def _dropped(self, part: _Part) -> Violation:
-        """Report an explicit drop. It is a fault if it blocks all that one group rule allows; operators close single ports on purpose."""
-        witness = self._witness(part)
-        termination = Termination(Disposition.DROPPED, witness.packet, part.port.device_id, part.port.id, rule=part.rule)
+    def _explain_explicit_drop(self, mismatch: _Mismatch) -> Violation:
+        """Build the violation for an explicit drop rule that blocks traffic which the VM's security groups allow.
+
+        A drop rule with the UUID of a Neutron rule is a wrong translation (NOT_MADE). Any other is a fault (BROKEN) only if it blocks
+        everything that one security group rule allows, because operators close single ports on purpose (CHOICE).
+        """
+        witness = self._confirmed_witness(mismatch)
+        termination = Termination(Disposition.DROPPED, witness.packet, mismatch.port.device_id, mismatch.port.id, rule=mismatch.rule)
         explanation = drops.explain(self._topology, termination, ())
-        wanted = self._topology.neutron.security_group_rules.get(explanation.subject.id)
-        if wanted:
-            return _violation(self._differs(wanted, "a drop in MidoNet"), Kind.NOT_MADE, part, witness)
-        takes_all = any(asked and not asked - part.connections for asked in allowed_per_rule(self._policy, part.port.id, part.direction))
-        return _violation(explanation, Kind.BROKEN if takes_all else Kind.CHOICE, part, witness)
+        neutron_rule = self._topology.neutron.security_group_rules.get(explanation.subject.id)
+        if neutron_rule:
+            return _violation(self._explain_rule_difference(neutron_rule, "a drop in MidoNet"), Kind.NOT_MADE, mismatch, witness)
+        allowed_sets = allowed_per_rule(self._policy, mismatch.port.id, mismatch.direction)
+        blocks_whole_rule = any(allowed and not allowed - mismatch.connections for allowed in allowed_sets)
+        return _violation(explanation, Kind.BROKEN if blocks_whole_rule else Kind.CHOICE, mismatch, witness)
 
-    # Too open
+    # Filters that allow too much
 
-    def _too_open(self, part: _Part) -> Iterator[Violation]:
-        rule = part.rule
-        if rule and rule.chain_id == part.chain and self._is_operators_own(rule):
+    def _explain_too_open(self, mismatch: _Mismatch) -> Iterator[Violation]:
+        """Yield a violation for connections that a VM's filter passes although no security group allows them.
+
+        Accept rules that the operator's build of MidoNet adds to port filters are not reported.
+        """
+        rule = mismatch.rule
+        if rule and rule.chain_id == mismatch.chain and self._is_site_wide_rule(rule):
             return
-        witness = self._witness(part)
+        witness = self._confirmed_witness(mismatch)
         if rule is None:
-            vm = names.port(self._topology, part.port.id)
-            text = f"the {part.direction} filter of {vm} lets {witness.traffic}, which no security group allows"
-            explanation = DropExplanation(vm, text, resend("port", [vm.id]), nodes=[part.chain])
+            vm = names.port(self._topology, mismatch.port.id)
+            text = f"the {mismatch.direction} filter of {vm} lets {witness.traffic}, which no security group allows"
+            explanation = DropExplanation(vm, text, resend("port", [vm.id]), nodes=[mismatch.chain])
         else:
-            why = self._why_accepted(part, rule, witness.remote)
-            explanation = replace(why, text=f"{why.text}, which lets {witness.traffic}")
-        yield _violation(explanation, Kind.TOO_OPEN, part, witness)
+            cause = self._why_accepted(mismatch, rule, witness.remote)
+            explanation = replace(cause, text=f"{cause.text}, which lets {witness.traffic}")
+        yield _violation(explanation, Kind.TOO_OPEN, mismatch, witness)
 
-    def _why_accepted(self, part: _Part, accepting: Rule, remote: str) -> DropExplanation:
+    def _why_accepted(self, mismatch: _Mismatch, accept_rule: Rule, remote: str) -> DropExplanation:
+        """Explain why a MidoNet rule accepts traffic between a VM and the address `remote` that Neutron does not allow.
+
+        The causes are tried in order: the port is not in the rule's security group, Neutron does not have the rule, the remote group's
+        address list has stale entries, or the rule is wider than Neutron's.
+        """
         topology = self._topology
-        vm = names.port(topology, part.port.id)
-        role, owner = topology.chain_owner(accepting.chain_id)
+        vm = names.port(topology, mismatch.port.id)
+        role, owner = topology.chain_owner(accept_rule.chain_id)
         if role.startswith("OS_SG_") and owner not in security_groups.groups_of(topology, vm.id):
             text = f"{vm} is not in {names.group(topology, owner)}, but MidoNet still applies that group to it"
-            return DropExplanation(vm, text, resend("port", [vm.id]), nodes=[part.chain])
-        wanted = next((rule for rule in self._policy.rules(vm.id, part.direction) if rule.id == accepting.id), None)
-        if wanted is None:
-            text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accepting.chain_id)} (rule {accepting.id})"
-            fix = delete_rule(accepting, "Unless it was added on purpose, delete it")
-            return DropExplanation(names.NamedObject("rule", accepting.id, accepting.id), text, fix, nodes=[accepting.id])
-        listed = accepting.condition.source_group if part.direction == "ingress" else accepting.condition.destination_group
-        if listed and listed == wanted.remote_group and not security_groups.admits_remote(topology, wanted, remote):
-            return self._former_members(listed)
-        return self._differs(wanted, "wider in MidoNet than in Neutron")
+            return DropExplanation(vm, text, resend("port", [vm.id]), nodes=[mismatch.chain])
+        neutron_rule = next((rule for rule in self._policy.rules(vm.id, mismatch.direction) if rule.id == accept_rule.id), None)
+        if neutron_rule is None:
+            text = f"{vm} has a rule that Neutron does not know, in {names.chain(topology, accept_rule.chain_id)} (rule {accept_rule.id})"
+            fix = delete_rule(accept_rule, "Unless it was added on purpose, delete it")
+            return DropExplanation(names.NamedObject("rule", accept_rule.id, accept_rule.id), text, fix, nodes=[accept_rule.id])
+        address_group = accept_rule.condition.source_group if mismatch.direction == "ingress" else accept_rule.condition.destination_group
+        if address_group and address_group == neutron_rule.remote_group and not security_groups.admits_remote(topology, neutron_rule, remote):
+            return self._explain_extra_addresses(address_group)
+        return self._explain_rule_difference(neutron_rule, "wider in MidoNet than in Neutron")
 
-    def _former_members(self, group: str) -> DropExplanation:
+    def _explain_extra_addresses(self, group: str) -> DropExplanation:
+        """Explain that MidoNet's address list for a security group has addresses of non-members.
+
+        Addresses left by deleted ports are omitted, because deleted_ports.py reports them.
+        """
         topology = self._topology
         extra = sorted(topology.extra_addresses(group) - topology.leftover_addresses.get(group, set()))
         subject = names.group(topology, group)
@@ -213,19 +271,24 @@ class Filters:
         deletions = [delete_address(group, address) for address in extra]
         return DropExplanation(subject, text, repair("delete", [group], "Delete what is left over in the list.", deletions), nodes=[group])
 
-    def _is_operators_own(self, rule: Rule) -> bool:
-        """Whether the operator's build of MidoNet adds this accepting rule to the filters of ports, whatever their security groups.
+    def _is_site_wide_rule(self, rule: Rule) -> bool:
+        """Return whether the operator's build of MidoNet appears to add this accept rule to ports, whatever their security groups.
 
-        MidoNet writes a port's filters only when the port changes, so older ports may lack it. That excuses only a rule for some addresses.
+        The rule must occur with at least two combinations of security groups. Unless it is limited to specific addresses, it must also
+        occur with every combination in use. The exception allows for older ports that lack the rule, because MidoNet rewrites a port's
+        filters only when the port changes.
         """
-        with_rule = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
-        in_use = {groups for of_rule in self._groups_by_rule.values() for groups in of_rule if groups}
+        combinations_with_rule = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
+        all_combinations = {groups for combinations in self._groups_by_rule.values() for groups in combinations if groups}
         is_for_some_addresses = not {rule.condition.source, rule.condition.destination} <= {None, "0.0.0.0/0"}
-        return len(with_rule) > 1 and (is_for_some_addresses or in_use <= with_rule)
+        return len(combinations_with_rule) > 1 and (is_for_some_addresses or all_combinations <= combinations_with_rule)
 
     @cached_property
     def _groups_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
-        """By (type, conditions in words) of a rule in the VMs' filters, the combinations of security groups of the ports that have it."""
+        """For each rule in the VMs' port filters, the combinations of security groups on the ports that have the rule.
+
+        The key is (rule type, formatted conditions), so that equivalent rules of different ports share an entry.
+        """
         topology = self._topology
         groups = defaultdict(set)
         for port in map(topology.port, self._vms.by_port):
@@ -236,38 +299,51 @@ class Filters:
     # Anti-spoofing
 
     def _check_own_addresses(self, vm: RunningVm, port: Port) -> Iterator[Violation]:
-        """Report a filter that drops a VM's ARP packets from its own address or one of its allowed pairs."""
+        """Yield a violation for each legitimate address of a VM (its fixed IP or an allowed pair) from which its filter drops ARP."""
         topology = self._topology
         pairs = [str(parse_network(prefix).network) for prefix in topology.neutron.ports[port.id].address_pairs or () if is_ipv4(prefix)]
-        for own in (vm.address, *pairs):
-            packet = Packet(vm.mac, vm.mac, own, own, ARP_REQUEST, ether_type=ARP)
+        for source in (vm.address, *pairs):
+            packet = Packet(vm.mac, vm.mac, source, source, ARP_REQUEST, ether_type=ARP)
             rule = deciding_rule(topology, port, packet, is_inbound=True)
             if rule and rule.type != "accept":
                 termination = Termination(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
                 yield Violation(Problem.of(drops.explain(topology, termination, ()), [port.id], Kind.BROKEN))
 
     def _check_spoofing(self, vm: RunningVm, port: Port) -> Iterator[Violation]:
-        """Report a filter that lets a VM send from an address that is neither its own nor in its allowed pairs."""
-        topology, space = self._topology, self._space
+        """Yield a violation if a VM can send from an address that is neither one of its fixed IPs nor in its allowed address pairs.
+
+        Only traffic accepted in a chain that the port's filter jumps to, such as a security group's, counts. Rules directly in the filter
+        are ignored.
+        """
+        topology = self._topology
+        space = self._space
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port.id)
         if chain is None or not self._policy.is_filtered(port.id):
             return
-        wanted = topology.neutron.ports[port.id]
-        own = within_any(space, space.client, [*(wanted.addresses or ()), *(wanted.address_pairs or ())])
-        made = self._engine.port_filter(port, True, space.client, vm.mac)
-        lets_others_pass = any((flow.connections - own) & self._spoofable for flow in made.passed)
-        for rule, connections in made.by_deciding_rule().items() if lets_others_pass else ():
+        neutron_port = topology.neutron.ports[port.id]
+        allowed_sources = within_any(space, space.client, [*(neutron_port.addresses or ()), *(neutron_port.address_pairs or ())])
+        filter_result = self._engine.port_filter(port, True, space.client, vm.mac)
+        passes_spoofed = any((flow.connections - allowed_sources) & self._spoofable for flow in filter_result.passed)
+        if not passes_spoofed:
+            return
+        for rule, connections in filter_result.by_deciding_rule().items():
             is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
-            spoofed = (connections - own) & self._spoofable if is_accepted_by_group else None
+            if not is_accepted_by_group:
+                continue
+            spoofed = (connections - allowed_sources) & self._spoofable
             if spoofed:
                 source = space.example(spoofed).client
                 # Called only to have the simulator confirm the example.
-                self._witness(_Part(replace(vm, address=source), port, "egress", rule, space.client.given(spoofed, source)))
+                self._confirmed_witness(_Mismatch(replace(vm, address=source), port, "egress", rule, space.client.given(spoofed, source)))
                 subject = names.port(topology, port.id)
                 text = f"anti-spoofing of {subject} lets it send from {source}, which Neutron does not allow it"
                 fix = resend("port", [port.id])
                 yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[chain]))
 
 
-def _violation(explanation: DropExplanation, kind: Kind, part: _Part, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
-    return Violation(replace(Problem.of(explanation, [part.port.id], kind), example=witness.command), suspects)
+def _violation(explanation: DropExplanation, kind: Kind, mismatch: _Mismatch, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
+    """Build the violation for a port's filter mismatch, with the witness's trace command as its example.
+
+    `suspects` has the UUIDs of further objects whose difference from Neutron would explain the violation.
+    """
+    return Violation(replace(Problem.of(explanation, [mismatch.port.id], kind), example=witness.command), suspects)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections that MidoNet's own objects promise, with or without Neutron."""
+"""Derive intents, the connections that should work, from MidoNet's own objects. This works with or without Neutron."""
 
 from __future__ import annotations
 
@@ -23,11 +23,12 @@ from ..traceroute.next_hop import next_hop
 from .allowed_traffic import SecurityGroupPolicy
 from .neutron_intents import Intent, NeutronIntents
 
-_FIELDS_OF_FORWARDING = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
+# The only match fields that a plain port forwarding or one-to-one DNAT rule uses.
+_FORWARDING_FIELDS = {"ether_type", "destination", "destination_group", "in_ports", "protocol", "destination_ports"}
 
 
 class ImpliedIntents:
-    """The promises of routes, NAT rules and load balancers, without those that Neutron's objects already make."""
+    """The intents that routes, NAT rules and load balancers imply, excluding those that NeutronIntents already covers."""
 
     def __init__(self, topology: Topology, policy: SecurityGroupPolicy, vms: RunningVms, neutron: NeutronIntents) -> None:
         self._topology = topology
@@ -35,68 +36,90 @@ class ImpliedIntents:
         self._policy = policy
         self._neutron = neutron
         self._vms = {(topology.ports[vm.port_id].device_id, vm.address): vm for vm in vms.running}
-        self._floating = {floating.address for floating in topology.neutron.floating_ips.values()}
+        self._floating_addresses = {floating.address for floating in topology.neutron.floating_ips.values()}
         self._balancers = [router for router in topology.routers.values() if router.balancer_id]
         dhcp_ports = (port for port in topology.neutron.ports.values() if port.kind == "network:dhcp")
-        self._proxies = {(port.network_id, proxy) for port in dhcp_ports for proxy in port.addresses or ()}
+        self._metadata_proxies = {(port.network_id, proxy) for port in dhcp_ports for proxy in port.addresses or ()}
         self._metadata = self._space.of_service(Service(TCP, dhcp.METADATA_PORT)) & self._space.server.equal_to(METADATA_ADDRESS)
         self._member_ports = frozenset(member.port for member in topology.pool_members.values())
         self._listeners = cache(self._find_listeners)
 
     @cached_property
     def to_edge(self) -> dict[str, int]:
-        """For each device with a way to an edge router, the number of links to it. Raises NotSimulated."""
+        """The number of links from each device to the nearest edge router, by UUID. Unconnected devices are absent. Raises NotSimulated."""
         return distances_from(self._topology, self._topology.uplinks)
 
     def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
+        """Yield the intents that a VM reaches the internet, the metadata proxy on a DHCP port, and the load balancers on its network.
+
+        Each is limited to what the VM's egress rules allow. The internet is included only if Neutron's objects do not settle that question.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
         topology = self._topology
         bridge = topology.ports[vm.port_id].device_id
-        sendable = self._policy.of_port(vm.port_id, "egress").required & self._space.two_way
+        allowed_egress = self._policy.of_port(vm.port_id, "egress").required & self._space.two_way
         if not self._neutron.decides_egress(vm) and self._has_egress(vm, bridge):
-            yield Intent(vm, sendable & self._neutron.to_internet, is_implied=True)
-        if (bridge, next_hop(topology, vm.endpoint(), METADATA_ADDRESS)) in self._proxies:
+            yield Intent(vm, allowed_egress & self._neutron.to_internet, is_implied=True)
+        if (bridge, next_hop(topology, vm.endpoint(), METADATA_ADDRESS)) in self._metadata_proxies:
             # Only a warning, because the agents may serve metadata themselves.
-            yield Intent(vm, sendable & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
+            yield Intent(vm, allowed_egress & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
         for router in self._balancers:
             # A balancer that is a part of a tenant's router cannot serve the subnet of its members.
             if names.device(topology, router.id).kind == "load balancer" and bridge in neighbours(topology, router.id):
-                yield from self._to_balancer(vm, router, sendable)
+                yield from self._to_balancer(vm, router, allowed_egress)
 
     def _has_egress(self, vm: RunningVm, bridge: str) -> bool:
-        """Whether a VM's gateway is a router from which links lead to an uplink."""
+        """Return whether a VM's gateway on this bridge is a router that is connected, directly or indirectly, to an uplink."""
         hop = next_hop(self._topology, vm.endpoint(), str(outside().address))
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)
         return gateway is not None and gateway.device_id in self.to_edge
 
     def of_outside(self) -> Iterator[Intent]:
+        """Yield the intents that the internet reaches the floating IPs of load balancers, and the VMs behind DNAT rules.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
         for router in self._balancers:
             yield from self._to_floating_ips_of(router)
-        for router_id in filter(self.to_edge.__contains__, self._topology.routers):
+        connected_to_edge = self.to_edge
+        for router_id in self._topology.routers:
+            if router_id not in connected_to_edge:
+                continue
             for rule in filter(self._forwards_from_outside, nat_rules(self._topology, router_id)):
-                yield from self._to_nat_rule(router_id, rule)
+                yield from self._intents_of_dnat_rule(router_id, rule)
 
     # Load balancers
 
     def _find_listeners(self, router: Router) -> dict[str, Connections]:
-        """The services of each VIP."""
+        """Return the TCP ports on which a router's load balancer listens, as {VIP address: connections to those ports}."""
         vips = (vip for vip in balancer.enabled_vips(self._topology, str(router.balancer_id)) if is_ipv4(vip.address) and vip.port)
         by_address = group_by(vips, lambda vip: vip.address)
-        return {ip: self._space.union(self._space.of_service(Service(TCP, vip.port)) for vip in same) for ip, same in by_address.items()}
+        return {ip: self._space.union(self._space.of_service(Service(TCP, vip.port)) for vip in listeners) for ip, listeners in by_address.items()}
 
     def _admitted_by(self, router: Router) -> Connections:
-        """The connections that the security groups of a balancer's port admit; all if it has no filter. Only some releases apply them."""
-        filtered = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
-        return self._policy.of_port(next(filtered, ""), "ingress").required
+        """Return the connections that the security groups of a load balancer's port allow in.
 
-    def _to_balancer(self, vm: RunningVm, router: Router, sendable: Connections) -> Iterator[Intent]:
+        Only some releases apply these groups. If the port has no filter in MidoNet, all connections are allowed.
+        """
+        filtered_ports = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
+        return self._policy.of_port(next(filtered_ports, ""), "ingress").required
+
+    def _to_balancer(self, vm: RunningVm, router: Router, allowed_egress: Connections) -> Iterator[Intent]:
+        """Yield an intent from a VM to each on-link VIP of a router's load balancer, limited to what both sides' security groups allow."""
         admitted = self._space.client.given(self._admitted_by(router), vm.address)
-        # A member that calls from the port that it listens on looks like a reply.
+        # A request from a pool member's listening port would be mistaken for a reply.
         admitted -= self._space.client_port.within(self._member_ports)
         for vip, services in self._listeners(router).items():
             if next_hop(self._topology, vm.endpoint(), vip) == vip:
-                yield Intent(vm, sendable & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
+                yield Intent(vm, allowed_egress & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
 
     def _to_floating_ips_of(self, router: Router) -> Iterator[Intent]:
+        """Yield an intent from the internet to each public floating IP that is associated with a VIP of this router's load balancer."""
         neutron = self._topology.neutron
         networks = neighbours(self._topology, router.id)
         for floating in neutron.floating_ips.values():
@@ -108,31 +131,48 @@ class ImpliedIntents:
     # NAT rules
 
     def _forwards_from_outside(self, rule: Rule) -> bool:
-        """Whether a rule is plain DNAT from outside. With other conditions, or for a port that faces VMs, it has another purpose."""
+        """Return whether a rule is plain DNAT that forwards external traffic to a single target.
+
+        A rule with negated or unusual conditions, or only for ports that face the VMs, has some other purpose.
+        """
         condition = rule.condition
-        if rule.type != "dnat" or len(rule.targets) != 1 or condition.inverted or set_fields(condition).keys() - _FIELDS_OF_FORWARDING:
+        if rule.type != "dnat" or len(rule.targets) != 1:
             return False
-        return not condition.in_ports or any(map(self._faces_outside, filter(None, map(self._topology.ports.get, condition.in_ports))))
+        if condition.inverted or set_fields(condition).keys() - _FORWARDING_FIELDS:
+            return False
+        if not condition.in_ports:
+            return True
+        in_ports = map(self._topology.ports.get, condition.in_ports)
+        return any(self._faces_outside(port) for port in in_ports if port)
 
     def _faces_outside(self, port: Port) -> bool:
+        """Return whether a router port is an uplink, or is linked to a device that is closer to an edge router."""
         if port.peer is None:
             return port.is_uplink
         return self.to_edge.get(port.peer.device_id, 0) < self.to_edge.get(port.device_id, 0)
 
-    def _to_nat_rule(self, router_id: str, rule: Rule) -> Iterator[Intent]:
-        """A promise for each public address that a DNAT rule forwards to a running VM, except for Neutron's floating IPs."""
-        holders = (self._vms.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
-        vm = next(filter(None, holders), None)
+    def _intents_of_dnat_rule(self, router_id: str, rule: Rule) -> Iterator[Intent]:
+        """Yield an intent from the internet to each single public address that a DNAT rule forwards to a running VM.
+
+        Neutron's floating IPs are skipped, because NeutronIntents covers them.
+        """
+        target_vms = (self._vms.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
+        vm = next(filter(None, target_vms), None)
         if vm is None or (nat.is_static(rule) and floating_ips(self._topology, vm.port_id)):
             return
         for prefix in map(parse_network, filter(is_ipv4, translated_prefixes(self._topology, rule))):
-            public = str(prefix.network)
-            if prefix.size == 1 and not is_private(public) and public not in self._floating:
-                yield self._from_internet(self._forwarded(rule, vm), public, vm.endpoint(public), router_id)
+            public_ip = str(prefix.network)
+            if prefix.size == 1 and not is_private(public_ip) and public_ip not in self._floating_addresses:
+                yield self._from_internet(self._forwarded_services(rule, vm), public_ip, vm.endpoint(public_ip), router_id)
 
-    def _forwarded(self, rule: Rule, vm: RunningVm) -> Connections:
-        """What the rule matches, as far as the VM's groups grant it at the port that it is forwarded to."""
-        space, condition, target = self._space, rule.condition, rule.nat_targets[0]
+    def _forwarded_services(self, rule: Rule, vm: RunningVm) -> Connections:
+        """Return the connections that match a DNAT rule's protocol and ports, and that the target VM's security groups allow in.
+
+        If the rule rewrites the destination port, the security groups are evaluated for the new port.
+        """
+        space = self._space
+        condition = rule.condition
+        target = rule.nat_targets[0]
         forwarded = self._policy.of_port(vm.port_id, "ingress").required
         if target.first_port:
             forwarded = space.server_port.given(forwarded, target.first_port) & space.with_ports
@@ -140,10 +180,11 @@ class ImpliedIntents:
             forwarded &= space.protocol.equal_to(condition.protocol)
         if condition.destination_ports:
             forwarded &= space.server_port.within(port_range(condition.destination_ports)) & space.with_ports
-        # Filters let DHCP's ports in without tracking them.
+        # Port filters accept DHCP's ports without connection tracking, so replies are not guaranteed.
         dhcp_ports = space.of_service(Service(UDP)) & space.server_port.within(frozenset([dhcp.SERVER_PORT, dhcp.CLIENT_PORT]))
         return (forwarded & self._space.two_way) - dhcp_ports
 
-    def _from_internet(self, services: Connections, public: str, destination: Endpoint, router_id: str) -> Intent:
-        connections = services & self._space.server.equal_to(public) & self._neutron.from_internet
-        return Intent(None, connections, {public: destination}, router_id, is_implied=True)
+    def _from_internet(self, services: Connections, public_ip: str, destination: Endpoint, router_id: str) -> Intent:
+        """Build the intent that internet clients reach `destination` at `public_ip`, entering at the edge router nearest to `router_id`."""
+        connections = services & self._space.server.equal_to(public_ip) & self._neutron.from_internet
+        return Intent(None, connections, {public_ip: destination}, router_id, is_implied=True)

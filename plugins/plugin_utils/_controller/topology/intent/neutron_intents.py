@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections that Neutron's objects promise. Of MidoNet, they depend only on which VMs run."""
+"""Derive intents, the connections that should work, from Neutron's objects. MidoNet's data only determines which VMs are running."""
 
 from __future__ import annotations
 
@@ -26,13 +26,14 @@ from .allowed_traffic import SecurityGroupPolicy
 
 
 class Intent(Struct, frozen=True):
-    """Connections that must arrive. Whole TCP and UDP packets and pings must also get their replies.
+    """A set of connections that must arrive. Unfragmented TCP, UDP and pings must also get their replies.
 
-    source        None: the outside
-    destinations  by the address that is dialled; empty: the outside
-    device        for the outside as source, UUID of the device from which the nearest edge router is sought
-    is_implied    MidoNet's objects promise it, not Neutron's
-    kind          of the problem if it is broken
+    Attributes:
+        source: The sending VM, or None for the outside.
+        destinations: The receivers, keyed by the address that the sender targets. Empty if the destination is the outside.
+        device: If the source is the outside, the UUID of a device. The traffic enters at the edge router nearest to it.
+        is_implied: Whether the intent is inferred from MidoNet's objects rather than Neutron's.
+        kind: The kind of problem to report if the intent is violated.
     """
 
     source: RunningVm | None
@@ -44,54 +45,65 @@ class Intent(Struct, frozen=True):
 
     @property
     def only_destination(self) -> Endpoint | None:
+        """The receiver if the intent has exactly one, and None otherwise."""
         return next(iter(self.destinations.values())) if len(self.destinations) == 1 else None
 
     @property
     def is_with_outside(self) -> bool:
+        """Whether the source or the destination is outside the cloud."""
         return self.source is None or not self.destinations
 
 
 def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | None]) -> Connections:
-    """The connections whose address is in one of the prefixes. Anything but an IPv4 prefix is ignored."""
+    """Return the connections whose `address` field (Space.client or Space.server) is in one of the prefixes.
+
+    Entries that are not IPv4 prefixes or addresses are ignored.
+    """
     return space.union(address.within(Prefix(prefix)) for prefix in sorted(set(map(str, prefixes))) if is_ipv4(prefix))
 
 
 class _Destinations:
-    """Addresses that many VMs may send to. Their grants are united once, so that no pair of VMs is visited."""
+    """A group of VM addresses that many senders share as destinations.
+
+    Their ingress rules are merged once, which avoids visiting every pair of VMs.
+    """
 
     def __init__(self, policy: SecurityGroupPolicy, vms: Iterable[tuple[str, RunningVm]]) -> None:
+        """Merge the ingress rules of `vms`, which are pairs of (address at which the VM is reached, VM)."""
         space = policy.space
         self.endpoints = {address: vm.endpoint(address) for address, vm in sorted(vms)}
         self.addresses = space.server.within(frozenset(self.endpoints))
         ingress = {address: policy.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
-        self._granted = ClientUnion(
+        self._allowed = ClientUnion(
             space, [LazyIntersection(space.server.equal_to(address), allowance.required) for address, allowance in ingress.items()]
         )
 
-    def granted_to(self, *clients: str) -> Connections:
-        """What a sender may open, whichever of these addresses it arrives with."""
-        return reduce(and_, map(self._granted.of, clients))
+    def allowed_from(self, *clients: str) -> Connections:
+        """Return the connections that the destinations' ingress rules allow from every one of these source addresses."""
+        return reduce(and_, map(self._allowed.of, clients))
 
 
 class NeutronIntents:
-    """to_internet, from_internet: the connections whose far end is neither private nor in a subnet of the cloud.
+    """The intents that follow from Neutron's subnets, routers, floating IPs and security groups.
 
-    of_guest() and of_outside() may raise NotSimulated or MalformedAddress, as may those of ImpliedIntents.
+    Attributes:
+        to_internet: The connections whose destination is neither private nor in a subnet of the cloud.
+        from_internet: The connections whose source is neither private nor in a subnet of the cloud.
     """
 
     def __init__(self, neutron: NeutronObjects, policy: SecurityGroupPolicy, vms: RunningVms) -> None:
-        """grants: what the security groups allow each port."""
+        """Index the running VMs by subnet and router. `policy` gives the traffic that each port's security groups allow."""
         space = self._space = policy.space
         self._neutron = neutron
         self._policy = policy
-        inside = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
-        self.to_internet = ~within_any(space, space.server, inside)
-        self.from_internet = ~within_any(space, space.client, inside)
-        self._carried = space.unfragmented | space.protocol.equal_to(UDP)  # what is promised: no fragments but those of UDP
+        internal_prefixes = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
+        self.to_internet = ~within_any(space, space.server, internal_prefixes)
+        self.from_internet = ~within_any(space, space.client, internal_prefixes)
+        self._covered_traffic = space.unfragmented | space.protocol.equal_to(UDP)  # intents cover fragments only for UDP
         self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
-        self._on_uplinks = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
+        self._edge_devices = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
         self._subnets = {vm: subnet for vm in vms.running if (subnet := self._subnet_of_vm(vm))}
-        # By the UUID of a subnet or router, the addresses at which its VMs are reached.
+        # Subnet or router UUID -> (address, VM) for the VMs behind it, with their fixed and their public addresses respectively.
         self._fixed: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
         self._public: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
         for vm, subnet in self._subnets.items():
@@ -100,6 +112,10 @@ class NeutronIntents:
         self._public_destinations = cache(lambda uuid: _Destinations(policy, self._public[uuid]))
 
     def _register(self, vm: RunningVm, subnet: NeutronSubnet) -> None:
+        """Index a VM's fixed and public addresses as destinations, under the subnet of each address and under the VM's router.
+
+        A public address is a floating IP, or a fixed IP on an external network. The latter is public only under its subnet.
+        """
         router = self.router_of(vm)
         self._fixed[subnet.id].append((vm.address, vm))
         if subnet.network_id in self._neutron.external_networks:
@@ -107,125 +123,171 @@ class NeutronIntents:
         if router is None:
             return
         self._fixed[router.id].append((vm.address, vm))
-        for address, external in self._floating_ips(vm, router).items():
-            self._public[external.id].append((address, vm))
+        for address, external_subnet in self._gateway_floating_ips(vm, router).items():
+            self._public[external_subnet.id].append((address, vm))
             self._public[router.id].append((address, vm))
 
-    # Who is where
+    # Locating a VM's subnet, router and addresses
 
     def _is_uplink(self, port: NeutronPort) -> bool:
+        """Return whether a Neutron port is on a network of MidoNet's type "uplink"."""
         network = self._neutron.networks.get(str(port.network_id))
         return network is not None and str(network.kind).lower() == "uplink"
 
     def _subnet_with(self, network: str | None, address: str) -> NeutronSubnet | None:
-        subnets = self._neutron.subnets_by_network.get(str(network), ()) if is_ipv4(address) else ()
-        return next((subnet for subnet in subnets if is_ipv4(subnet.prefix) and contains(subnet.prefix, address)), None)
+        """Return the IPv4 subnet that contains `address` on the network with this UUID, or None."""
+        if not is_ipv4(address):
+            return None
+        for subnet in self._neutron.subnets_by_network.get(str(network), ()):
+            if is_ipv4(subnet.prefix) and contains(subnet.prefix, address):
+                return subnet
+        return None
 
     def _subnet_of_vm(self, vm: RunningVm) -> NeutronSubnet | None:
+        """Return the subnet of a VM's address, or None if there is none or the VM's Neutron port is missing or disabled."""
         port = self._neutron.ports.get(vm.port_id)
         return self._subnet_with(port.network_id, vm.address) if port and port.admin_up is not False else None
 
     def router_of(self, vm: RunningVm) -> NeutronRouter | None:
-        """The router that has the gateway address of a VM's subnet."""
+        """Return the Neutron router that has the gateway address of a VM's subnet, or None."""
         subnet = self._subnets.get(vm)
         port = self._ports.get((subnet.network_id, str(subnet.gateway))) if subnet else None
         return self._neutron.routers.get(str(port.device_id)) if port else None
 
-    def _gateway_of(self, router: NeutronRouter) -> NeutronPort | None:
+    def _gateway_port(self, router: NeutronRouter) -> NeutronPort | None:
         return self._neutron.ports.get(str(router.gateway_port_id))
 
-    def _associated(self, vm: RunningVm) -> list[FloatingAddress]:
-        of_port = self._neutron.floating_ips_by_port.get(vm.port_id, ())
-        return [floating for floating in of_port if floating.fixed_address == vm.address and is_ipv4(floating.address)]
+    def _associated_floating_ips(self, vm: RunningVm) -> list[FloatingAddress]:
+        """Return the IPv4 floating IPs that are associated with this fixed address of the VM."""
+        floating_ips = self._neutron.floating_ips_by_port.get(vm.port_id, ())
+        return [floating for floating in floating_ips if floating.fixed_address == vm.address and is_ipv4(floating.address)]
 
-    def _floating_ips(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
-        """A VM's floating IPs on the router's gateway, with their subnets. One on an interface's network gets its traffic there."""
-        return self._on_gateway(router, (one.address for one in self._associated(vm) if one.router_id in (None, router.id)))
+    def _gateway_floating_ips(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+        """Return {address: subnet} for a VM's floating IPs that are on the router's external gateway network.
 
-    def _on_gateway(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
-        """The addresses that are in a subnet of the router's gateway network, each with that subnet."""
-        gateway = self._gateway_of(router)
+        A floating IP on the network of a router interface is omitted, because its traffic does not pass through the gateway.
+        """
+        return self._on_gateway_network(router, (floating.address for floating in self._associated_floating_ips(vm) if floating.router_id in (None, router.id)))
+
+    def _on_gateway_network(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
+        """Return {address: subnet} for the addresses that are on the router's external gateway network, or {} if it has no gateway."""
+        gateway = self._gateway_port(router)
         subnets = {address: self._subnet_with(gateway.network_id, address) for address in addresses} if gateway else {}
         return {address: subnet for address, subnet in subnets.items() if subnet}
 
-    def _is_routed(self, vm: RunningVm) -> bool:
-        """Whether the outside knows a VM by its fixed address."""
+    def _is_routed_without_nat(self, vm: RunningVm) -> bool:
+        """Return whether the outside reaches a VM at its fixed address.
+
+        The VM's subnet must have a gateway, and be external or directly behind an edge router. The VM must have no floating IP.
+        """
         router = self.router_of(vm)
-        is_on_edge = router is not None and router.id in self._on_uplinks
+        is_on_edge = router is not None and router.id in self._edge_devices
         is_external = self._subnets[vm].network_id in self._neutron.external_networks
-        return bool(self._subnets[vm].gateway) and (is_external or is_on_edge) and not self._associated(vm)
+        return bool(self._subnets[vm].gateway) and (is_external or is_on_edge) and not self._associated_floating_ips(vm)
 
     def _diverted(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
-        """The connections that a tenant's own routes lead to its appliances. Default routes do not count."""
-        specific = (route.destination for route in routes or () if is_ipv4(route.destination) and not is_default_route(route))
-        return within_any(self._space, address, specific)
+        """Return the connections whose `address` field matches one of a subnet's host routes, ignoring default routes.
 
-    def _leaves_as(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
-        """A VM's source addresses after the router's NAT, with their subnets: its floating IPs, or else the SNAT addresses."""
-        gateway = self._gateway_of(router)
-        if gateway and router.snat is not False and not self._associated(vm):
-            return self._on_gateway(router, gateway.addresses or ())
-        return self._floating_ips(vm, router)
+        Such routes lead to the tenant's own appliances, so these connections are excluded from the intents.
+        """
+        prefixes = (route.destination for route in routes or () if is_ipv4(route.destination) and not is_default_route(route))
+        return within_any(self._space, address, prefixes)
+
+    def _nat_sources(self, vm: RunningVm, router: NeutronRouter) -> dict[str, NeutronSubnet]:
+        """Return {address: subnet} for a VM's source addresses after NAT: its floating IPs, or else the router's SNAT addresses.
+
+        The result is empty if the router's gateway does not translate the VM's traffic.
+        """
+        gateway = self._gateway_port(router)
+        if gateway and router.snat is not False and not self._associated_floating_ips(vm):
+            return self._on_gateway_network(router, gateway.addresses or ())
+        return self._gateway_floating_ips(vm, router)
 
     def is_public(self, floating: FloatingAddress) -> bool:
-        """Whether it is on the network of its router's gateway."""
+        """Return whether a floating IP is on the external gateway network of its router."""
         router = self._neutron.routers.get(str(floating.router_id))
-        return router is not None and bool(self._on_gateway(router, [floating.address]))
+        return router is not None and bool(self._on_gateway_network(router, [floating.address]))
 
     def decides_egress(self, vm: RunningVm) -> bool:
-        """Whether Neutron tells if a VM reaches the outside. Without NAT at a gateway, that depends on routes beyond it."""
-        router = self.router_of(vm)
-        if vm in self._subnets and self._is_routed(vm):
-            return True
-        return router is not None and bool(self._associated(vm) or self._leaves_as(vm, router))
+        """Return whether Neutron's objects alone determine if a VM should reach the outside.
 
-    # The promises
+        They do if the VM is routed directly, has a floating IP or uses SNAT. Behind a gateway without NAT, the answer depends on routes
+        beyond that gateway.
+        """
+        router = self.router_of(vm)
+        if vm in self._subnets and self._is_routed_without_nat(vm):
+            return True
+        return router is not None and bool(self._associated_floating_ips(vm) or self._nat_sources(vm, router))
+
+    # Intents
 
     def of_outside(self) -> Iterator[Intent]:
+        """Yield an intent from the internet to each floating IP or directly routed address of a VM, for what its ingress rules allow.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
         for vm, subnet in self._subnets.items():
             router = self.router_of(vm)
-            public = self._floating_ips(vm, router) if router else {}
-            if self._is_routed(vm):
+            public = self._gateway_floating_ips(vm, router) if router else {}
+            if self._is_routed_without_nat(vm):
                 public = {vm.address: subnet}
-            for address, external in public.items():
-                granted = self._policy.of_port(vm.port_id, "ingress").required & self._carried
-                from_internet = (granted & self.from_internet) - self._diverted(subnet.routes, self._space.client)
+            for address, external_subnet in public.items():
+                allowed = self._policy.of_port(vm.port_id, "ingress").required & self._covered_traffic
+                from_internet = (allowed & self.from_internet) - self._diverted(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
-                yield Intent(None, connections, {address: vm.endpoint(address)}, external.network_id)
+                yield Intent(None, connections, {address: vm.endpoint(address)}, external_subnet.network_id)
 
     def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
-        subnet, router = self._subnets.get(vm), self.router_of(vm)
+        """Yield the intents for the connections that a VM should be able to open, within the limits of the security groups.
+
+        The destinations are the internet, the public addresses in its external subnet, and the fixed addresses behind its router (or in its
+        subnet, if it has no router).
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
+        subnet = self._subnets.get(vm)
+        router = self.router_of(vm)
         if subnet is None:
             return
-        sendable = self._policy.of_port(vm.port_id, "egress").required & self._carried
-        sendable -= self._diverted(subnet.routes, self._space.server)
-        if self._is_routed(vm):
-            yield Intent(vm, sendable & self.to_internet)
+        allowed_egress = self._policy.of_port(vm.port_id, "egress").required & self._covered_traffic
+        allowed_egress -= self._diverted(subnet.routes, self._space.server)
+        if self._is_routed_without_nat(vm):
+            yield Intent(vm, allowed_egress & self.to_internet)
         elif router:
-            yield from self._through_gateway(vm, router, sendable)
+            yield from self._through_gateway(vm, router, allowed_egress)
         if self._public[subnet.id]:
-            yield self._to_others(vm, self._public_destinations(subnet.id), sendable)
-        yield self._to_others(vm, self._fixed_destinations(router.id if router else subnet.id), sendable)
+            yield self._to_other_vms(vm, self._public_destinations(subnet.id), allowed_egress)
+        yield self._to_other_vms(vm, self._fixed_destinations(router.id if router else subnet.id), allowed_egress)
 
-    def _to_others(self, vm: RunningVm, destinations: _Destinations, sendable: Connections) -> Intent:
-        granted = destinations.granted_to(vm.address) & sendable
-        itself = within_any(self._space, self._space.server, self._neutron.ports[vm.port_id].addresses or ())
-        return Intent(vm, granted - itself, destinations.endpoints)
+    def _to_other_vms(self, vm: RunningVm, destinations: _Destinations, allowed_egress: Connections) -> Intent:
+        """Build the intent that a VM reaches the destinations other than itself, as far as its egress and their ingress rules allow."""
+        allowed = destinations.allowed_from(vm.address) & allowed_egress
+        to_itself = within_any(self._space, self._space.server, self._neutron.ports[vm.port_id].addresses or ())
+        return Intent(vm, allowed - to_itself, destinations.endpoints)
 
-    def _through_gateway(self, vm: RunningVm, router: NeutronRouter, sendable: Connections) -> Iterator[Intent]:
-        """The promises to a VM behind NAT: it reaches the outside, and the public addresses in its router's external subnet."""
-        own = self._leaves_as(vm, router)
-        if not own:
+    def _through_gateway(self, vm: RunningVm, router: NeutronRouter, allowed_egress: Connections) -> Iterator[Intent]:
+        """Yield the intents that a VM behind NAT reaches the internet, and the public addresses in its router's external subnet.
+
+        Except from a floating IP to the internet, only tracked traffic (Space.two_way: unfragmented TCP, UDP and pings) is expected to
+        pass. Floating IPs of the VM's own router get a separate intent.
+        """
+        nat_sources = self._nat_sources(vm, router)
+        if not nat_sources:
             return
-        if not self._associated(vm):
-            sendable &= self._space.two_way
-        external, *_others = own.values()
-        if external.gateway:
-            yield Intent(vm, sendable & self.to_internet)
-        sendable &= self._space.two_way
-        near, far = self._public_destinations(router.id), self._public_destinations(external.id)
-        yield Intent(vm, (far.granted_to(*own) & sendable) - near.addresses, far.endpoints)
-        if near.endpoints:
+        if not self._associated_floating_ips(vm):
+            allowed_egress &= self._space.two_way
+        external_subnet, *_others = nat_sources.values()
+        if external_subnet.gateway:
+            yield Intent(vm, allowed_egress & self.to_internet)
+        allowed_egress &= self._space.two_way
+        same_router = self._public_destinations(router.id)
+        same_subnet = self._public_destinations(external_subnet.id)
+        yield Intent(vm, (same_subnet.allowed_from(*nat_sources) & allowed_egress) - same_router.addresses, same_subnet.endpoints)
+        if same_router.endpoints:
             # Releases differ in the source that they give a packet for a floating IP of the same router.
-            sources = (*own, vm.address, str(self._subnets[vm].gateway))
-            yield Intent(vm, near.granted_to(*sources) & sendable, near.endpoints)
+            sources = (*nat_sources, vm.address, str(self._subnets[vm].gateway))
+            yield Intent(vm, same_router.allowed_from(*sources) & allowed_egress, same_router.endpoints)

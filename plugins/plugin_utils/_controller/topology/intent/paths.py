@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Promised connections, compared with those that pass. Sets decide, and the simulator explains one example of each loss."""
+"""Verify end to end that the intended connections pass.
+
+Set operations find the connections that fail, and the single-packet simulator explains one example of each failure.
+"""
 
 from __future__ import annotations
 
@@ -33,14 +36,15 @@ from .neutron_intents import Intent, NeutronIntents, within_any
 from .violations import SimulatorMismatch, Violation, not_computed, not_simulated
 from .what_if import Experiments
 
-# With Neutron, these reasons are about hosts that MidoNet does not manage, as on a physical network. No reading settles them.
-_UNMANAGED = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
+# In a Neutron cloud, these reasons for an unknown result concern hosts that MidoNet does not manage, such as those on a physical
+# network. No snapshot of the topology can resolve them.
+_UNMANAGED_HOST_REASONS = (UNKNOWN_ARP_ANSWER, UNKNOWN_MAC_OWNER)
 _TEST_BY_HAND = "Test these connections with real packets."
-_WITNESSES = 2  # senders that must fail at a destination before it is taken to be broken for all
+_MIN_FAILING_SENDERS = 2  # senders that must fail at a destination before it is taken to be broken for all
 
 
 class Paths:
-    """Verifies the promises of one topology, once."""
+    """A single-use verifier of the intents of one topology."""
 
     def __init__(self, engine: Engine, policy: SecurityGroupPolicy, vms: RunningVms, explainer: DropExplainer) -> None:
         space = self._space = engine.space
@@ -53,100 +57,131 @@ class Paths:
         self._implied = ImpliedIntents(self._topology, policy, vms, self._neutron)
         self._filters = DeliberateFilters(self._topology, policy, vms)
         self._experiments = Experiments(self._topology)
-        elsewhere = list(_not_beyond_uplinks(self._topology))
-        self._to_outside = engine.outside(space.server) - within_any(space, space.server, elsewhere)
-        self._from_outside = engine.outside(space.client) - within_any(space, space.client, elsewhere)
-        self._of_rule: dict[tuple[str, Kind], Violation] = {}
-        self._witnesses: Counter[tuple[Endpoint, str]] = Counter()  # by destination and culprit
-        self._explained: dict[int, Connections] = defaultdict(lambda: space.nothing)  # broken for all, by id(Intent.destinations)
+        excluded_prefixes = list(_not_beyond_uplinks(self._topology))
+        self._to_outside = engine.outside(space.server) - within_any(space, space.server, excluded_prefixes)
+        self._from_outside = engine.outside(space.client) - within_any(space, space.client, excluded_prefixes)
+        self._violation_by_rule: dict[tuple[str, Kind], Violation] = {}
+        self._failure_counts: Counter[tuple[Endpoint, str]] = Counter()  # keyed by (destination, the culprit's UUID)
+        # Connections that are assumed to fail for every sender, keyed by id(Intent.destinations).
+        self._broken_for_all: dict[int, Connections] = defaultdict(lambda: space.nothing)
 
     def verify(self) -> list[Violation]:
         """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
-        found: list[Violation] = []
+        violations: list[Violation] = []
         for vm in tracked(self._vms.running, "checking the connections of VMs"):
-            found += self._verify_vm(vm)
-        return [*found, *self._verify_outside()]
+            violations += self._verify_vm(vm)
+        return [*violations, *self._verify_outside()]
 
     def _verify_vm(self, vm: RunningVm) -> Iterator[Violation]:
-        vms = [vm.port_id]
-        intents, errors = self._gather([self._neutron.of_vm(vm), self._implied.of_vm(vm)], vms)
+        """Yield the violations of the intents that have this VM as their sender, computing its reachability once for all of them."""
+        vm_ports = [vm.port_id]
+        intents, errors = self._collect_intents([self._neutron.of_vm(vm), self._implied.of_vm(vm)], vm_ports)
         yield from errors
         reach = self._engine.reach(vm, self._space.union(intent.connections for intent in intents))
         for intent in intents:
-            yield from self._guarded(self._verify(intent, reach), vms)
+            yield from self._catch_simulation_errors(self._verify_intent(intent, reach), vm_ports)
 
     def _verify_outside(self) -> Iterator[Violation]:
+        """Yield the violations of the intents whose sender is outside the cloud.
+
+        Reachability is computed once per edge router, and only from public sources to the intents' destinations.
+        """
         space = self._space
-        intents, errors = self._gather([self._neutron.of_outside(), self._implied.of_outside()], [])
+        intents, errors = self._collect_intents([self._neutron.of_outside(), self._implied.of_outside()], [])
         yield from errors
         public = space.server.within(frozenset(address for intent in intents for address in intent.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
         for intent in intents:
-            yield from self._guarded(self._verify_from_outside(intent, reach_from), [])
+            yield from self._catch_simulation_errors(self._verify_from_outside(intent, reach_from), [])
 
     def _verify_from_outside(self, intent: Intent, reach_from: Callable[[str], SenderReachability]) -> Iterator[Violation]:
-        """Verify a promise from the nearest edge router. An external network without a link to one is physical, and is skipped."""
+        """Yield the violations of an inbound intent, whose traffic enters at the nearest edge router.
+
+        An external network that is not linked to an edge router is a physical network, and is skipped.
+
+        Args:
+            reach_from: A function from an edge router's UUID to the reachability of the traffic that enters there.
+        """
         self._space.collect_garbage()
         is_unlinked = intent.device in self._topology.bridges and intent.device not in self._implied.to_edge
         if self._topology.uplinks and not is_unlinked:
             reach = reach_from(nearest_uplinks(self._topology, intent.device)[0].device_id)
-            yield from self._guarded(self._verify(intent, reach), self._vms_of(intent))
+            yield from self._catch_simulation_errors(self._verify_intent(intent, reach), self._affected_vms(intent))
 
-    def _gather(self, sources: Iterable[Iterator[Intent]], vms: list[str]) -> tuple[list[Intent], list[Violation]]:
-        """Return each source's intents up to its first error, and a note about each error."""
+    def _collect_intents(self, sources: Iterable[Iterator[Intent]], vm_ports: list[str]) -> tuple[list[Intent], list[Violation]]:
+        """Exhaust several generators of intents, and return (intents, notes about errors).
+
+        A generator that raises keeps the intents that it has yielded so far, and adds a "not simulated" note for `vm_ports`.
+        """
         intents: list[Intent] = []
         errors: list[Violation] = []
         for source in sources:
             try:
-                intents += map(self._narrowed, source)
+                intents += map(self._restrict_to_external, source)
             except (NotSimulated, MalformedAddress) as error:
-                errors.append(not_simulated(error, vms))
+                errors.append(not_simulated(error, vm_ports))
         return intents, errors
 
-    def _guarded(self, violations: Iterable[Violation], vms: list[str]) -> Iterator[Violation]:
+    def _catch_simulation_errors(self, violations: Iterable[Violation], vm_ports: list[str]) -> Iterator[Violation]:
+        """Yield from `violations`, turning an exception into a last entry: a "not simulated" note for `vm_ports`, or an internal error."""
         try:
             yield from violations
         except (NotSimulated, MalformedAddress) as error:
-            yield not_simulated(error, vms)
+            yield not_simulated(error, vm_ports)
         except SimulatorMismatch as error:
             yield error.violation
 
-    # The sets
+    # Finding the failing connections
 
-    def _narrowed(self, intent: Intent) -> Intent:
-        """A promise about the outside holds only for what lies beyond the uplinks."""
+    def _restrict_to_external(self, intent: Intent) -> Intent:
+        """Restrict an intent with the outside to the remote addresses that lie beyond the uplinks. Other intents are returned unchanged."""
         if not intent.is_with_outside:
             return intent
         return replace(intent, connections=intent.connections & (self._to_outside if intent.source else self._from_outside))
 
-    def _verify(self, intent: Intent, reach: SenderReachability) -> Iterator[Violation]:
-        missing = self._missing(intent, reach)
-        if not missing:
+    def _verify_intent(self, intent: Intent, reach: SenderReachability) -> Iterator[Violation]:
+        """Yield the violations of one intent, given the reachability of its sender.
+
+        The failing connections are reported in three classes: not simulated, dropped by a rule, and lost in some other way.
+        """
+        failing = self._failing_connections(intent, reach)
+        if not failing:
             return
         intent = replace(intent, connections=intent.connections & self._space.valid)
-        unknown = reach.connections(Disposition.UNKNOWN, missing)
-        filtered = reach.connections(Disposition.FILTERED, missing)
+        unknown = reach.connections(Disposition.UNKNOWN, failing)
+        filtered = reach.connections(Disposition.FILTERED, failing)
         if unknown:
             yield from self._report_unknown(intent, reach, unknown)
         if filtered:
             yield from self._explain_filtered(intent, reach, filtered)
         # Count only what fails whichever port SNAT picks. Port forwarding steals the replies to a single port, which nobody notices.
-        by_every_snat_port = ~self._space.snat_port.forget(~missing)
+        failing_on_all_ports = ~self._space.snat_port.forget(~failing)
+        # A connection that is filtered even when its reply returns by the same uplink (path 0) has been dealt with above.
         filtered_with_state = self._space.return_path.given(filtered, 0)
-        yield from self._explain_lost(intent, by_every_snat_port - unknown - filtered - filtered_with_state)
+        yield from self._explain_lost(intent, failing_on_all_ports - unknown - filtered - filtered_with_state)
 
-    def _missing(self, intent: Intent, reach: SenderReachability) -> Connections:
-        """Return the connections that fail, with the chances by which they do. If one VM is the destination, no other may answer."""
+    def _failing_connections(self, intent: Intent, reach: SenderReachability) -> Connections:
+        """Return the intent's connections that fail, each with the random choices (such as the uplink) under which it does.
+
+        Unfragmented TCP, UDP and pings must be answered, while other traffic only has to arrive. If the intent has a single destination VM,
+        delivery to any other VM is a failure.
+        """
         receiver = intent.only_destination.port if intent.only_destination else None
-        two_way, one_way = self._space.valid & self._space.two_way, self._space.valid - self._space.two_way
+        two_way = self._space.valid & self._space.two_way
+        one_way = self._space.valid - self._space.two_way
         unanswered = reach.lacking(Disposition.ANSWERED, intent.connections & two_way, receiver)
         return unanswered | reach.lacking(Disposition.ARRIVED, intent.connections & one_way, receiver)
 
     def _report_unknown(self, intent: Intent, reach: SenderReachability, unknown: Connections) -> Iterator[Violation]:
-        """A note for unknown connections. The run is also incomplete if they leave nothing of an essential promise to check."""
+        """Yield a note that the `unknown` connections of an intent could not be simulated.
+
+        A second entry marks the run as incomplete if all two-way traffic of a fault-level intent is unknown or filtered, so that nothing
+        was verified. It is omitted if the cause is a host that MidoNet does not manage, or an incompletely read topology, which is reported
+        elsewhere.
+        """
         reasons = reach.by_location(Disposition.UNKNOWN, unknown)
-        yield not_simulated(min(reasons), self._vms_of(intent))
-        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED or not self._topology.neutron.ports]
+        yield not_simulated(min(reasons), self._affected_vms(intent))
+        unmodelled = [reason for reason in reasons if reason not in _UNMANAGED_HOST_REASONS or not self._topology.neutron.ports]
         essential = intent.connections & self._space.two_way
         known = essential - unknown
         is_wholly_unchecked = essential and not known - reach.connections(Disposition.FILTERED, known)
@@ -155,90 +190,115 @@ class Paths:
 
     @cached_property
     def _was_read_completely(self) -> bool:
-        """Whether the topology has no gaps or broken objects. The checks topology.coverage and topology.nodes report those."""
+        """Whether the topology was read in full and has no malformed objects. Other checks report it if not."""
         return not gaps(self._topology) and not self._topology.all_broken()
 
-    # The examples
+    # Explaining them by simulating examples
 
     def _explain_filtered(self, intent: Intent, reach: SenderReachability, filtered: Connections) -> Iterator[Violation]:
-        """A violation for each rule that drops promised connections. One example serves for all the VMs behind a rule."""
+        """Yield a violation for each rule that drops some of the intent's `filtered` connections, unless the drop is exempt.
+
+        One example is simulated per rule and problem kind. Its explanation is reused for all other VMs that the rule affects.
+        """
         for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
             question, assumptions = self._example(intent, dropped)
-            if (rule.id, kind) not in self._of_rule:
-                losses = sorted(
-                    self._losses(question, assumptions), key=lambda loss: loss.termination.rule is not rule
-                )  # this rule's drops first
+            if (rule.id, kind) not in self._violation_by_rule:
+                losses = self._simulate_losses(question, assumptions)
+                losses.sort(key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
                 if not losses or losses[0].is_exempt(intent, self._policy):
                     continue
-                self._of_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
-            violation = self._of_rule[rule.id, kind]
-            yield Violation(replace(violation.problem, vms=self._vms_of(intent, question.destination)), violation.suspects)
+                self._violation_by_rule[rule.id, kind] = self._violation(intent, losses[0], assumptions, kind)
+            violation = self._violation_by_rule[rule.id, kind]
+            yield Violation(replace(violation.problem, vms=self._affected_vms(intent, question.destination)), violation.suspects)
 
     def _explain_lost(self, intent: Intent, lost: Connections) -> Iterator[Violation]:
-        """Simulate an example for each lost destination. Stop when a culprit repeats, because it is then on the sender's side."""
+        """Yield violations for connections that are lost other than by a filter, such as through wrong routes or NAT.
+
+        Each iteration simulates one example, finds the object at fault (the culprit), and removes the connections that the example
+        explains. The loop stops when a culprit repeats, because the fault is then on the sender's side.
+
+        Many senders share the same destinations. Once enough of them have failed at one destination with the same culprit, later senders
+        skip that destination.
+        """
         is_shared = len(intent.destinations) > 1
         if is_shared:
-            lost -= self._explained[id(intent.destinations)]
+            lost -= self._broken_for_all[id(intent.destinations)]
         culprits: set[str] = set()
         while lost:
             question, assumptions = self._example(intent, lost)
-            losses = self._losses(question, assumptions)
+            losses = self._simulate_losses(question, assumptions)
             if not losses:
                 return
-            breaches = [loss for loss in losses if not loss.is_exempt(intent, self._policy)]
-            loss = (breaches or losses)[0]
-            if breaches:
+            reportable = [loss for loss in losses if not loss.is_exempt(intent, self._policy)]
+            loss = (reportable or losses)[0]
+            if reportable:
                 loss.explanation = self._experiments.culprit_of(loss, assumptions)
             violation = self._violation(intent, loss, assumptions, _kind_of(intent, loss))
-            if breaches:
+            if reportable:
                 yield violation
             culprit = violation.problem.subject.id
             if culprit in culprits:
                 return
             culprits.add(culprit)
-            same_way = self._same_way(intent, loss)
-            lost -= same_way
-            self._witnesses[question.destination, culprit] += 1
-            if is_shared and self._witnesses[question.destination, culprit] >= _WITNESSES:
-                self._explained[id(intent.destinations)] |= same_way
+            explained = self._explained_by(intent, loss)
+            lost -= explained
+            self._failure_counts[question.destination, culprit] += 1
+            if is_shared and self._failure_counts[question.destination, culprit] >= _MIN_FAILING_SENDERS:
+                self._broken_for_all[id(intent.destinations)] |= explained
 
-    def _same_way(self, intent: Intent, loss: BlockedRoundTrip) -> Connections:
-        """The connections that one lost example explains: all to its destination. With the outside, those of its detour, or else all."""
+    def _explained_by(self, intent: Intent, loss: BlockedRoundTrip) -> Connections:
+        """Return the connections that are assumed to fail for the same reason as one simulated example.
+
+        Inside the cloud, these are all connections to the same address. With the outside, they are those that match the non-default route
+        that the example took, or all connections if it took none.
+        """
         if not intent.is_with_outside:
             endpoint = loss.question.destination
             return self._space.server.equal_to(endpoint.target_address or endpoint.address)
-        far_end = self._space.server if intent.source else self._space.client
-        return far_end.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
+        external_address = self._space.server if intent.source else self._space.client
+        return external_address.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
 
     def _example(self, intent: Intent, connections: Connections) -> tuple[Question, Assumptions]:
+        """Pick one of an intent's connections, and return the question and assumptions with which the simulator reproduces it."""
         example = self._space.example(connections)
-        source = intent.source.endpoint() if intent.source else _outside(example.client)
-        destination = intent.destinations.get(example.server) or _outside(example.server)
+        source = intent.source.endpoint() if intent.source else _outside_endpoint(example.client)
+        destination = intent.destinations.get(example.server) or _outside_endpoint(example.server)
         assumptions = Assumptions(agent_metadata=False, snat_port=example.snat_port, routed_upstream=True)
         return Question(source, destination, example.service), assumptions
 
-    def _losses(self, question: Question, assumptions: Assumptions) -> list[BlockedRoundTrip]:
-        """The blocked round trips; none if nothing is sent, for lack of a gateway or uplink. Raises NotSimulated or Disagreement."""
-        possible = round_trips(self._topology, question, self._explainer, assumptions)
-        shown = worst(possible)
-        if shown.explanation is None:
+    def _simulate_losses(self, question: Question, assumptions: Assumptions) -> list[BlockedRoundTrip]:
+        """Simulate a connection that the set computation found to fail, and return its blocked round trips.
+
+        The list is empty if no packet can be sent, for lack of a gateway or uplink.
+
+        Raises:
+            SimulatorMismatch: The connection works in the simulator.
+            NotSimulated: The simulator cannot determine the result.
+        """
+        trips = round_trips(self._topology, question, self._explainer, assumptions)
+        worst_trip = worst(trips)
+        if worst_trip.explanation is None:
             raise SimulatorMismatch(question)
-        if shown.verdict is Reachability.UNKNOWN:
-            raise NotSimulated(shown.explanation.text)
-        blocked = (one for one in possible if one.verdict is Reachability.BLOCKED and one.request)
-        return [BlockedRoundTrip(self._topology, question, one, one.explanation) for one in blocked if one.explanation]
+        if worst_trip.verdict is Reachability.UNKNOWN:
+            raise NotSimulated(worst_trip.explanation.text)
+        blocked = (trip for trip in trips if trip.verdict is Reachability.BLOCKED and trip.request)
+        return [BlockedRoundTrip(self._topology, question, trip, trip.explanation) for trip in blocked if trip.explanation]
 
     def _violation(self, intent: Intent, loss: BlockedRoundTrip, assumptions: Assumptions, kind: Kind) -> Violation:
-        problem = Problem.of(loss.explanation, self._vms_of(intent, loss.question.destination))
+        """Build the violation for a blocked round trip, with its cause, its symptom, the affected VMs and a command that traces it."""
+        problem = Problem.of(loss.explanation, self._affected_vms(intent, loss.question.destination))
         text = f"{problem.text}, so {loss.effect}"
         function: Function = "outside" if intent.is_with_outside else "connections"
-        # The audit names one end of a disabled link.
+        # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
         example = trace_command(loss.question, assumptions.snat_port)
         return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
 
-    def _vms_of(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
-        """The ports of the affected VMs: the receiver, or else the sender, or else the VMs behind a load balancer."""
+    def _affected_vms(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
+        """Return the port UUIDs of the VMs that a violation affects: the receiver, or else the sender, or else a load balancer's VMs.
+
+        `destination` selects the receiver if the intent has several.
+        """
         endpoint = destination or intent.only_destination
         if endpoint and endpoint.port:
             return [endpoint.port]
@@ -249,17 +309,21 @@ class Paths:
         return Cloud(self._topology)
 
 
-def _outside(address: str) -> Endpoint:
+def _outside_endpoint(address: str) -> Endpoint:
+    """Return the endpoint for an external address, using the generic outside endpoint if the address is the default sample address."""
     return outside() if address == outside().address else outside(address)
 
 
 def _kind_of(intent: Intent, loss: BlockedRoundTrip) -> Kind:
-    """Lost fragments, and a lost part of the internet, are only a warning."""
+    """Return the kind of problem for a loss: the intent's kind, or a warning (DEAD_END) if only fragments or part of the internet fail."""
     return Kind.DEAD_END if loss.question.service.fragment or loss.detour else intent.kind
 
 
 def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:
-    """The prefixes that do not count as outside: the networks of router ports, and those of blackhole and reject routes."""
+    """Yield the prefixes that do not count as outside: the networks of router ports, and those of blackhole and reject routes.
+
+    A /0 prefix is skipped, because it would exclude every address.
+    """
     yield from (port.network for port in topology.router_ports if not str(port.network).endswith("/0"))
     for route in topology.routes.known:
         if route.type in ("blackhole", "reject"):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A broken promise, and its join with the differences from Neutron by the IDs of objects."""
+"""Represent intent violations, and match them by object UUID with the audit's differences between MidoNet and Neutron."""
 
 from __future__ import annotations
 
@@ -17,41 +17,56 @@ from ..model import NotSimulated, group_by
 from ..traceroute import Question, trace_command
 
 _SIMULATION = NamedObject("simulation", "simulation", "of the topology")
-# Somebody may have meant to disable an object, so the promises that this breaks do not make it worse.
+# All other kinds rank as _FAULT. That includes DISABLED: an object may be disabled on purpose, so the resulting violations must not
+# outrank it.
 _SEVERITY = {Kind.NOT_SIMULATED: 0, Kind.CHOICE: 1, Kind.DRIFT: 2, Kind.DEAD_END: 2}
 _FAULT = 3
 
 
 class Violation(Struct, frozen=True):
-    """problem: as it is reported unless a difference explains it. suspects: UUIDs of further objects whose difference would."""
+    """A violated intent.
+
+    Attributes:
+        problem: The problem to report, unless a difference from Neutron explains it.
+        suspects: The UUIDs of objects besides the problem's subject whose difference from Neutron would explain it.
+    """
 
     problem: Problem
     suspects: Sequence[str | None] = ()
 
 
 def not_computed(why: str, fix: str = "") -> Violation:
-    """Makes the run incomplete."""
+    """Build an entry that says why intents could not be verified. Reporting it marks the run as incomplete."""
     return Violation(Problem(Kind.NOT_COMPUTED, _SIMULATION, why, fix, []))
 
 
 def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]) -> Violation:
-    """A note that some paths of these VMs were not simulated. join() merges all such notes into one."""
+    """Build a note that some paths of the VMs with these port UUIDs were not simulated. join() merges all such notes into one."""
     reason = f"{str(why)[:60]!r} is not an address" if isinstance(why, MalformedAddress) else why
     return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", "", vms))
 
 
 class SimulatorMismatch(Exception):
-    """The simulator does not confirm the example of a set. That is an error of this program, never a finding."""
+    """A disagreement between the single-packet simulator and the set computation. It is a bug in this collection, not in the cloud.
+
+    Attributes:
+        violation: An entry that marks the run as incomplete and asks for a bug report.
+    """
 
     def __init__(self, question: Question) -> None:
         super().__init__(f"internal error: the sets and the simulator disagree on {trace_command(question)}")
         self.violation = not_computed(str(self), "Please report this as a bug, with the record.")
 
 
-def join(violations: Iterable[Violation], differences: Sequence[Problem], verified: Set[str]) -> list[Problem]:
-    """One problem for each object and repair. A violation is left out only for a difference of its object that is at least as severe.
+def join(violations: Iterable[Violation], differences: Sequence[Problem], verified_ports: Set[str]) -> list[Problem]:
+    """Merge intent violations with the audit's differences from Neutron, into one problem for each object and fix.
 
-    verified  UUIDs of the ports whose filters were compared. A suspected difference in these that explains nothing is only drift
+    A violation is dropped if an equally or more severe difference in a related object explains it, and that difference inherits its
+    example. An unexplained violation is kept, and replaces related differences that have the same fix.
+
+    Args:
+        verified_ports: The UUIDs of the ports whose filters were compared with their security groups. A difference that was only suspected
+            of affecting these filters, and explains no violation, is downgraded to DRIFT.
     """
     by_object = defaultdict(list)
     for index, difference in enumerate(differences):
@@ -61,19 +76,23 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
     superseded: set[int] = set()  # indexes of the differences that an unexplained violation with the same fix replaces
     unexplained = []
     for violation in violations:
-        related = [index for uuid in filter(None, (violation.problem.subject.id, *violation.suspects)) for index in by_object.get(uuid, ())]
+        object_ids = filter(None, (violation.problem.subject.id, *violation.suspects))
+        related = [index for uuid in object_ids for index in by_object.get(uuid, ())]
         explaining = [index for index in related if _explains(differences[index], violation.problem)]
         for index in explaining:
             examples.setdefault(index, violation.problem.example)
         if not explaining:
             unexplained.append(violation.problem)
             superseded.update(index for index in related if differences[index].fix == violation.problem.fix)
-    kept = (_graded(one, examples.get(index), verified) for index, one in enumerate(differences) if index not in superseded)
-    return _one_per_lost_object([*kept, *_merged(unexplained)])
+    kept = (_grade_difference(difference, examples.get(index), verified_ports) for index, difference in enumerate(differences) if index not in superseded)
+    return _one_per_lost_object([*kept, *_merge_duplicates(unexplained)])
 
 
 def _one_per_lost_object(problems: Sequence[Problem]) -> list[Problem]:
-    """Merge the losses of one object's parts, such as both chains and the address list of a security group."""
+    """Merge the MISSING_CHAIN problems of each object into one, and keep all other problems.
+
+    For example, a security group may have lost both of its chains and its address list.
+    """
     losses = group_by((problem for problem in problems if problem.kind is Kind.MISSING_CHAIN), lambda problem: problem.subject.id)
     merged = []
     for first, *others in losses.values():
@@ -88,23 +107,38 @@ def _severity(problem: Problem) -> int:
 
 
 def _explains(difference: Problem, violation: Problem) -> bool:
+    """Return whether a difference from Neutron can be reported in place of a violation that concerns the same object.
+
+    Both must err in the same direction (too open or not), and the difference must affect VMs and be at least as severe.
+    """
     is_same_direction = (difference.kind is Kind.TOO_OPEN) == (violation.kind is Kind.TOO_OPEN)
-    is_shown = bool(difference.vms)
-    return is_same_direction and is_shown and _severity(difference) >= _severity(violation)
+    affects_vms = bool(difference.vms)
+    return is_same_direction and affects_vms and _severity(difference) >= _severity(violation)
 
 
-def _graded(difference: Problem, example: str | None, verified: Set[str]) -> Problem:
-    """Add the example of the violation that a difference explains. With none, a suspected difference in verified filters becomes DRIFT."""
+def _grade_difference(difference: Problem, example: str | None, verified_ports: Set[str]) -> Problem:
+    """Update a difference from Neutron with the result of intent verification.
+
+    If it explains a violation, it gets that violation's trace command, `example`. If it explains none (`example` is None) and was only
+    suspected of affecting port filters that have all been verified, it is downgraded to harmless DRIFT.
+    """
     if example is not None:
         return replace(difference, example=example)
-    is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified
+    is_harmless = difference.suspect and difference.vms and set(difference.vms) <= verified_ports
     return replace(difference, kind=Kind.DRIFT) if is_harmless else difference
 
 
-def _merged(problems: Iterable[Problem]) -> list[Problem]:
-    """One problem for each object and repair, in the words of the most severe and with the VMs of all."""
+def _merge_duplicates(problems: Iterable[Problem]) -> list[Problem]:
+    """Merge problems with the same subject and fix, keeping the text of the most severe and the VMs of all.
+
+    A route or rule counts as a single fault, so its problems are merged even if their fixes differ.
+    """
     by_repair = defaultdict(list)
     for problem in sorted(problems, key=_severity, reverse=True):
         has_one_fault = problem.subject.kind in ("route", "rule")
         by_repair[problem.subject.id, "" if has_one_fault else problem.fix].append(problem)
-    return [replace(same[0], vms=list(dict.fromkeys(vm for problem in same for vm in problem.vms))) for same in by_repair.values()]
+    merged = []
+    for duplicates in by_repair.values():
+        vms = list(dict.fromkeys(vm for problem in duplicates for vm in problem.vms))
+        merged.append(replace(duplicates[0], vms=vms))
+    return merged

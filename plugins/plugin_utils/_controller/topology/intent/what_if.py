@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The route or rule behind a broken promise, found by experiment: the simulator walks the example again with one of them changed.
+"""Find the route or rule that causes an intent violation, by simulating the failed connection again with one of them changed.
 
-The first change along the path after which the connection works names the culprit. That needs no knowledge of how a cloud is built,
-but it makes sense only for a connection that is known to be wanted. It cannot find what has been deleted without a trace.
+The first change along the path that makes the connection work identifies the culprit. This needs no knowledge of how the cloud is built,
+but only makes sense for a connection that is known to be intended. It cannot find an object that was deleted without a trace.
 """
 
 from __future__ import annotations
@@ -31,46 +31,63 @@ _ADDRESS_FIELDS = ("source", "source_group", "destination", "destination_group")
 
 
 class _Experiment(Struct, frozen=True):
-    """world: with the change. decision: what it shows if the connection then works."""
+    """One hypothetical change to a route or rule.
+
+    Attributes:
+        assumptions: The simulator's settings, including the change.
+        explanation: The cause to report if the change makes the connection work.
+    """
 
     assumptions: Assumptions
     explanation: DropExplanation
 
 
 class Experiments:
-    """Finds the culprits of one topology's losses, and remembers the searches that found none."""
+    """A what-if search for the causes of lost connections in one topology. Unsuccessful searches are remembered and not repeated."""
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
         self._nat_rules = cache(partial(nat_rules, topology))
-        self._fruitless: set[tuple[str, str]] = set()
+        self._failed_searches: set[tuple[str, str]] = set()
         self._wrong_routes: dict[str | None, DropExplanation] = {}
 
     def culprit_of(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
-        """The loss's own decision, unless an experiment names a more exact one. Raises NotSimulated or MalformedAddress."""
-        taken = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
-        # Packets that one wrong route has sent astray end in many places.
-        explanation = next(filter(None, map(self._wrong_routes.get, taken)), None) or self._search(loss, assumptions)
+        """Return the most precise explanation of a lost connection: a route or rule found by experiment, or else loss.explanation.
+
+        Raises:
+            NotSimulated: A required part of the topology was not read or cannot be simulated.
+            MalformedAddress: An address in the topology is invalid.
+        """
+        route_ids = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
+        # One wrong route loses packets in many places, so first check whether this packet took a route that was already blamed.
+        earlier_explanations = (self._wrong_routes[route_id] for route_id in route_ids if route_id in self._wrong_routes)
+        explanation = next(earlier_explanations, None) or self._search(loss, assumptions)
         if explanation.subject.kind == "route":
             self._wrong_routes[explanation.subject.id] = explanation
         return explanation
 
     def _search(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
-        known = loss.explanation
-        symptom = known.subject.id, known.text
-        if known.is_fault or known.subject.kind in ("route", "rule") or symptom in self._fruitless:
-            return known
+        """Simulate a lost connection with one change at a time, and return the explanation for the first change that fixes it.
+
+        The original explanation is returned if no change helps. The search is skipped if that explanation already identifies a fault, route
+        or rule, or if an earlier search for the same symptom failed.
+        """
+        original = loss.explanation
+        symptom = original.subject.id, original.text
+        if original.is_fault or original.subject.kind in ("route", "rule") or symptom in self._failed_searches:
+            return original
         for experiment in self._experiments(loss, assumptions):
-            if (
-                verdict_of(round_trips(self._topology, loss.question, NullExplainer(self._topology), experiment.assumptions))
-                is Reachability.REACHES
-            ):
+            trips = round_trips(self._topology, loss.question, NullExplainer(self._topology), experiment.assumptions)
+            if verdict_of(trips) is Reachability.REACHES:
                 return experiment.explanation
-        self._fruitless.add(symptom)
-        return known
+        self._failed_searches.add(symptom)
+        return original
 
     def _experiments(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> Iterator[_Experiment]:
-        """The changes to try: remove a route or rule, then relax a NAT rule. No route is added, since a detour can bypass any fault."""
+        """Yield the changes to try at the routers on a lost connection's path: first removing a route or rule, then relaxing a NAT rule.
+
+        Adding a route is never tried, because a detour could bypass any fault without identifying it.
+        """
         steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
         for step in steps:
@@ -81,63 +98,78 @@ class Experiments:
                     yield from self._relaxations(router, rule, assumptions)
 
     def _removals(self, step: Step, assumptions: Assumptions) -> Iterator[_Experiment]:
+        """Yield an experiment that ignores the route or rule used at this simulation step, if it is a plausible culprit.
+
+        The candidates are static routes with a next hop, DNAT rules, and the drop rules that Neutron adds with SNAT.
+        """
         route, rule = step.route, step.rule
         if route and route.type == "normal" and route.gateway and not route.learned:
-            yield _Experiment(replace(assumptions, ignored=route), self._stray_route(route))
+            yield _Experiment(replace(assumptions, ignored=route), self._explain_stray_route(route))
         if rule and rule.type == "dnat":
-            yield _Experiment(replace(assumptions, ignored=rule), self._stray_translation(step.device, rule))
+            yield _Experiment(replace(assumptions, ignored=rule), self._explain_stray_dnat(step.device, rule))
         if rule and drops.guards_snat(self._topology, rule):
-            yield _Experiment(replace(assumptions, ignored=rule), self._early_drop(step.device, rule))
+            yield _Experiment(replace(assumptions, ignored=rule), self._explain_early_drop(step.device, rule))
 
     def _concerns(self, rule: Rule, addresses: set[str]) -> bool:
-        """Whether a NAT rule has no target or names one of the connection's addresses. This skips the rules of other floating IPs."""
+        """Return whether a NAT rule is relevant to a connection: it has no target, or translates from or to one of these addresses.
+
+        This skips the rules of unrelated floating IPs.
+        """
         prefixes = [*translated_prefixes(self._topology, rule), *(target.first_address for target in rule.nat_targets)]
         return not rule.nat_targets or any(contains(prefix, address) for prefix in prefixes for address in addresses)
 
     def _relaxations(self, router: str, rule: Rule, assumptions: Assumptions) -> Iterator[_Experiment]:
-        """One experiment for each condition that may make a NAT rule too narrow, with that condition removed."""
+        """Yield one experiment for each match field that may make a NAT rule too narrow, with that field removed.
+
+        Fields that define the rule's purpose are kept. So are its addresses, if a rule for the opposite direction confirms them.
+        """
         unset = Condition()
-        kept = (*_DEFINING_FIELDS, *_ADDRESS_FIELDS) if self._has_counterpart(router, rule) else _DEFINING_FIELDS
+        kept_fields = (*_DEFINING_FIELDS, *_ADDRESS_FIELDS) if self._has_counterpart(router, rule) else _DEFINING_FIELDS
         for field, value in set_fields(rule.condition).items():
-            if field not in kept:
+            if field not in kept_fields:
                 relaxed = replace(rule.condition, **{field: getattr(unset, field)})
                 unmet = replace(unset, inverted=rule.condition.inverted, **{field: value})
-                yield _Experiment(replace(assumptions, conditions={rule: relaxed}), self._narrow_rule(router, rule, unmet))
+                yield _Experiment(replace(assumptions, conditions={rule: relaxed}), self._explain_narrow_rule(router, rule, unmet))
 
     def _has_counterpart(self, router: str, rule: Rule) -> bool:
-        """Whether another rule translates to the address that this one matches, which shows that address to be right."""
+        """Return whether a NAT rule of another type translates to the address that `rule` matches, which confirms that address."""
         matched = {prefix.removesuffix("/32") for prefix in translated_prefixes(self._topology, rule)}
         return any(matched.intersection(other.targets) for other in self._nat_rules(router) if other.type != rule.type)
 
-    # The decisions
+    # Explanations
 
-    def _stray_route(self, route: Route) -> DropExplanation:
+    def _explain_stray_route(self, route: Route) -> DropExplanation:
+        """Build the explanation to report if the connection works without this route."""
         command = midonet_cli(("router", route.router_id, "delete", "route", route.id))
         fix = remedy("In the simulation it works without this route. If it is not wanted, delete it: `{}` on an API host.", command)
         subject = names.of_route(route)
         text = f"{names.device(self._topology, route.router_id)} routes {subject.name}, which sends packets the wrong way"
         return DropExplanation(subject, text, fix, nodes=[route.id])
 
-    def _stray_translation(self, router: str, rule: Rule) -> DropExplanation:
-        what = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
+    def _explain_stray_dnat(self, router: str, rule: Rule) -> DropExplanation:
+        """Build the explanation to report if the connection works without this DNAT rule."""
+        complaint = f"diverts packets ({names.conditions(self._topology, rule)}) to {names.listing(rule.targets)}"
         fix = delete_rule(rule, "In the simulation it works without this rule. If it is not wanted, delete it")
-        return self._of_rule(router, rule, what, fix)
+        return self._blame_rule(router, rule, complaint, fix)
 
-    def _early_drop(self, router: str, rule: Rule) -> DropExplanation:
-        what = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
-        return self._of_rule(router, rule, what, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one"))
+    def _explain_early_drop(self, router: str, rule: Rule) -> DropExplanation:
+        """Build the explanation for a drop rule that runs before the router's NAT rules instead of after them."""
+        complaint = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
+        return self._blame_rule(router, rule, complaint, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one"))
 
-    def _narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> DropExplanation:
+    def _explain_narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> DropExplanation:
+        """Build the explanation for a NAT rule that misses the packet. `unmet` holds only the match field that the packet fails."""
         condition = names.conditions(self._topology, replace(rule, condition=unmet))
-        what = f"would translate the packet ({rule.type}), but matches only: {condition}"
+        complaint = f"would translate the packet ({rule.type}), but matches only: {condition}"
         fix = remedy(
             "In the simulation it works without that condition. Correct it, or the group that it names, or add a rule for what it "
             "leaves out. To see the rules, run `{}` on an API host.",
             midonet_cli(rules_query(rule.chain_id)),
         )
-        return self._of_rule(router, rule, what, fix)
+        return self._blame_rule(router, rule, complaint, fix)
 
-    def _of_rule(self, router: str, rule: Rule, what: str, fix: str) -> DropExplanation:
+    def _blame_rule(self, router: str, rule: Rule, complaint: str, fix: str) -> DropExplanation:
+        """Build an explanation that reads "rule <position> of <chain> on <router> <complaint>"."""
         place = f"{names.chain(self._topology, rule.chain_id)} on {names.device(self._topology, router)}"
-        text = f"rule {rule.position} of {place} {what} (rule {rule.id})"
+        text = f"rule {rule.position} of {place} {complaint} (rule {rule.id})"
         return DropExplanation(names.NamedObject("rule", rule.id, rule.id), text, fix, nodes=[rule.id])
