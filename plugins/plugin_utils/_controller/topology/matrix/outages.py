@@ -14,11 +14,11 @@ from ..announcements import is_established, is_peer_of
 from ..explain import names
 from ..model import BgpPeer, Port, Route, Topology
 
-_DEFAULT = "0.0.0.0/0"
+_DEFAULT_PREFIX = "0.0.0.0/0"
 
 
 def outages(topology: Topology) -> list[str]:
-    """Describe what as_if_up() assumes to be up, with one phrase for each kind."""
+    """Describe the uplinks, agents, BGP sessions and ports that are down, with one phrase per kind. as_if_up() treats them as up."""
     ports = _inactive_ports(topology)
     dead_hosts = {host.id for host in topology.hosts.values() if host.alive is False}
     by_kind = {
@@ -45,7 +45,7 @@ def as_if_up(topology: Topology) -> Iterator[Topology]:
             port.active = True
         for uplink, peer in sessions:
             _add_default_route(topology, uplink, peer)
-        yield replace(topology)  # with empty caches
+        yield replace(topology)  # a shallow copy, whose cached properties are computed afresh
     finally:
         for port in ports:
             port.active = False
@@ -58,21 +58,28 @@ def _inactive_ports(topology: Topology) -> list[Port]:
 
 
 def _sessions_down(topology: Topology) -> Iterator[tuple[Port, BgpPeer]]:
-    """Yield the sessions that show no sign of life, of the routers whose routes were read in full."""
+    """Yield (uplink, peer) for each BGP session that is not known to be established.
+
+    Learned routes are evidence of a session, so routers whose routes were not read in full are skipped.
+    """
     for router, uplinks in topology.uplinks.items():
         routes = topology.routers.resolve(router).routes
         if router not in topology.routers or not routes.is_whole:
             continue
         for uplink in uplinks:
-            peers = (peer for peer in topology.bgp_peers.known if is_peer_of(uplink, peer))
-            yield from ((uplink, peer) for peer in peers if not is_established(uplink, peer, routes.known))
+            for peer in topology.bgp_peers.known:
+                if is_peer_of(uplink, peer) and not is_established(uplink, peer, routes.known):
+                    yield uplink, peer
 
 
 def _add_default_route(topology: Topology, uplink: Port, peer: BgpPeer) -> None:
-    """Give an uplink a default route, unless it has one. It shares the traffic with those of other uplinks."""
+    """Add a default route through an uplink, as if learned from `peer`, unless the uplink already has one.
+
+    The route gets the lowest weight of the existing default routes, so that it shares the traffic with them.
+    """
     table = topology.routers[uplink.device_id].routes
-    defaults = [route for route in table.known if route.type == "normal" and route.destination == _DEFAULT]
+    defaults = [route for route in table.known if route.type == "normal" and route.destination == _DEFAULT_PREFIX]
     if all(route.port_id != uplink.id for route in defaults):
         weight = min((route.weight for route in defaults), default=0)
-        assumed = Route(uplink.device_id, "normal", _DEFAULT, gateway=peer.address, port_id=uplink.id, weight=weight, learned=True)
+        assumed = Route(uplink.device_id, "normal", _DEFAULT_PREFIX, gateway=peer.address, port_id=uplink.id, weight=weight, learned=True)
         table.fill([*table.known, assumed])

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kinds, names and addresses of receivers. A receiver is where a request arrives: a port's UUID, a pinged router's, or OUTSIDE."""
+"""Classify and name the receivers of connections.
+
+A receiver identifies where a request arrives. It is the UUID of a port, the UUID of a router that is pinged, or OUTSIDE.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from ..symbolic.sets import AddressVariable
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
 THE_OUTSIDE = "the outside"
-_MAX_RUN_LENGTH = 8  # more consecutive addresses on one port are a network behind it
+_MAX_RUN_LENGTH = 8  # a longer run of consecutive addresses on one port is treated as a network routed through it
 
 
 def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
@@ -30,6 +33,7 @@ def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
 
 
 def receiver_name(topology: Topology, receiver: str) -> str:
+    """Return the display name of a receiver (a port UUID, a router UUID or OUTSIDE), such as "web1", "router r1" or "the outside"."""
     kind = receiver_kind(topology, receiver)
     if kind == "outside":
         return THE_OUTSIDE
@@ -40,7 +44,12 @@ def receiver_name(topology: Topology, receiver: str) -> str:
 
 
 def each_address(formatter: SetFormatter, variable: AddressVariable, ranges: Sequence[range]) -> Iterator[Addresses]:
-    """The addresses of one receiver one by one, and then the networks that it routes."""
+    """Yield each of a receiver's addresses separately, and then a single entry for all the networks that are routed through it.
+
+    Args:
+        variable: The header field that holds the addresses.
+        ranges: The addresses, as ranges of integers. A range longer than _MAX_RUN_LENGTH counts as a network.
+    """
     networks = []
     for values in ranges:
         if values.stop - values.start > _MAX_RUN_LENGTH:

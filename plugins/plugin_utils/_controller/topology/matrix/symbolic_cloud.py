@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One version of a cloud, as its senders see it."""
+"""Compute the reachability of the senders in one snapshot of a cloud."""
 
 from __future__ import annotations
 
@@ -13,12 +13,18 @@ from ..symbolic import Connections, Disposition, Engine, SenderReachability, Spa
 from ..symbolic.sets import AddressVariable
 from ..traceroute import NullExplainer
 
-# What tenants number their networks from (RFC 1918 and RFC 6598).
+# The address ranges that tenants use for their networks (RFC 1918 and RFC 6598).
 _PRIVATE = ("10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16")
 
 
 class SymbolicCloud:
-    """A topology with its guests and its engine."""
+    """A topology with its running VMs and the engine that computes sets of connections.
+
+    Attributes:
+        undecided: An explainer for simulations that need only a verdict, and not the cause of a drop.
+        linked_to: A cached function from a device's UUID to the UUIDs of the devices linked to it.
+        outside: A cached version of Engine.outside().
+    """
 
     def __init__(self, topology: Topology, space: Space) -> None:
         self.topology = topology
@@ -30,7 +36,7 @@ class SymbolicCloud:
         self.outside = cache(self.engine.outside)
 
     def reach(self, sender: RunningVm | None) -> SenderReachability:
-        """The reach of a VM, or for None that of the outside, which enters by any edge router."""
+        """Compute the reachability of a VM or, for None, of the outside, whose traffic may enter at any edge router."""
         if sender:
             return self.engine.reach(sender)
         return SenderReachability(
@@ -38,31 +44,41 @@ class SymbolicCloud:
         )
 
     def unknown(self, reach: SenderReachability) -> dict[str, Connections]:
-        """The connections that could not be computed on some path, by reason."""
+        """Return the sender's connections that could not be simulated on at least one path, keyed by the reason."""
         by_reason = reach.by_location(Disposition.UNKNOWN, self.space.valid)
         return {reason: self.space.possibly(unknown) for reason, unknown in by_reason.items()}
 
     def home_of(self, receiver: str) -> tuple[str, ...]:
-        """The UUID of a port's or router's device, then those of a network's routers, unless it is external: those are other tenants'."""
+        """Return the UUIDs of the devices that are local to a port or router.
+
+        The first is the port's device, or the router itself. If that device is a network, its routers follow. They are omitted for an
+        external network, where they belong to other tenants.
+        """
         device = self.topology.ports[receiver].device_id if receiver in self.topology.ports else receiver
         is_private_network = device in self.topology.bridges and device not in self.topology.neutron.external_networks
         return (device, *self.linked_to(device)) if is_private_network else (device,)
 
     def outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
-        """The addresses outside, without those that the private networks of a port's own routers hide."""
-        own = frozenset(prefix for router in self.home_of(receiver) for prefix in self.private_networks.get(router, ()))
-        return self.outside(variable) - variable.within(own)
+        """Return the connections whose address is outside the cloud, as seen from the port or router `receiver`.
+
+        The private networks of the receiver's own routers are excluded, because they hide external networks with the same addresses.
+
+        Args:
+            variable: The address to constrain: Space.client (the source) or Space.server (the destination).
+        """
+        local_prefixes = frozenset(prefix for router in self.home_of(receiver) for prefix in self.private_networks.get(router, ()))
+        return self.outside(variable) - variable.within(local_prefixes)
 
     @cached_property
     def routed_inside(self) -> frozenset[str]:
-        """The private networks that some router is linked to, or sends to a next hop in the cloud."""
+        """The private prefixes that a router is attached to, or routes to a next hop inside the cloud."""
         links = {port.id for port in self.topology.router_ports if port.peer_id}
         routed = {route.destination for route in self.topology.routes.known if route.port_id in links}
         return frozenset(filter(_is_private, routed)).union(*self.private_networks.values())
 
     @cached_property
     def private_networks(self) -> dict[str, set[str]]:
-        """By router UUID, the private prefixes of its linked ports."""
+        """The private prefixes on each router's linked ports, keyed by router UUID."""
         networks: dict[str, set[str]] = {}
         for port in self.topology.router_ports:
             if port.peer_id and _is_private(port.network):
@@ -70,6 +86,7 @@ class SymbolicCloud:
         return networks
 
     def _linked_to(self, device: str) -> list[str]:
+        """Return the UUIDs of the bridges and routers that are directly linked to a device."""
         return [port.peer.device_id for port in self.topology.device(device).ports.known if port.peer]
 
 
