@@ -1,13 +1,21 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology as typed, linked objects. Sources fill it; all other code only reads it. See docs/internals/topology-code.md.
+"""The virtual topology as typed, linked objects. Start at topology.Topology, and see docs/internals/topology-code.md.
 
-listing   lists that know how much of them was read
-fields    how a field is declared, with its name in each source, and how it becomes plain data
-devices   bridges, routers and their ports; chains: rules and groups; hosts: agents and tunnel zones; services: balancers and containers
-neutron   what Neutron asked for; owners: the names of servers and projects
-origin    who read the topology, and what was wrong with it
-topology  all of these together; gaps: what was not read of it
+The sources package fills the model, and other code reads it.
+
+topology              the container for all objects
+devices               bridges, routers and their ports
+chains                rule chains, address groups and port groups
+hosts                 agents and tunnel zones
+services              load balancers and service containers
+neutron               Neutron's objects
+owners                the names of VMs and projects
+origin                where the topology was read, and which objects were malformed
+history               the changes in ZooKeeper's transaction log
+gaps                  descriptions of the parts that were not read
+partial_collections   lists that record whether they were read in full
+fields                field declarations, and conversion to plain data
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Chains of rules, which security groups and NAT are made of, and the groups that rules name."""
+"""Rule chains, which implement security groups and NAT, and the address and port groups that rules refer to."""
 
 from __future__ import annotations
 
@@ -20,11 +20,12 @@ INVERTS_ALL = InvertedBy("conjunction_inv", "conjunctionInv", "condInvert")
 
 
 def _unsigned_byte(number: int) -> int:
-    """MidoNet keeps header fields in Java's signed types."""
+    """Convert a signed byte to 0-255. MidoNet stores header fields in Java's signed types."""
     return number & 0xFF
 
 
 def _unsigned_short(number: int) -> int:
+    """Convert a signed Java short, as MidoNet stores it, to 0-65535."""
     return number & 0xFFFF
 
 
@@ -35,6 +36,7 @@ def _port_number(number: int) -> int:
 
 
 def _port_range(bounds: dict[str, Any]) -> list[int | None] | None:
+    """Convert {"start": …, "end": …} to [first, last], with None for an open end. Return None if neither bound is set."""
     first, last = dict.get(bounds, "start"), dict.get(bounds, "end")
     return None if first is None and last is None else [first, last]
 
@@ -170,7 +172,7 @@ class Condition(Struct, eq=False):
 
     @property
     def groups(self) -> list[str]:
-        """UUIDs of the address groups and port groups that it names."""
+        """The UUIDs of the address groups and port groups that the condition refers to."""
         return list(filter(None, (self.source_group, self.destination_group, self.port_group, self.in_port_group, self.out_port_group)))
 
 
@@ -184,7 +186,7 @@ class NatTarget(Struct, frozen=True):
 
     @property
     def addresses(self) -> str:
-        """One address, or "first-last"."""
+        """The target's address, or "first-last" if it is a range."""
         is_single = self.last_address in (None, self.first_address)
         return self.first_address if is_single else f"{self.first_address}-{self.last_address}"
 
@@ -226,15 +228,16 @@ class Group(Struct, eq=False, dict=True):
 
     id: Annotated[str, "UUID.", named("id")]
     members: Annotated[PartialListing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
-    claimed: frozenset[str] = frozenset()  # the addresses for which NSDB names a port
+    claimed: frozenset[str] = frozenset()  # the member addresses that NSDB attributes to a port
 
     @cached_property
     def member_set(self) -> frozenset[str]:
-        """Raises NotRead."""
+        """The group's IP addresses or port UUIDs as a set. Raises NotRead unless all members were read."""
         return frozenset(self.members.all())
 
     @property
     def known_ipv4_addresses(self) -> list[str]:
+        """The IPv4 addresses among the members that were read."""
         return list(filter(is_ipv4, self.members.known))
 
 
@@ -247,5 +250,10 @@ class PortGroup(Group, eq=False):
 
     @property
     def shares_state(self) -> bool:
-        """Tell whether it is stateful. In records without the flag, only Neutron's groups of router interfaces are known not to be."""
-        return not str(self.name).startswith("OS_PORT_GROUP_ROUTER_INTF_") if self.stateful is None else self.stateful
+        """Whether the hosts of the group's ports share their flow state.
+
+        If the record lacks the stateful flag, every group is assumed to be stateful except Neutron's groups of router interfaces.
+        """
+        if self.stateful is not None:
+            return self.stateful
+        return not str(self.name).startswith("OS_PORT_GROUP_ROUTER_INTF_")

@@ -20,13 +20,16 @@ _IN_FILTER = Keys("inbound_filter_id", "inboundFilter", "inboundFilterId")
 _OUT_FILTER = Keys("outbound_filter_id", "outboundFilter", "outboundFilterId")
 
 
-def _port_kind(word: str) -> str:
+def _port_kind(type_name: str) -> str:
     """Reduce BridgePort (NSDB up to 2015.06), ExteriorBridge (the API before 2014.11) or Bridge to "bridge"; other kinds likewise."""
-    return str.lower(word).removeprefix("exterior").removeprefix("interior").removesuffix("port")
+    return str.lower(type_name).removeprefix("exterior").removeprefix("interior").removesuffix("port")
 
 
 def _true_if_set(value: object) -> bool | None:
-    """True for a value that is set, else None. False would overwrite what another key has set for the same field."""
+    """Return True for a truthy value, and None otherwise.
+
+    Several source keys can feed the same field, and False would overwrite a True from an earlier key.
+    """
     return True if value else None
 
 
@@ -37,12 +40,16 @@ _MIRRORS = Keys(
 )
 
 
-def _route_type(word: str) -> str | None:
-    return "normal" if word == "PORT" else lower(word)
+def _route_type(type_name: str) -> str | None:
+    """Normalise a route's type to lower case. NSDB's "PORT" is the type that the API calls "normal"."""
+    return "normal" if type_name == "PORT" else lower(type_name)
 
 
 def _next_hop(address: str) -> str | None:
-    """The next hop; None for the two values that agents read as "no gateway" (Router.getNextHopMac). 2015.06 stores both."""
+    """Validate a route's next hop, and return None for the two values that mean "no gateway".
+
+    MidoNet 2015.06 stores both values, and agents treat them alike (Router.getNextHopMac).
+    """
     return None if address in ("0.0.0.0", "255.255.255.255") else ip_address(address)
 
 
@@ -54,7 +61,7 @@ class BgpSession(Struct):
 
 
 def _bgp_sessions(status: str) -> list[BgpSession] | None:
-    """Parse the BGP daemon's status text into sessions; None if it is empty."""
+    """Parse the BGP daemon's neighbour status, in vtysh's format, into sessions. Return None if the text is empty."""
     if not status:
         return None
     neighbours = vtysh_neighbors.parse(str.removesuffix(status, "\n") + "\n").data
@@ -121,28 +128,28 @@ class Port(Struct, eq=False):
     is_mirrored: Annotated[bool, "A mirror may copy its packets.", _MIRRORS] = False
     bgp_sessions: Annotated[list[BgpSession] | None, "Sessions of its BGP daemon (5.x).", named("bgpStatus", _bgp_sessions)] = None
 
-    # Set by Topology.link(). A peer that was not read is None, although peer_id names it.
+    # Set by Topology.link(). peer is None if the peer port was not read, even when peer_id is set.
     device: Device = SET_LATER
     peer: Port | None = None
 
     @property
     def filters(self) -> list[str]:
-        """The inbound and the outbound chain, as far as they are set."""
+        """The UUIDs of the port's inbound and outbound chains, omitting any that is not set."""
         return list(filter(None, (self.in_filter, self.out_filter)))
 
     @property
     def is_bound(self) -> bool:
-        """Whether packets leave the virtual topology at this port."""
+        """Whether packets leave the virtual topology here: the port is bound to a host interface, or is a VXLAN port."""
         return bool(self.host_id and self.interface) or self.kind == "vxlan"
 
     @property
     def is_active(self) -> bool:
-        """Whether it is bound, and not known to be inactive. Not all releases tell."""
+        """Whether the port is bound and not known to be inactive. Some releases do not report the active state."""
         return self.is_bound and self.active is not False
 
     @property
     def is_uplink(self) -> bool:
-        """Whether it is a router's bound port that leads outside. A service container's port is bound too, but does not."""
+        """Whether this is a bound router port that leads out of the cloud. A service container's port is also bound, but stays inside."""
         return self.kind == "router" and self.is_bound and not self.container_id
 
 
@@ -160,7 +167,7 @@ class Device(Struct, eq=False):
 
     @property
     def filters(self) -> list[str]:
-        """Its own chains, without those of its ports."""
+        """The UUIDs of the device's own chains, excluding the chains of its ports."""
         return list(filter(None, (self.in_filter, self.out_filter)))
 
 
@@ -199,16 +206,17 @@ class Router(Device, eq=False):
 
     @property
     def in_filters(self) -> list[str]:
-        """The chains before routing, in order."""
+        """The UUIDs of the chains that run before routing, in order."""
         return list(filter(None, (self.redirect_filter, self.in_filter)))
 
     @property
     def out_filters(self) -> list[str]:
-        """The chains after routing, in order."""
+        """The UUIDs of the chains that run after routing, in order."""
         return list(filter(None, (self.forward_filter, self.out_filter)))
 
     @property
     def filters(self) -> list[str]:
+        """The UUIDs of the router's own chains, in the order in which they run."""
         return [*self.in_filters, *self.out_filters]
 
 
@@ -255,7 +263,10 @@ class Subnet(Struct, eq=False, dict=True):
 
     @cached_property
     def leases_by_mac(self) -> dict[str, Lease]:
-        """The first DHCP entry of each MAC address, which is the one that the agent uses if a port has several. Raises NotRead."""
+        """The DHCP entries by MAC address. Raises NotRead unless all entries were read.
+
+        If a MAC address has several entries, the first is kept, because that is the one that the agent uses.
+        """
         return {lease.mac: lease for lease in reversed(self.leases.all())}
 
 
@@ -282,39 +293,56 @@ class Bridge(Device, eq=False, dict=True):
     subnets: Annotated[PartialListing[Subnet], "Its DHCP subnets."] = unread("a network's DHCP settings")
     mac_table: Annotated[PartialListing[MacEntry], "Its MAC table."] = unread("a network's MAC table")
     arp_table: Annotated[PartialListing[ArpEntry], "Its ARP table."] = unread("a network's ARP table")
-    router_ports: PartialListing[Port] = unread("the list of ports")  # those at the far ends of its links
+    router_ports: PartialListing[Port] = unread("the list of ports")  # the router ports that are linked to this bridge
 
     def ipv6_subnets(self) -> list[Subnet]:
-        """Its IPv6 subnets, which 5.x keeps among the DHCP subnets. Raises NotRead."""
+        """Return the bridge's IPv6 subnets, which 5.x stores among the DHCP subnets.
+
+        Raises:
+            NotRead: The subnets were not read in full.
+        """
         return [subnet for subnet in self.subnets.all() if parse_network(subnet.network).version == 6]
 
     def port_of_mac(self, mac: str) -> str | None:
-        """The UUID of the port that the MAC table has for untagged frames. Raises NotRead."""
+        """Look up a MAC address among the MAC table's untagged entries, and return the port's UUID or None.
+
+        Raises:
+            NotRead: The MAC table was not read in full.
+        """
         return self._ports_by_mac.get(mac)
 
     def mac_of_address(self, address: str) -> str | None:
-        """From the ARP table. Raises NotRead."""
+        """Look up an IP address in the bridge's ARP table, and return its MAC address or None.
+
+        Raises:
+            NotRead: The ARP table was not read in full.
+        """
         return self._macs_by_address.get(address)
 
     @cached_property
     def contested(self) -> set[str]:
-        """The MAC and IP addresses for which its tables have entries that differ, as after a failover."""
+        """The MAC and IP addresses that have conflicting entries in the bridge's MAC or ARP table, as happens after a failover."""
         entries = {(entry.mac, entry.port_id) for entry in self.mac_table.known}
         entries |= {(entry.address, entry.mac) for entry in self.arp_table.known}
         return {key for key, count in Counter(key for key, _value in entries).items() if count > 1}
 
     def router_port_with(self, address: str | None) -> Port | None:
-        """The first linked router port that has this IP or MAC address. Raises NotRead."""
+        """Return the first router port linked to this bridge that has the given IP or MAC address, or None.
+
+        Raises:
+            NotRead: The ports were not read in full.
+        """
         return self._router_ports_by_address.get(address)
 
     @cached_property
     def leases_by_port(self) -> dict[str, list[Lease]]:
-        """The DHCP entries by the port that the MAC table has for them, as far as both were read."""
+        """The DHCP entries that were read, keyed by the UUID of their port in the MAC table, or by "" if that port is unknown."""
         ports = {entry.mac: entry.port_id for entry in self.mac_table.known}
         return group_by((lease for subnet in self.subnets.known for lease in subnet.leases.known), lambda lease: ports.get(lease.mac))
 
     @cached_property
     def _ports_by_mac(self) -> dict[str, str]:
+        """The untagged entries of the MAC table, as {MAC address: port UUID}."""
         return {entry.mac: entry.port_id for entry in self.mac_table.all() if not entry.vlan}
 
     @cached_property
@@ -323,4 +351,5 @@ class Bridge(Device, eq=False, dict=True):
 
     @cached_property
     def _router_ports_by_address(self) -> dict[str | None, Port]:
+        """The linked router ports, keyed by both IP and MAC address. If two share an address, the first wins."""
         return {address: port for port in reversed(self.router_ports.all()) for address in (port.address, port.mac) if address}

@@ -1,6 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A field is declared once: its type, its description, its name in each source, and how its value is normalised.
+"""Declare the fields of the topology model, and convert the model to plain data.
+
+One declaration gives a field's type, its description, its name in each source, and the function that normalises its value:
 
     mac: Annotated[str | None, "MAC address.", Keys("port_mac", "hwAddr", "portMac", lower)] = None
 
@@ -28,9 +30,15 @@ _MAC = re.compile(r"[0-9a-f]{1,2}(?::[0-9a-f]{1,2}){5}")
 
 
 class Keys(Struct, frozen=True):
-    """A field's name in NSDB of 5.x, in NSDB up to 2015.06, and in the API; empty where that source lacks it.
+    """The key under which each source stores a field, or "" if that source lacks the field.
 
-    "a|b" is whichever of the two is set, "a.b" is b inside of a, and "a/b" is a network from its address a and its prefix length b.
+    "a|b" means whichever of the two keys is set, "a.b" means b nested in a, and "a/b" builds a prefix from the address a and the length b.
+
+    Attributes:
+        v5: The key in NSDB of MidoNet 5.x.
+        legacy: The key in NSDB up to 2015.06.
+        api: The key in the REST API.
+        normalise: A function that validates and converts the raw value.
     """
 
     v5: str = ""
@@ -40,11 +48,11 @@ class Keys(Struct, frozen=True):
 
 
 class InvertedBy(Keys, frozen=True):
-    """The names of the flag that negates a match of a rule."""
+    """The keys of the flag that negates one of a rule's match fields."""
 
 
 def named(key: str, normalise: Callable[[Any], Any] | None = None) -> Keys:
-    """For a field that has the same name in every source."""
+    """Return the Keys of a field that has the same name in both NSDB formats and in the API."""
     return Keys(key, key, key, normalise)
 
 
@@ -53,16 +61,21 @@ ADMIN_STATE = Keys("admin_state_up", "adminStateUp", "adminStateUp")
 
 
 def lower(text: str) -> str | None:
+    """Return a string in lower case, or None if it is empty. Any other type raises TypeError."""
     return str.lower(text) or None
 
 
 def positive(number: int) -> int | None:
-    """MidoNet writes 0 or -1 for "not set"."""
+    """Return the number if it is positive, and None otherwise. MidoNet writes 0 or -1 for "not set"."""
     return number if number > 0 else None
 
 
 def mac_address(text: str) -> str:
-    """In lower case."""
+    """Validate a colon-separated MAC address, and return it in lower case.
+
+    Raises:
+        ValueError: The address is malformed.
+    """
     mac = str.lower(text)
     if not _MAC.fullmatch(mac):
         raise ValueError("not a MAC address")
@@ -70,7 +83,13 @@ def mac_address(text: str) -> str:
 
 
 def ip_address(text: str) -> str:
-    """Validate an IPv4 or IPv6 address, and return it unchanged. netaddr would take seconds for all addresses of a cloud."""
+    """Validate an IPv4 or IPv6 address, and return it unchanged.
+
+    This uses inet_pton(), because netaddr would take seconds for all the addresses of a cloud.
+
+    Raises:
+        ValueError: The address is malformed.
+    """
     try:
         socket.inet_pton(socket.AF_INET6 if ":" in text else socket.AF_INET, text)
     except OSError:
@@ -79,11 +98,17 @@ def ip_address(text: str) -> str:
 
 
 def ip_prefix(text: str) -> str:
-    """Validate a network, and write it like the API: "::" in full, and with the length 0 that protobuf leaves out."""
+    """Validate a CIDR prefix, and return it in the format of MidoNet's API.
+
+    The address "::" is written in full. A missing length becomes /0, because protobuf omits a length of 0.
+
+    Raises:
+        ValueError: The prefix is malformed.
+    """
     address, _slash, length = str.partition(text, "/")
     in_full = "0:0:0:0:0:0:0:0" if address == "::" else address
     prefix = f"{in_full}/{length or 0}"
-    parse_network(prefix)  # which raises if it is malformed
+    parse_network(prefix)  # raises if the prefix is malformed
     return prefix
 
 
@@ -92,18 +117,21 @@ def shortest_address(text: str) -> str:
     return str(parse_address(text)) if ":" in text else ip_address(text)
 
 
-# The model as plain data, for modules and checks. It has the fields with a description, so links and caches are left out.
+# The model as plain data, for modules and checks. Only fields with a description are included, which leaves out links and caches.
 
 
 @cache
 def declared_fields(model_class: Any) -> dict[str, tuple[Any, ...]]:
-    """By name, the arguments of each Annotated field: its type, its description, and its Keys if it has any."""
+    """Return the Annotated fields of a model class, as {name: (type, description, any Keys…)}."""
     hints = get_type_hints(model_class, include_extras=True)
     return {name: get_args(hint) for name, hint in hints.items() if get_origin(hint) is Annotated}
 
 
 def as_data(value: Any) -> Any:
-    """Any part of the model as dicts and lists. A list that was not read in full becomes None, lest it look shorter than it is."""
+    """Recursively convert any part of the model to plain dicts and lists.
+
+    A collection that was not read in full becomes None, so that it is not mistaken for a shorter, complete one.
+    """
     if isinstance(value, PartialListing):
         return as_data(value.known) if value.is_whole else None
     if isinstance(value, PartialCatalog):
@@ -118,7 +146,10 @@ def as_data(value: Any) -> Any:
 
 
 def data_type(hint: Any) -> Any:
-    """The type of what as_data() makes of a value of this type, in the form that schema_of() takes."""
+    """Convert a type hint of the model to the type that as_data() returns for it, for documenting with schema_of().
+
+    Model classes become TypedDicts, and collections that may be incomplete become optional lists.
+    """
     origin = get_origin(hint)
     list_of: Any = list
     if origin in (PartialListing, PartialCatalog, OwnerCatalog):
@@ -131,11 +162,12 @@ def data_type(hint: Any) -> Any:
 
 
 def inner_type(hint: Any) -> Any:
-    """The X of list[X], or of X | None."""
+    """Return X for a type hint such as list[X] or X | None."""
     return next(argument for argument in get_args(hint) if argument is not NoneType)
 
 
 def _typed_dict_of(model_class: Any) -> Any:
+    """Build a TypedDict that describes a model class as plain data, with the class's docstring and field descriptions."""
     fields = {name: Annotated[data_type(hint), description] for name, (hint, description, *_keys) in declared_fields(model_class).items()}
     typed_dict = TypedDict(model_class.__name__, fields)  # type: ignore[misc]
     typed_dict.__doc__ = model_class.__doc__
