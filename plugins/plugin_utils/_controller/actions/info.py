@@ -34,7 +34,7 @@ from ..run.gc_tuning import without_garbage_collection
 from ..run.options import HostOptions
 from ..schema import did_you_mean
 from ..topology import sources
-from ..topology.explain.show_object import port_state, sides_of
+from ..topology.explain.show_object import port_state, object_by_source
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.partial_read import UserQuery
@@ -334,7 +334,7 @@ def _narrow_to_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQue
     if not UUID.fullmatch(uuid) and not ip.is_ipv4_address(uuid):
         raise UserError(f"topology_info: {uuid!r} is not a whole UUID")
     if not port:
-        return replace(query, view=lambda facts: sides_of(facts["topology"] or Topology(), uuid))
+        return replace(query, view=lambda facts: object_by_source(facts["topology"] or Topology(), uuid))
     query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid)})
     return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid,), ANY),))
 

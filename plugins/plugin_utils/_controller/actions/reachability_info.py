@@ -269,7 +269,7 @@ def _answer_question(topology: Topology, explainer: DropExplainer, question: Que
     port = names.port(topology, question.source.port or "")
     return {
         # Playbooks assert on this, so it uses a name that does not depend on whether Nova responded.
-        "source": question.source.label.replace(port.name, names.lasting(topology, port).name),
+        "source": question.source.label.replace(port.name, names.with_stable_name(topology, port).name),
         **asdict(topology.owner(port.id)),
         "port": question.source.port,
         "verdict": answer.verdict.value,

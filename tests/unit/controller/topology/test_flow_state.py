@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import object_by_source
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, PortGroup, Rule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.gaps import gaps
@@ -109,7 +109,7 @@ def test_without_a_stateful_group_the_fix_creates_one(cloud, exists, tmp_path):
 
 
 def test_the_proof_shows_the_groups_of_both_uplinks(cloud):
-    assert sides_of(cloud, GW2)["midonet"]["stateful_groups"] == {"eth1 on gw1": [GROUP], "eth1 on gw2": ["none"]}
+    assert object_by_source(cloud, GW2)["midonet"]["stateful_groups"] == {"eth1 on gw1": [GROUP], "eth1 on gw2": ["none"]}
 
 
 def test_connections_from_outside_work(cloud):

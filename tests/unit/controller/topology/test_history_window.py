@@ -159,5 +159,5 @@ def test_a_change_is_not_blamed_for_the_address_in_its_ports_name():
         return Transaction(second, second * 1000, "api", None, [Write(kind, up, down, up)])
 
     topology.history = replace(topology.history, transactions=[disabling(1, "Port", port), disabling(2, "Network", bridge)])
-    assert events.likeliest(topology, [port]).former.startswith("port 10.0.1.11")
-    assert events.likeliest(topology, [port, bridge], "10.0.1.11 is cut off").owner.id == bridge
+    assert events.likeliest_change(topology, [port]).former.startswith("port 10.0.1.11")
+    assert events.likeliest_change(topology, [port, bridge], "10.0.1.11 is cut off").owner.id == bridge

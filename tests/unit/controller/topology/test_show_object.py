@@ -10,7 +10,7 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state, sides_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state, object_by_source
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
@@ -24,14 +24,14 @@ def test_the_subject_of_each_real_fault_shows_it():
     for fault in (name for name, trial in TRIALS.items() if "recording" not in trial):
         broken = recorded_cloud.topology_of(real_fixes.cloud(fault).midonet)
         subjects = [problem.subject.id for problem in audit.problems(broken) if problem.text not in usual]
-        if subjects and json.dumps(sides_of(broken, subjects[0])) == json.dumps(sides_of(healthy, subjects[0])):
+        if subjects and json.dumps(object_by_source(broken, subjects[0])) == json.dumps(object_by_source(healthy, subjects[0])):
             unproven.append(f"{fault}: {subjects[0]}")
     assert not unproven, " ".join(unproven)
 
 
 def test_a_side_that_lacks_the_object_differs_from_one_that_was_not_read():
-    assert sides_of(recorded_cloud.topology(), "unknown") == {"midonet": {}, "midonets_copy": [], "neutron": None}
-    assert set(sides_of(Topology(), "unknown").values()) == {None}
+    assert object_by_source(recorded_cloud.topology(), "unknown") == {"midonet": {}, "midonets_copy": [], "neutron": None}
+    assert set(object_by_source(Topology(), "unknown").values()) == {None}
     assert port_state(recorded_cloud.topology(), "unknown") == {}
     assert port_state(Topology(), "unknown") is None
 
@@ -39,7 +39,7 @@ def test_a_side_that_lacks_the_object_differs_from_one_that_was_not_read():
 def test_a_port_is_shown_with_its_hosts_name():
     topology = recorded_cloud.topology_of({path: body for path, body in recorded_cloud.listings().items() if "/hosts/" not in path})
     port = topology.ports[recorded_cloud.uuid("port:web1")]
-    [binding] = sides_of(topology, port.id)["midonet"]["bindings"]
+    [binding] = object_by_source(topology, port.id)["midonet"]["bindings"]
     assert binding.startswith(f"{port.interface} on {topology.hosts[port.host_id].name}:")
 
 
@@ -48,11 +48,11 @@ def test_a_group_and_a_subnet_are_shown_with_the_addresses_of_their_ports():
     port = topology.neutron.ports[recorded_cloud.uuid("port:web1")]
     subnet = topology.neutron.subnets_by_network[port.network_id][0]
     for uuid in (subnet.id, recorded_cloud.uuid("sg:web")):
-        assert f"port {port.id}: {port.mac} 10.0.1.11" in sides_of(topology, uuid)["midonets_copy"]
+        assert f"port {port.id}: {port.mac} 10.0.1.11" in object_by_source(topology, uuid)["midonets_copy"]
 
 
 def test_a_rule_for_later_fragments_does_not_seem_to_open_every_port():
-    chains = sides_of(recorded_cloud.topology(), recorded_cloud.uuid("sg:web"))["midonet"]["chains"]
+    chains = object_by_source(recorded_cloud.topology(), recorded_cloud.uuid("sg:web"))["midonet"]["chains"]
     without_port = [rule for rules in chains.values() for rule in rules if "tcp" in rule and "to port" not in rule]
     assert without_port and all("later fragments only" in rule for rule in without_port)
 
@@ -60,4 +60,4 @@ def test_a_rule_for_later_fragments_does_not_seem_to_open_every_port():
 def test_a_group_that_is_gone_is_shown_with_the_rules_that_name_it():
     topology = recorded_cloud.topology_of(real_fixes.cloud("group-rules-left", "drifts").midonet)
     [group] = {group for rule in topology.rules.known for group in rule.condition.groups if topology.is_missing_group(group)}
-    assert list(sides_of(topology, group)["midonet"]) == ["named_by"]
+    assert list(object_by_source(topology, group)["midonet"]) == ["named_by"]

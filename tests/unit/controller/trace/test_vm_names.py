@@ -84,7 +84,7 @@ def test_a_hostile_name_stays_in_its_quotes_and_out_of_subjects():
     topology = cloud(web1=replace(SHOP, server_name='a" `id`\n\x1b\u202e' + "x" * 200))
     port = names.port(topology, resolve_endpoint(topology, ONE)["port"])
     assert port.name == r'"acme/a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + '…" (10.0.1.11)'
-    assert names.lasting(topology, port).name == "web1"
+    assert names.with_stable_name(topology, port).name == "web1"
 
 
 def test_a_waiver_may_use_any_name_of_a_vm():

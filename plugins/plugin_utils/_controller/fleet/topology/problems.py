@@ -148,7 +148,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
     vms = list(dict.fromkeys(problem.vms))
     return TopologyProblem(
         kind=problem.kind.value,
-        name=str(names.lasting(topology, problem.subject)),
+        name=str(names.with_stable_name(topology, problem.subject)),
         key=problem.subject.id,
         problem=problem.text,
         function="" if problem.kind is audit.Kind.TOO_OPEN else problem.function,

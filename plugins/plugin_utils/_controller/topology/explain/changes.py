@@ -36,7 +36,7 @@ def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = 
         problem: The text of the problem, which helps to choose among transactions.
     """
     nodes = list(nodes)
-    if logged := events.likeliest(topology, nodes, problem):
+    if logged := events.likeliest_change(topology, nodes, problem):
         return logged.text
     changes = [topology.last_changes[node] for node in nodes if node in topology.last_changes]
     if not changes:
@@ -88,7 +88,7 @@ def last_write(topology: Topology, uuid: str | None, noun: str) -> str:
     Args:
         noun: The word that refers to the object, such as "port" in "the port last changed ...".
     """
-    if logged := events.likeliest(topology, [uuid]):
+    if logged := events.likeliest_change(topology, [uuid]):
         return logged.text
     change = topology.last_changes.get(uuid)
     return _describe_write(topology, f"the {noun}", change) if change else ""

@@ -80,7 +80,7 @@ def timeline(topology: Topology) -> list[Event]:
     return sorted(events, key=lambda event: event.time_ms or 0)[::-1]
 
 
-def likeliest(topology: Topology, uuids: Sequence[str | None], problem: str = "") -> Event | None:
+def likeliest_change(topology: Topology, uuids: Sequence[str | None], problem: str = "") -> Event | None:
     """Find the logged change to the given objects that most likely caused a problem.
 
     A change scores a point for each address, number or UUID that it overwrote or deleted and that the problem's text mentions. The newest

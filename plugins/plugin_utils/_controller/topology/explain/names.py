@@ -108,7 +108,7 @@ def _port_name(neutron_port: NeutronPort, port_owner: Owner) -> str:
     return neutron_port.name or addresses
 
 
-def lasting(topology: Topology, named: NamedObject) -> NamedObject:
+def with_stable_name(topology: Topology, named: NamedObject) -> NamedObject:
     """Return the object with a name that is stable across runs, for waivers and comparisons.
 
     Only ports are affected. Their VM's name is omitted, because it is unknown while the VM's host is down.
@@ -120,7 +120,7 @@ def lasting(topology: Topology, named: NamedObject) -> NamedObject:
 def spellings(topology: Topology, port_id: str) -> list[str]:
     """Return the names by which an operator may refer to the VM on a port: the port's name, and the VM's UUID, NAME and PROJECT/NAME."""
     port_owner = topology.owner(port_id)
-    return list(filter(None, (lasting(topology, port(topology, port_id)).name, port_owner.server, *port_owner.spellings)))
+    return list(filter(None, (with_stable_name(topology, port(topology, port_id)).name, port_owner.server, *port_owner.spellings)))
 
 
 def quoted(*parts: str) -> str:

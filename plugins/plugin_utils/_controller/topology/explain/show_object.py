@@ -11,7 +11,7 @@ from ..model.fields import as_data
 from . import names
 
 
-def sides_of(topology: Topology, uuid: str) -> dict[str, Any]:
+def object_by_source(topology: Topology, uuid: str) -> dict[str, Any]:
     """Return the object with this UUID from each database, as plain data.
 
     Returns:
