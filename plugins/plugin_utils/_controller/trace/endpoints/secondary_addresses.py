@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The addresses at which a VM answers beside those that Neutron gave its port: shared ones, and those that a router translates."""
+"""Find the addresses that reach a VM besides its fixed IPs: shared addresses, and addresses that a router translates."""
 
 from __future__ import annotations
 
@@ -16,14 +16,20 @@ from ...topology.simulation.nat import is_static
 
 
 class Holder(Struct, frozen=True):
-    """The port that has an address at present. The MAC address may be a virtual one."""
+    """The port that currently holds a shared address, and the MAC address it uses, which may be a virtual one."""
 
     port: Port
     mac: str
 
 
 class Translation(Struct, frozen=True):
-    """A DNAT rule for one address. is_one_to_one: for all its traffic, as of a floating IP; else it forwards some ports."""
+    """A DNAT rule for a single address.
+
+    Attributes:
+        public: The destination address before translation.
+        private: The destination address after translation.
+        is_one_to_one: True if all traffic is translated, as for a floating IP; False for port forwarding.
+    """
 
     public: str
     private: str
@@ -31,31 +37,46 @@ class Translation(Struct, frozen=True):
 
 
 def holder_of(topology: Topology, bridge: Bridge, address: str) -> Holder | None:
-    """The bound port to which a bridge's ARP and MAC tables lead an address, if Neutron lets that port use it."""
+    """Find the port that currently holds an IP address, according to the bridge's ARP and MAC tables.
+
+    Returns:
+        None if the tables were not read or lack the address, if the port is not bound, or if Neutron manages the port and does not allow it
+        to use the address.
+    """
     with suppress(NotSimulated):
         mac = bridge.mac_of_address(address) or ""
         port = topology.ports.get(bridge.port_of_mac(mac) or "")
-        if port and port.is_bound and (port.id not in topology.neutron.ports or may_share(topology, port, address)):
+        if not port or not port.is_bound:
+            return None
+        if port.id not in topology.neutron.ports or may_share(topology, port, address):
             return Holder(port, mac)
     return None
 
 
 def may_share(topology: Topology, port: Port, address: str) -> bool:
-    """Whether Neutron lets a port use an address that is not its own."""
+    """Return whether Neutron lets a VM's port use an address other than its fixed IPs.
+
+    That takes an allowed address pair, or disabled port security. The result is False for a port that Neutron does not know.
+    """
     neutron_port = topology.neutron.ports.get(port.id)
     return neutron_port is not None and neutron_port.may_share(address)
 
 
 def likeliest_holder(topology: Topology, bridge: Bridge, address: str) -> Port | None:
-    """For an address of a bridge's subnets that no table has: an active port with the narrowest allowed address pair for it."""
+    """Guess which port holds an address that is missing from the bridge's ARP and MAC tables.
+
+    Returns:
+        The active port with the most specific allowed address pair for the address. None if there is no such port, or if the address is
+        outside the bridge's subnets.
+    """
     if subnet_of(topology, bridge.id, address) is None:
         return None
-    allowed = [port for port in bridge.ports.known if port.is_active and _pair_lengths(topology, port, address)]
-    return max(allowed, key=lambda port: (max(_pair_lengths(topology, port, address)), port.id), default=None)
+    candidates = [port for port in bridge.ports.known if port.is_active and _pair_prefix_lengths(topology, port, address)]
+    return max(candidates, key=lambda port: (max(_pair_prefix_lengths(topology, port, address)), port.id), default=None)
 
 
-def _pair_lengths(topology: Topology, port: Port, address: str) -> list[int]:
-    """The prefix lengths of a port's allowed address pairs that hold an address."""
+def _pair_prefix_lengths(topology: Topology, port: Port, address: str) -> list[int]:
+    """Return the prefix length of each of the port's allowed address pairs that contains the address."""
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None:
         return []
@@ -64,18 +85,21 @@ def _pair_lengths(topology: Topology, port: Port, address: str) -> list[int]:
 
 
 def translations(topology: Topology, router: Router) -> Iterator[Translation]:
-    """The single-address DNAT rules in the inbound chains of a router and its ports, as far as they were read."""
-    of_ports = (port.in_filter for port in router.ports.known)
-    for rule in topology.rules_reached([*router.in_filters, *of_ports]):
+    """Yield the single-address DNAT rules in the inbound chains of a router and its ports, skipping chains that were not read."""
+    port_filters = (port.in_filter for port in router.ports.known)
+    for rule in topology.rules_reached([*router.in_filters, *port_filters]):
         if rule.type != "dnat" or not rule.nat_targets:
             continue
         is_one_to_one = is_static(rule) and not rule.condition.protocol and not rule.condition.destination_ports
-        for public in filter(ip.is_ipv4_address, _destinations(topology, rule)):
+        for public in filter(ip.is_ipv4_address, _matched_destinations(topology, rule)):
             yield Translation(public, rule.nat_targets[0].first_address, is_one_to_one)
 
 
-def _destinations(topology: Topology, rule: Rule) -> list[str]:
-    """The destinations that a rule matches; empty if negated. Includes address groups, where Eucalyptus keeps its elastic addresses."""
+def _matched_destinations(topology: Topology, rule: Rule) -> list[str]:
+    """Return the destination addresses or networks that a rule matches, or an empty list if the match is negated or absent.
+
+    Address groups are expanded, because Eucalyptus keeps its elastic addresses in them.
+    """
     condition = rule.condition
     if {"all", "destination", "destination_group"}.intersection(condition.inverted):
         return []

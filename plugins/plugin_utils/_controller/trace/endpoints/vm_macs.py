@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MAC address of the VM behind each bridge port.
+"""Find the MAC address of the VM behind each bridge port.
 
-A bridge's MAC table forgets a VM about half a minute after its last packet, which is just when somebody looks for it. Its DHCP entry
-stays, and libvirt gives its tap the same MAC address apart from the first byte.
+A bridge's MAC table forgets a VM about half a minute after its last packet, so the entry is often gone when an outage is investigated. The
+VM's DHCP entry remains, and can be matched to a port: libvirt gives the tap the VM's MAC address, apart from the first byte. The five
+shared bytes are called the suffix here.
 """
 
 from __future__ import annotations
@@ -18,20 +19,30 @@ _TAP_NAME_LENGTH = 11  # characters of a port's UUID in the name that Nova gives
 
 
 def find_macs_by_port(topology: Topology) -> dict[str, str]:
-    """MAC addresses by the UUID of their port. Ports whose VM cannot be told for certain are left out."""
+    """Map port UUIDs to the MAC addresses of their VMs.
+
+    The bridges' MAC tables take precedence. The remaining ports are matched to DHCP entries by the MAC address of their tap, and are left
+    out unless the match is unambiguous.
+    """
     # Sort Neutron's MAC address last, so that in `learned` it overwrites a port's virtual ones, such as VRRP's.
-    of_neutron = {(port.id, port.mac) for port in topology.neutron.ports.values()}
-    entries = sorted(topology.mac_entries.known, key=lambda entry: (entry.port_id, entry.mac) in of_neutron)
+    neutron_pairs = {(port.id, port.mac) for port in topology.neutron.ports.values()}
+    entries = sorted(topology.mac_entries.known, key=lambda entry: (entry.port_id, entry.mac) in neutron_pairs)
     learned = {entry.port_id: entry.mac for entry in entries}
     candidates = set(_candidate_pairs(topology, learned))
-    macs_of_port = Counter(port for port, _mac in candidates)
-    ports_of_mac = Counter(mac for _port, mac in candidates)
-    certain = {port: mac for port, mac in candidates if macs_of_port[port] == ports_of_mac[mac] == 1}
-    return {**certain, **learned}
+    mac_count_by_port = Counter(port for port, _mac in candidates)
+    port_count_by_mac = Counter(mac for _port, mac in candidates)
+    unambiguous = {port: mac for port, mac in candidates if mac_count_by_port[port] == port_count_by_mac[mac] == 1}
+    return {**unambiguous, **learned}
 
 
 def _candidate_pairs(topology: Topology, learned: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Each port that the MAC tables lack, with each MAC address from DHCP that fits its tap."""
+    """Yield the possible (port UUID, MAC address) pairs for the VM ports that are in no MAC table.
+
+    A candidate is a MAC address from the bridge's DHCP entries whose last five bytes match those of the port's tap.
+
+    Args:
+        learned: The MAC addresses in the bridges' MAC tables, by port UUID.
+    """
     unlearned_macs = _unlearned_macs(topology, set(learned.values()))
     taps = _TapMacs(topology)
     for port in topology.ports.values():
@@ -43,7 +54,7 @@ def _candidate_pairs(topology: Topology, learned: Mapping[str, str]) -> Iterator
 
 
 def _unlearned_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[str | None, str], set[str]]:
-    """The MAC addresses that DHCP has and no MAC table has, by bridge and suffix."""
+    """Group the MAC addresses that have a DHCP entry but are not in `learned` by (bridge UUID, last five bytes)."""
     macs: defaultdict[tuple[str | None, str], set[str]] = defaultdict(set)
     for lease in topology.leases.known:
         if lease.mac not in learned:
@@ -52,10 +63,10 @@ def _unlearned_macs(topology: Topology, learned: set[str]) -> defaultdict[tuple[
 
 
 class _TapMacs:
-    """What the agents have told NSDB about their taps."""
+    """An index of the MAC address suffixes of the interfaces that the agents have published in NSDB."""
 
     def __init__(self, topology: Topology) -> None:
-        self._suffixes: dict[str, dict[str | None, str]] = defaultdict(dict)  # by name, then by host
+        self._suffixes: dict[str, dict[str | None, str]] = defaultdict(dict)  # by interface name, then by host UUID
         for host in topology.hosts.with_stubs():
             for interface in host.interfaces.known:
                 if interface.mac:
@@ -65,23 +76,30 @@ class _TapMacs:
         }
 
     def suffixes_for(self, port: Port) -> set[str]:
-        """The suffixes that the MAC address of a port's tap may have. If the tap was not listed, those of all interfaces of its host."""
+        """Return the possible suffixes (last five bytes) of the MAC address of a port's tap.
+
+        For an unbound port, a tap with the right name on any host is a candidate. If the port's host does not list the tap, every suffix
+        that can be derived from the host's link-local IPv6 addresses is a candidate.
+        """
         name = port.interface or f"tap{port.id[:_TAP_NAME_LENGTH]}"
-        listed = self._suffixes.get(name, {})
+        suffix_by_host = self._suffixes.get(name, {})
         if not port.host_id:
-            return set(listed.values())
-        if port.host_id in listed:
-            return {listed[port.host_id]}
+            return set(suffix_by_host.values())
+        if port.host_id in suffix_by_host:
+            return {suffix_by_host[port.host_id]}
         return self._suffixes_by_host.get(port.host_id, set())
 
 
 def _mac_suffix(mac: str) -> str:
-    """The last five bytes of a MAC address, in hexadecimal. A VM and its tap share them."""
+    """Return the last five bytes of a MAC address, which a VM shares with its tap: "fa:16:3e:01:02:03" gives "163e010203"."""
     return mac.replace(":", "")[2:]
 
 
 def _mac_suffix_from_link_local(text: str) -> str | None:
-    """The suffix of the MAC address from which a link-local IPv6 address was made (RFC 4291, appendix A); None for other addresses."""
+    """Extract the last five bytes of the MAC address that is embedded in a link-local IPv6 address (RFC 4291, appendix A).
+
+    For example, "fe80::fc16:3eff:fe01:203" gives "163e010203". Any other kind of address gives None.
+    """
     address = ip.address_or_none(text)
     if address is None or not address.is_link_local():
         return None
