@@ -79,7 +79,9 @@ class DeletedPorts:
                 if exposed:
                     subject = names.group(topology, reuse.group)
                     port = names.port(topology, reuse.port)
-                    text = f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {reason}"
+                    text = (
+                        f"MidoNet's address list of {subject} has {reuse.address}, which admits {port} although it is no member: {reason}"
+                    )
                     yield Problem(Kind.TOO_OPEN, subject, text, self._clean_up_advice, exposed, nodes=[reuse.group])
 
     def _reason_to_suspect(self, reuse: _AddressReuse) -> str:
