@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Merge records from the slices of a run, or from hosts that were queried again.
+"""Merge, copy and anonymise records.
 
-Records are untrusted directories or tar archives.
+Merging combines the slices of a run (parts of the fleet that were collected separately), or adds hosts that were collected again. The input
+records are untrusted directories or tar archives.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ from .record import (
 from .secret_numbering import SecretNumbers
 
 # Settings that must match for all slices to be checked consistently.
-_RULES = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
+_SHARED_SETTINGS = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
 
 # Keys of the manifest that contain the author's local paths. Only old records have the last one.
 _LOCAL_KEYS = ("given", "last_healthy", "recheck")
@@ -48,20 +49,29 @@ Rewrite = Callable[[str], str]
 
 
 class _RecordedHost(Struct, frozen=True):
-    """A host's answer, and the record that holds it."""
+    """A host's collection status, together with the record that holds its output."""
 
     record: Record
     entry: HostEntry
 
     @property
     def rank(self) -> tuple[int, int]:
-        """Lower for a more complete answer."""
+        """A sort key that is lower for more complete output: first by collection state, then by the number of rounds."""
         return COLLECTION_STATES.index(self.entry.state), -len(self.entry.rounds)
 
 
 @contextmanager
 def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
-    """Open directories or tar archives as records, keyed by path. Raises RecordError for anything else."""
+    """Open directories or tar archives as records for the duration of a `with` block.
+
+    Archives are unpacked into temporary directories, which are deleted on exit.
+
+    Yields:
+        The records, keyed by the paths that were passed in.
+
+    Raises:
+        RecordError: A path is neither a record nor an archive of one.
+    """
     with ExitStack() as stack:
         records: dict[str, Record] = {}
         for path in map(Path, paths):
@@ -73,55 +83,76 @@ def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
         yield records
 
 
-def merge(named: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> tuple[Record, list[str]]:
-    """Merge the records, keyed by display name, into a new one at `target`. Also returns notes about any conflicts.
+def merge(records_by_name: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> tuple[Record, list[str]]:
+    """Merge records into a new record at `target`.
 
-    If a host is in several records, the most complete answer wins, then the latest. The first record's rules apply. Raises RecordError
-    if the new record cannot be created.
+    If a host is in several records, the most complete output wins, then the latest. Thresholds, waivers and other settings come from the
+    first record.
 
-    rewrite  transforms each text, including host names
+    Args:
+        records_by_name: At least one record, keyed by the name to use in the notes.
+        target: A directory that is empty or does not exist yet.
+        rewrite: A function applied to all copied text, including host names. The default changes nothing.
+
+    Returns:
+        The new record, and one-line notes for the user about conflicts and unreadable files.
+
+    Raises:
+        RecordError: The new record cannot be created or written.
     """
-    records = list(named.values())
-    notes = list(_rule_conflicts(named))
-    best, duplicates = _best_outputs(records)
+    records = list(records_by_name.values())
+    notes = list(_setting_conflicts(records_by_name))
+    best_outputs, duplicates = _best_outputs(records)
     notes += [f"{host} {_DUPLICATE_NOTE}" for host in duplicates]
-    isolated = _isolated_slices(named, best)
+    isolated = _isolated_slices(records_by_name, best_outputs)
     if isolated:
         notes.append(f"hosts of {', '.join(isolated)} did not probe the other slices: run split first, and gather with midonet_handover")
 
-    merged = Record.create(target, rewrite_json(_merged_manifest(records, best), rewrite))
+    merged = Record.create(target, rewrite_json(_merged_manifest(records, best_outputs), rewrite))
     try:
         numbers = SecretNumbers()
-        for host in sorted(best):
-            _copy_output(best[host], merged, numbers, rewrite)
+        for host in sorted(best_outputs):
+            _copy_output(best_outputs[host], merged, numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
-        # Second looks are valid only for the original set of answers, so only a full copy keeps them.
+        # Confirmation rounds apply only to the original set of outputs, so they are kept only when a single record is copied.
         is_copy = len(records) == 1
-        for round_record in records[0].confirmation_rounds() if is_copy and target.parent.name != CONFIRMATION_DIR else ():
-            merge({str(round_record.path): round_record}, target / CONFIRMATION_DIR / round_record.path.name, rewrite)
+        is_confirmation_round = target.parent.name == CONFIRMATION_DIR
+        if is_copy and not is_confirmation_round:
+            for round_record in records[0].confirmation_rounds():
+                merge({str(round_record.path): round_record}, target / CONFIRMATION_DIR / round_record.path.name, rewrite)
     except BaseException:
-        # A partial record would look as if hosts had not answered.
+        # A partial record would look as if hosts had not responded.
         shutil.rmtree(target, ignore_errors=True)
         raise
 
-    for name, record in named.items():
+    for name, record in records_by_name.items():
         notes += [f"{name}: {problem}" for problem in record.problems]
     return merged, list(dict.fromkeys(notes))
 
 
 def copied(record: Record, target: Path) -> Record:
-    """Copy a record with its whole manifest. Raises RecordError."""
+    """Copy a record's evidence and complete manifest to `target`, and return the copy.
+
+    Raises:
+        RecordError: The copy cannot be written.
+    """
     copy, _notes = merge({str(record.path): record}, target)
     copy.update_manifest(record.manifest)
     return copy
 
 
 def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
-    """Write an anonymised copy to `target`, and return it with its aliases. Raises RecordError on failure."""
-    places: list[str] = []
+    """Write an anonymised copy of a record to `target`, and return the copy and the aliases used in it.
+
+    All text is scanned for names before any is rewritten, so that a name found in one file is replaced in all of them.
+
+    Raises:
+        RecordError: The copy cannot be written.
+    """
+    addresses_and_labels: list[str] = []
     for host in record.run.hosts.values():
-        places += [host.address or "", *host.labels.values()]
-    aliases = Aliases(record.hosts(), places)
+        addresses_and_labels += [host.address or "", *host.labels.values()]
+    aliases = Aliases(record.hosts(), addresses_and_labels)
 
     for part in (record, *record.confirmation_rounds()):
         aliases.scan(json.dumps(part.manifest))
@@ -133,56 +164,65 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     manifest = rewrite_json(record.manifest, aliases.rewrite)
     for key in _LOCAL_KEYS:
         manifest[key] = {}
-    manifest["maintenance"] = []  # a pattern is part of a name, and gets no alias
+    manifest["maintenance"] = []  # patterns contain fragments of host names, which have no aliases
     copy.update_manifest(manifest)
     return copy, aliases
 
 
-def _rule_conflicts(named: Mapping[str, Record]) -> Iterator[str]:
-    (first_name, first), *others = named.items()
+def _setting_conflicts(records_by_name: Mapping[str, Record]) -> Iterator[str]:
+    """Yield a note for each setting, such as thresholds or waivers, in which a record differs from the first record."""
+    (first_name, first), *others = records_by_name.items()
     for name, record in others:
-        for rule in _RULES:
-            if record.manifest.get(rule) != first.manifest.get(rule):
-                yield f"{name} was collected with other {rule} than {first_name}, which takes precedence"
+        for setting in _SHARED_SETTINGS:
+            if record.manifest.get(setting) != first.manifest.get(setting):
+                yield f"{name} was collected with other {setting} than {first_name}, which takes precedence"
 
 
 def _best_outputs(records: Iterable[Record]) -> tuple[dict[str, _RecordedHost], list[str]]:
-    """The answer to keep for each host, and the hosts with several answers."""
-    best: dict[str, _RecordedHost] = {}
+    """Choose the output to keep for each host: the most complete, or the latest if they are equally complete.
+
+    Returns:
+        The chosen outputs by host name, and the names of the hosts that are in more than one record.
+    """
+    best_outputs: dict[str, _RecordedHost] = {}
     duplicates = []
     for record in sorted(records, key=_start_time):
         for host in record.hosts():
             recorded = _RecordedHost(record, record.host(host))
-            earlier = best.get(host)
+            earlier = best_outputs.get(host)
             if earlier:
                 duplicates.append(host)
             if earlier is None or recorded.rank <= earlier.rank:
-                best[host] = recorded
-    return best, duplicates
+                best_outputs[host] = recorded
+    return best_outputs, duplicates
 
 
-def _isolated_slices(named: Mapping[str, Record], best: Mapping[str, _RecordedHost]) -> list[str]:
-    """The names of the records whose agents probed only each other. There are none if one record has all agents."""
-    agents = {host for host, recorded in best.items() if _AGENT_GROUPS.intersection(recorded.entry.groups)}
-    if any(agents.issubset(record.hosts()) for record in named.values()):
+def _isolated_slices(records_by_name: Mapping[str, Record], best_outputs: Mapping[str, _RecordedHost]) -> list[str]:
+    """Return the names of the records whose agent hosts probed only each other, and not the hosts of the other records.
+
+    The paths between such slices of the fleet are untested. The list is empty if one record contains every agent host.
+    """
+    agents = {host for host, recorded in best_outputs.items() if _AGENT_GROUPS.intersection(recorded.entry.groups)}
+    if any(agents.issubset(record.hosts()) for record in records_by_name.values()):
         return []
 
     def is_isolated(record: Record) -> bool:
         return not agents.isdisjoint(record.hosts()) and not record.run.fleet_probes
 
-    return [name for name, record in named.items() if is_isolated(record)]
+    return [name for name, record in records_by_name.items() if is_isolated(record)]
 
 
 def _start_time(record: Record) -> str:
     return record.run.started or ""
 
 
-def _merged_manifest(records: Sequence[Record], best: Mapping[str, _RecordedHost]) -> dict[str, Any]:
+def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _RecordedHost]) -> dict[str, Any]:
+    """Build the merged record's manifest from the first record's settings, the hosts of all records, and their overall time span."""
     first = records[0].manifest
-    manifest = {key: first[key] for key in ("tool", "options", "given", *_RULES) if key in first}
-    if len(records) == 1:  # such as the archive of a sliced run, which must keep its diagnosis
+    manifest = {key: first[key] for key in ("tool", "options", "given", *_SHARED_SETTINGS) if key in first}
+    if len(records) == 1:  # a copy, such as the archive of a sliced run, must give the same diagnosis as the original
         manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
-    manifest["nova"] = _hosts_in_nova(best)
+    manifest["nova"] = _hosts_in_nova(best_outputs)
     if any(record.run.fleet_probes for record in records):
         manifest["fleet_probes"] = True
     manifest["started"] = min(filter(None, map(_start_time, records)), default=None)
@@ -191,25 +231,29 @@ def _merged_manifest(records: Sequence[Record], best: Mapping[str, _RecordedHost
     end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
-    manifest["hosts"] = {host: structs.replace(best.record.planned(host), groups=best.entry.groups) for host, best in best.items()}
+    manifest["hosts"] = {host: structs.replace(recorded.record.planned(host), groups=recorded.entry.groups) for host, recorded in best_outputs.items()}
     return manifest
 
 
-def _hosts_in_nova(best: Mapping[str, _RecordedHost]) -> NovaHosts:
-    """The hosts that are disabled or idle in Nova, each according to the record that its answer comes from."""
+def _hosts_in_nova(best_outputs: Mapping[str, _RecordedHost]) -> NovaHosts:
+    """Return the hosts that are disabled or idle in Nova, each according to the record that supplies its output."""
     return NovaHosts(
-        disabled=sorted(host for host, recorded in best.items() if host in recorded.record.run.nova.disabled),
-        idle=sorted(host for host, recorded in best.items() if host in recorded.record.run.nova.idle),
+        disabled=sorted(host for host, recorded in best_outputs.items() if host in recorded.record.run.nova.disabled),
+        idle=sorted(host for host, recorded in best_outputs.items() if host in recorded.record.run.nova.idle),
     )
 
 
 def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
-    """A mapping or Struct as plain data, with all its texts rewritten."""
+    """Apply `rewrite` to the JSON text of a mapping or Struct, and return the result as a plain dict."""
     rewritten: dict[str, Any] = json.loads(rewrite(to_json(data)))
     return rewritten
 
 
 def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers, rewrite: Rewrite) -> None:
+    """Copy one host's host.json and evidence files into the merged record, passing their text through `rewrite`.
+
+    Redacted secrets are renumbered, because each source record has its own numbering.
+    """
     target_directory = safe_name(rewrite(recorded.entry.name))
     for file in filter(is_host_output_file, recorded.record.files.names("hosts", recorded.entry.directory)):
         cap = JSON_CAP if file == "host.json" else EVIDENCE_CAP
@@ -226,6 +270,7 @@ def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers
 
 
 def _copy_error_logs(records: Iterable[Record], merged: Record, rewrite: Rewrite) -> None:
+    """Concatenate the records' logs of internal errors, if there are any, into the merged record's log."""
     errors = "".join(record.read_text(ERROR_LOG) for record in records if ERROR_LOG in record.files.names())
     if errors:
         merged.write_text(ERROR_LOG, rewrite(errors))

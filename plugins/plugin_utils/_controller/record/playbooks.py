@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The properties of each playbook. Code asks this table, and never compares a playbook's name. run/playbooks.py has their stages."""
+"""The properties of each playbook.
+
+Code looks up a property in this table instead of comparing playbook names. The playbooks' stages are in run/playbooks.py.
+"""
 
 from __future__ import annotations
 
@@ -11,40 +14,61 @@ from msgspec import Struct, field
 
 
 class Playbook(Struct, frozen=True):
-    """One kind of run. Its name is the `kind` of manifests, diagnoses and tasks."""
+    """The properties of one kind of run.
+
+    Attributes:
+        name: The playbook's name, which is the `kind` in manifests, diagnoses and tasks.
+        options: The playbook-specific options that it accepts, without the midonet_ prefix.
+        question: The options that name the VMs to investigate; empty if the playbook is not about particular VMs.
+        collects: The run collects from the whole fleet, so it is incomplete unless it finishes.
+        diagnoses: The run produces a diagnosis, instead of leaving that to a later run.
+        shows_progress: Progress is printed during the run.
+        shows_early_causes: Causes that are already certain are printed after round 1.
+        simulates_cloud: The run includes the checks that simulate the whole cloud.
+        splits: The run collects from the servers, and leaves the other hosts to separate runs (slices).
+        watches: The fleet is watched over time, even without midonet_minutes.
+        is_brief: Round 2 is left out.
+        is_offline: No host is contacted.
+        merges: The run combines existing records into one.
+        is_role: The run is a single role in the user's own playbook, without a report.
+        reads_only_topology: Nothing but the virtual topology is collected.
+        fetches: A regular expression for the files needed from midonet_handover; empty if none are.
+        skipped_commands: ID prefixes of commands that are unnecessary here and slow, at least on a host that is cut off.
+        changed_commands: Overrides for the settings of commands, as {command ID: {setting: value}}.
+    """
 
     name: str
-    options: tuple[str, ...] = ()  # the ones that it takes, of those that only some playbooks do
-    question: tuple[str, ...] = ()  # the options that name the VMs which it is about
-    collects: bool = False  # it asks the whole fleet, so it is incomplete unless it finishes
-    diagnoses: bool = True  # otherwise that is left to a later run
+    options: tuple[str, ...] = ()
+    question: tuple[str, ...] = ()
+    collects: bool = False
+    diagnoses: bool = True
     shows_progress: bool = False
-    shows_early_causes: bool = False  # after round 1
+    shows_early_causes: bool = False
     simulates_cloud: bool = True
-    splits: bool = False  # it asks the servers, and leaves the other hosts to slices
-    watches: bool = False  # even without midonet_minutes
-    is_brief: bool = False  # it leaves out round 2
-    is_offline: bool = False  # it never contacts a host
+    splits: bool = False
+    watches: bool = False
+    is_brief: bool = False
+    is_offline: bool = False
     merges: bool = False
-    is_role: bool = False  # one role in the user's own playbook, without a report
+    is_role: bool = False
     reads_only_topology: bool = False
-    fetches: str = ""  # a pattern for the files that it needs from midonet_handover
-    # The starts of the IDs of commands that it can do without, and that are slow, at least on a host that is cut off.
+    fetches: str = ""
     skipped_commands: tuple[str, ...] = ()
     changed_commands: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     @property
     def can_test(self) -> bool:
-        """Whether a connectivity test can be added to it."""
+        """Whether the playbook can include a connectivity test."""
         return "connectivity" in self.options
 
     @property
     def collects_from_fleet(self) -> bool:
+        """Whether the playbook covers the fleet in general, rather than particular VMs or only the topology."""
         return not self.question and not self.reads_only_topology
 
     @property
     def has_history(self) -> bool:
-        """Whether it sees enough of the cloud to be compared with the runs before and after it."""
+        """Whether a run sees enough of the cloud to be compared with earlier and later runs."""
         return self.collects_from_fleet and not self.is_role
 
 
@@ -54,7 +78,7 @@ _NOT_FOR_REPAIR = (
     "underlay.link_settings", "underlay.names", "underlay.resources", "underlay.security", "underlay.time_daemon", "zookeeper.log",
 )  # fmt: skip
 
-# What a playbook becomes with midonet_dry_run.
+# Takes the place of the requested playbook when midonet_dry_run is set.
 DRY_RUN = Playbook("plan")
 
 PLAYBOOKS = (
@@ -88,10 +112,13 @@ PLAYBOOKS = (
 )
 
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
-# A playbook that does not list one of these refuses it, so the commands that a report prints must not repeat them.
+# Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
 RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run")
 
 
 def playbook_named(kind: str) -> Playbook:
-    """Its row of the table. An unknown kind, as in a foreign record, gets the defaults."""
-    return next((playbook for playbook in PLAYBOOKS if playbook.name == kind), Playbook(kind))
+    """Return the properties of the named playbook, or the defaults if the name is unknown, as it may be in someone else's record."""
+    for playbook in PLAYBOOKS:
+        if playbook.name == kind:
+            return playbook
+    return Playbook(kind)

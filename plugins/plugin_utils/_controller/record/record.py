@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The record: a directory with the hosts' output and the results of one run.
 
-    manifest.json                    what run this is: see manifest.py
+    manifest.json                    the run's settings and hosts: see manifest.py
     plan/                            the scripts that were run on the hosts
-    hosts/<safe name>/host.json      how one host answered: see HostFile
+    hosts/<safe name>/host.json      one host's collection status: see HostFile
     hosts/<safe name>/<role>.evidence    its output: see text.py
-    looks/<number>/                  what was asked again to confirm a suspicion: a record of its own
-    findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    derived
+    looks/<number>/                  a confirmation round, which collects again to confirm findings: a nested record
+    findings/ diagnosis.json report.html report.md affected.csv junit.xml screen.txt    computed from the above
 
 Reading is tolerant, because a record may be truncated, edited by hand or malicious. Unreadable parts are listed in `problems`, and
 nothing outside the directory is touched (files.py). Evidence is sensitive, so directories get mode 0700 and files 0600.
@@ -44,7 +44,7 @@ COLLECTED: tuple[CollectionState, ...] = ("complete", "partial")
 
 T = TypeVar("T")
 
-# Where crashes of our own code are logged while hosts are queried; see run/errors.py.
+# Where crashes of our own code are logged during collection; see run/errors.py.
 ERROR_LOG = "errors.log"
 EVIDENCE_SUFFIX = ".evidence"
 CONFIRMATION_DIR = "looks"
@@ -53,6 +53,7 @@ CONFIRMATION_ROUNDS = ("1", "2", "3")
 # Keys of the manifest for which {} means "none", as in anonymised records.
 _UNSET_IF_EMPTY = ("last_healthy", "plan", "slices")
 
+# Decodes NaN and Infinity as None.
 _DECODER = json.JSONDecoder(parse_constant=lambda _word: None)
 
 # The group implied by a role's evidence, for records that have lost their group information.
@@ -60,17 +61,23 @@ _GROUP_OF_ROLE = {"zookeeper": "zookeeper", "cassandra": "cassandra", "api": "ap
 
 
 class RecordError(FileError):
-    """Why a path cannot be used as a record, in one line."""
+    """Raised when a record cannot be opened, created or written. The message is one line for the user."""
 
 
 class HostEntry(Struct, frozen=True):
-    """How one host answered over all rounds of a run.
+    """One host's collection status over all rounds of a run.
 
-    state    complete: all rounds; partial: something is missing, see reason; not_reached, failed: no data
-    rounds   the rounds in which it answered at least something, each with why something is missing there (empty: nothing is)
-    clock    {"skew_s": host minus controller, "skew_error_s": how wrong that may be}, empty when not measured
-    generation  of MidoNet, "legacy" or "v5", as the collector saw it on the host; None when it did not
-    skipped  IDs of the commands that the run's layers did not need
+    Attributes:
+        name: The inventory name.
+        groups: The host's groups, such as "compute" or "zookeeper".
+        state: "complete" if every round was, "partial" if some output is missing, and "not_reached" or "failed" if there is none.
+        reason: Why output is missing.
+        rounds: For each round that returned any output, why part of it is missing, or "" if nothing is.
+        clock: {"skew_s": host time minus controller time, "skew_error_s": the margin of error}; empty if not measured.
+        address: The host's address in the manifest, or "".
+        directory: The name of the host's directory under hosts/.
+        generation: The MidoNet generation that the collector detected, "legacy" or "v5"; None if it detected neither.
+        skipped: IDs of the commands that were skipped because the run's layers did not need them.
     """
 
     name: str
@@ -86,7 +93,7 @@ class HostEntry(Struct, frozen=True):
 
 
 class _Round(Struct):
-    """How a host answered in one round."""
+    """A host's collection status in one round."""
 
     round: int
     state: CollectionState
@@ -101,14 +108,18 @@ class HostFile(Struct):
     groups: list[str] = []
     state: CollectionState | None = None
     reason: str = ""
-    rounds: list[_Round] = []  # all in which it was asked
+    rounds: list[_Round] = []  # every round that was attempted, including failed ones
     clock: dict[str, int | float | None] | None = None
     generation: Literal["legacy", "v5", "A", "B"] | None = None
     skipped: list[str] = []
 
 
 class Record:
-    """A record on disk. Use create, open or for_writing."""
+    """A record directory on disk. Get an instance from create(), open() or for_writing().
+
+    Hosts are identified by inventory name, and files by their path within the record, such as "hosts/gw1/host.json". Methods that write
+    raise RecordError on failure.
+    """
 
     def __init__(self, path: Path) -> None:
         self.path = path
@@ -118,30 +129,36 @@ class Record:
         self._memos: dict[str, tuple[object, Any]] = {}
 
     def memo(self, name: str, key: object, build: Callable[[], T]) -> T:
-        """The result of `build`, which stays in memory with this object for as long as the stamp is the same."""
+        """Return the result of `build()`, cached in memory under `name` until a call passes a different `key`."""
         if not self.has_memo(name, key):
-            self._memos.pop(name, None)  # it may be large
+            self._memos.pop(name, None)  # free the old value first, as it may be large
             self._memos[name] = key, build()
         return cast(T, self._memos[name][1])
 
     def has_memo(self, name: str, key: object) -> bool:
+        """Return whether memo() has a cached value for this name and cache key."""
         return name in self._memos and self._memos[name][0] == key
 
-    # ---- making one
+    # ---- creating and opening
 
     @classmethod
     def create(cls, path: str | Path, manifest: Mapping[str, Any]) -> Record:
-        """Make the directory `path` a new record. It may exist only if it is empty.
+        """Create a new record, readable only by its owner.
 
-        `manifest` has the fields of Run; the format and the hosts' directories are filled in here.
+        Args:
+            path: A directory that is empty or does not exist yet.
+            manifest: Fields of Run. The format version and the hosts' directories are filled in here.
+
+        Raises:
+            RecordError: The directory is not empty or cannot be written.
         """
         path = Path(path)
         try:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.mkdir(mode=0o700, exist_ok=True)
             if any(path.iterdir()):
-                what = "already holds a record" if _looks_like_record(path) else "is not empty and not a record"
-                raise RecordError(f"{path} {what}: choose another directory")
+                problem = "already holds a record" if _looks_like_record(path) else "is not empty and not a record"
+                raise RecordError(f"{path} {problem}: choose another directory")
             path.chmod(0o700)
         except OSError as error:
             raise RecordError(f"{path} cannot be used for a record: {_describe_error(error)}") from error
@@ -152,7 +169,11 @@ class Record:
 
     @classmethod
     def open(cls, path: str | Path) -> Record:
-        """Open an existing record in any state. Raises RecordError if `path` is not a record or has a newer format."""
+        """Open an existing record, even an incomplete or damaged one.
+
+        Raises:
+            RecordError: `path` is not a record, or its format is newer than this version can read.
+        """
         path = Path(path)
         if not path.exists():
             raise RecordError(f"{path} does not exist")
@@ -167,9 +188,10 @@ class Record:
 
     @classmethod
     def for_writing(cls, path: str | Path) -> Record:
-        """A record that is known to exist, for a worker that adds the answers of one host.
+        """Open a record that is known to exist, for a worker process that adds one host's output.
 
-        It finds hosts by directory and never reads the manifest, which can be large. Host entries therefore lack addresses.
+        The instance derives directories from host names, to avoid reading the manifest, which can be large. Its host entries therefore lack
+        addresses.
         """
         record = cls(Path(path))
         record._for_one_host = True
@@ -179,7 +201,10 @@ class Record:
 
     @cached_property
     def manifest(self) -> dict[str, Any]:
-        """manifest.json as it is, with unknown keys and invalid values; {} if it cannot be read. This is for copying: read `run`."""
+        """The raw content of manifest.json, including unknown keys and invalid values; {} if it cannot be read.
+
+        Use this to copy the manifest, and `run` to read validated values.
+        """
         manifest = self.read_json("manifest.json")
         if not isinstance(manifest, dict):
             self._add_problem("manifest.json: cannot be read; the hosts are taken from hosts/")
@@ -187,27 +212,39 @@ class Record:
 
     @cached_property
     def original_run(self) -> Run:
-        """The run with its own criteria."""
-        return self._as_run(self.manifest)
+        """The validated manifest with the criteria (checks, thresholds, waivers and so on) that the run was collected with."""
+        return self._parse_manifest(self.manifest)
 
     @cached_property
     def run(self) -> Run:
-        """The run with the criteria of the current analysis. An invalid field has its default, and is listed in `problems`."""
-        criteria = {name: value for name, value in self.original_run.judged_by.items() if name in Criteria.__struct_fields__}
-        return self._as_run(self.manifest | criteria) if criteria else self.original_run
+        """The validated manifest with the criteria (checks, thresholds, waivers and so on) of the current analysis.
 
-    def _as_run(self, manifest: Mapping[str, Any]) -> Run:
-        content = {key: value for key, value in manifest.items() if value != {} or key not in _UNSET_IF_EMPTY}
+        A later analysis can override the original criteria through the manifest's `judged_by`. An invalid field gets its default, and is
+        listed in `problems`.
+        """
+        criteria = {name: value for name, value in self.original_run.judged_by.items() if name in Criteria.__struct_fields__}
+        return self._parse_manifest(self.manifest | criteria) if criteria else self.original_run
+
+    def _parse_manifest(self, manifest: Mapping[str, Any]) -> Run:
+        """Convert a raw manifest to a Run, dropping invalid values and listing them in `problems`."""
+        content = {key: value for key, value in manifest.items() if not (value == {} and key in _UNSET_IF_EMPTY)}
         return salvage(content, Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
 
     def assume(self, changes: Mapping[str, Any]) -> None:
-        """Set fields of the run in memory only. Values may be plain data or Structs."""
+        """Override top-level keys of the manifest in memory, without writing it.
+
+        Values may be plain data or Structs. The cached properties that depend on the manifest are reset.
+        """
         self.manifest = self.manifest | json.loads(to_json(changes))
         for cached in ("original_run", "run", "_directories"):
             vars(self).pop(cached, None)
 
     def update_manifest(self, changes: Mapping[str, Any]) -> None:
-        """As assume(), and write the manifest. Its other keys stay as they are. Raises RecordError."""
+        """Set top-level keys of the manifest to plain data or Structs, and write it, keeping all other keys.
+
+        Raises:
+            RecordError: The manifest cannot be written.
+        """
         self.assume({**changes, "format": FORMAT})
         for name, entry in as_dict(self.manifest.get("hosts")).items():
             as_dict(entry)["directory"] = safe_name(name)
@@ -215,41 +252,54 @@ class Record:
 
     @property
     def problems(self) -> list[str]:
-        """Read errors so far, one line each."""
+        """The errors met so far while reading the record, one line each."""
         return list(self._problems)
 
     def confirmation_rounds(self) -> list[Record]:
-        """The records of the run's second looks, in order. Symbolic links are not followed."""
+        """Return the nested records of the rounds that collected again to confirm findings, in order.
+
+        The list ends at the first round whose directory is missing or empty. Symbolic links are not followed.
+        """
         numbers = takewhile(lambda number: self.files.names(CONFIRMATION_DIR, number), CONFIRMATION_ROUNDS)
         return [Record(self.path / CONFIRMATION_DIR / number) for number in numbers]
 
     # ---- hosts
 
     def hosts(self) -> list[str]:
-        """The inventory names of all hosts of the run, those without an answer included, sorted."""
+        """Return the sorted inventory names of all hosts of the run, including hosts that did not respond."""
         return sorted(self._directories)
 
     def hosts_in(self, *groups: str) -> list[str]:
-        """The hosts that the manifest has in any of these groups, sorted."""
+        """Return the sorted names of the hosts that the manifest lists in any of these groups."""
         return sorted(name for name, host in self.run.hosts.items() if not set(groups).isdisjoint(host.groups))
 
     def planned(self, name: str) -> PlannedHost:
-        """A host's entry in the manifest; empty if it has none. Unlike host(), this reads no file."""
+        """Return a host's entry in the manifest, without reading the host's own files as host() does.
+
+        The entry is empty if the manifest does not list the host, or if the record was opened with for_writing().
+        """
         if self._for_one_host:
             return PlannedHost()
         return self.run.hosts.get(name) or PlannedHost()
 
     def host(self, name: str) -> HostEntry:
-        """How `name` answered. KeyError for a name that is not in hosts()."""
+        """Read a host's collection status from its host.json and the manifest.
+
+        If neither lists the host's groups, they are inferred from its evidence files. The generation names of old records ("A", "B") are
+        translated.
+
+        Raises:
+            KeyError: The name is not in hosts().
+        """
         directory = self.directory(name)
         planned = self.planned(name)
         host_file = self._host_file(directory)
-        unstated = "" if host_file.state else "host.json has no collection state"
+        default_reason = "" if host_file.state else "host.json has no collection state"
         return HostEntry(
             name=name,
             groups=tuple(sorted(host_file.groups or planned.groups or _groups_from_files(self.evidence_files(directory)))),
             state=host_file.state or "partial",
-            reason=host_file.reason or unstated,
+            reason=host_file.reason or default_reason,
             rounds={entry.round: entry.reason for entry in host_file.rounds if entry.state in COLLECTED},
             clock={key: seconds for key, seconds in (host_file.clock or {}).items() if seconds is not None},
             address=planned.address or "",
@@ -259,15 +309,16 @@ class Record:
         )
 
     def was_contacted(self, name: str) -> bool:
+        """Return whether collection from this host was attempted, successfully or not."""
         return "host.json" in self.files.names("hosts", self.directory(name))
 
     def failed_to_respond(self, name: str) -> bool:
-        """Whether the host was asked, and gave no answer in any round."""
+        """Return whether collection from this host was attempted, but no round returned any output."""
         rounds = self._host_file(self.directory(name)).rounds
         return bool(rounds) and not any(entry.state in COLLECTED for entry in rounds)
 
     def _host_file(self, directory: str) -> HostFile:
-        """The parsed host.json. If it cannot be read, the host's state is guessed from its evidence."""
+        """Parse the host.json in a host's directory, or infer the state from the presence of evidence if that file is unreadable."""
         path = f"hosts/{directory}/host.json"
         content = self.read_json(path)
         if isinstance(content, dict):
@@ -277,17 +328,21 @@ class Record:
         return HostFile(state="not_reached", reason="the record has no output from it: the run was interrupted, or the disk was full")
 
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
-        """A host's outputs by command and round. The last of any duplicates wins."""
+        """Return all of a host's outputs, keyed by (command ID, round); the last of any duplicates wins."""
         directory = self.directory(name)
         with self.files.holding("hosts", directory):
-            return self._outputs_in(directory, self.evidence_files(directory))
+            return self._read_outputs(directory, self.evidence_files(directory))
 
     def outputs_beside(self, name: str, command_id: str) -> dict[tuple[str, int], Output]:
-        """As outputs(), but only from the file that holds this command."""
-        directory = self.directory(name)
-        return self._outputs_in(directory, {evidence_file_of(command_id)}.intersection(self.evidence_files(directory)))
+        """Return a host's outputs from only the evidence file that holds this command, keyed by (command ID, round).
 
-    def _outputs_in(self, directory: str, files: Iterable[str]) -> dict[tuple[str, int], Output]:
+        This is cheaper than outputs(). The result includes the other commands of the same role, and is empty if the file is missing.
+        """
+        directory = self.directory(name)
+        return self._read_outputs(directory, {evidence_file_of(command_id)}.intersection(self.evidence_files(directory)))
+
+    def _read_outputs(self, directory: str, files: Iterable[str]) -> dict[tuple[str, int], Output]:
+        """Parse evidence files in a host's directory into outputs keyed by (command ID, round), adding errors to `problems`."""
         outputs: dict[tuple[str, int], Output] = {}
         for file in files:
             path = f"hosts/{directory}/{file}"
@@ -299,7 +354,7 @@ class Record:
         return outputs
 
     def has_output(self, name: str, command_id: str) -> bool:
-        """Whether a host has an output of this command, in any state."""
+        """Return whether the record has this command's output for the host, even if the command failed."""
         directory = self.directory(name)
         file = evidence_file_of(command_id)
         return file in self.evidence_files(directory) and text.has_section(self.read_text(f"hosts/{directory}/{file}"), command_id)
@@ -316,7 +371,18 @@ class Record:
         generation: str | None = None,
         skipped: Iterable[str] = (),
     ) -> None:
-        """Add what `host` answered in one round. Each host has one writer at a time; different hosts may have different ones."""
+        """Store the outputs collected from a host in one round, and update its status in host.json.
+
+        Different hosts may be written concurrently, but each host by only one process at a time.
+
+        Args:
+            round: The round's number. Any earlier status for the same round is replaced.
+            state: How complete this round's output is.
+            reason: Why output is missing in this round, or "".
+            clock: The clock skew, as in HostEntry; None keeps the earlier measurement.
+            generation: The MidoNet generation, "legacy" or "v5"; None keeps the earlier value.
+            skipped: IDs of the commands that were skipped because the run's layers did not need them.
+        """
         directory = safe_name(host)
         self.add_evidence(host, outputs)
 
@@ -332,17 +398,22 @@ class Record:
         self.write_json(f"hosts/{directory}/host.json", host_file)
 
     def forget_host_output(self, host: str, keep: Collection[str] = ()) -> None:
-        """Drop what `host` has answered so far, to make way for a newer answer. keep: commands whose output stays."""
+        """Erase a host's outputs and collection status, to make way for newer output.
+
+        Args:
+            keep: IDs of the commands whose outputs are preserved.
+        """
         directory = safe_name(host)
-        has_any = any(self.has_output(host, command_id) for command_id in keep)
-        kept = [output for output in self.outputs(host).values() if output.command_id in keep] if has_any else []
+        kept = []
+        if any(self.has_output(host, command_id) for command_id in keep):  # much cheaper than parsing all outputs
+            kept = [output for output in self.outputs(host).values() if output.command_id in keep]
         for file in self.evidence_files(directory):
             self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
         self.add_evidence(host, kept)
         self.write_json(f"hosts/{directory}/host.json", {})
 
     def forget_outputs(self, host: str, command_ids: Collection[str]) -> None:
-        """Drop what these commands printed on `host`, and leave its state as it is."""
+        """Remove these commands' outputs from a host's evidence files, without changing its collection status."""
         directory = self.directory(host)
         for file in set(map(evidence_file_of, command_ids)).intersection(self.evidence_files(directory)):
             path = f"hosts/{directory}/{file}"
@@ -352,7 +423,7 @@ class Record:
                 self.write_text(path, text.append("", kept, host))
 
     def add_evidence(self, host: str, outputs: Iterable[Output]) -> None:
-        """Add outputs, and leave the host's state as it is."""
+        """Append outputs to a host's evidence files (one per role), without changing its collection status."""
         by_file: dict[str, list[Output]] = {}
         for output in outputs:
             by_file.setdefault(evidence_file_of(output.command_id), []).append(output)
@@ -364,22 +435,32 @@ class Record:
             self.write_text(path, text.append(existing, new_outputs, host))
 
     def collected_at(self, host: str) -> float:
-        """When the host's last answer was written, in seconds since 1970. Raises OSError if there is none."""
+        """Return when the host's latest output was stored, in seconds since 1970.
+
+        Raises:
+            OSError: Nothing has been stored for the host.
+        """
         return (self.path / "hosts" / self.directory(host) / "host.json").stat().st_mtime
 
     def cache_key(self, name: str) -> str:
-        """A cheap fingerprint of a host's evidence, from file sizes and times. It differs between copies of a record."""
+        """Return a string that changes whenever a host's output files do.
+
+        It is built from file sizes and times, so it is cheap, but differs between copies of a record.
+        """
         keys = self.files.cache_keys("hosts", self.directory(name))
         return " ".join(f"{file}:{key}" for file, key in keys.items() if is_host_output_file(file))
 
     def evidence_cache_key(self, name: str, command_id: str) -> str | None:
-        """Return the fingerprint of the file that holds this command; None if the host has no such file."""
+        """Return a string that changes with the evidence file that holds this command, or None if the host has no such file."""
         return self.files.cache_keys("hosts", self.directory(name)).get(evidence_file_of(command_id))
 
     # ---- files
 
     def read_json(self, name: str) -> Any:
-        """Read a JSON file, or return None. Errors are added to `problems`, unless the file is missing."""
+        """Return the parsed content of a JSON file in the record, or None if it is missing or unreadable.
+
+        Errors other than a missing file are added to `problems`.
+        """
         try:
             return _DECODER.decode(self._read(name, JSON_CAP).decode("utf-8", "surrogateescape"))
         except FileNotFoundError:
@@ -393,7 +474,7 @@ class Record:
         self.write_text(name, to_json(data, sort_keys=True, indent=1, allow_nan=False) + "\n")
 
     def read_text(self, name: str) -> str:
-        """The content of a text file; "" with an entry in problems when it cannot be read."""
+        """Return the content of a text file in the record, or "" after adding the error to `problems`."""
         try:
             return self._read(name, EVIDENCE_CAP).decode("utf-8", "surrogateescape")
         except OSError as error:
@@ -401,27 +482,32 @@ class Record:
             return ""
 
     def write_text(self, name: str, content: str) -> None:
-        """Atomically write a text file."""
+        """Atomically write a text file at the relative path `name`, raising RecordError on failure."""
         try:
             self.files.write(*name.split("/"), data=_encode(content))
         except OSError as error:
             raise RecordError(f"{self.path / name} cannot be written: {_describe_error(error)}") from error
 
     def _read(self, name: str, cap: int) -> bytes:
+        """Read at most `cap` bytes of a file in the record, noting in `problems` if the file is longer."""
         data, truncated = self.files.read(*name.split("/"), cap=cap)
         if truncated:
             self._add_problem(f"{name}: larger than {cap} bytes, the rest is not read")
         return data
 
-    # ---- which directory is which host
+    # ---- mapping hosts to directories
 
     def directory(self, name: str) -> str:
-        """The name of a host's directory under hosts/."""
+        """Return the name of a host's directory under hosts/.
+
+        Raises:
+            KeyError: The host is not in the record. A record opened with for_writing() accepts any name.
+        """
         return safe_name(name) if self._for_one_host else self._directories[name]
 
     @cached_property
     def _directories(self) -> dict[str, str]:
-        """By host name, from the manifest and then from hosts/."""
+        """The directory name for each host: the hosts in the manifest, plus any others found under hosts/."""
         directories = {name: host.directory if is_safe(host.directory) else safe_name(name) for name, host in self.run.hosts.items()}
         planned = set(directories.values())
         for directory in self.files.names("hosts"):
@@ -430,18 +516,21 @@ class Record:
         return directories
 
     def _add_unplanned(self, directory: str, directories: dict[str, str]) -> None:
-        """Add a directory that the manifest does not mention to the index."""
+        """Add a host directory that the manifest does not list to `directories`, which maps host names to directory names.
+
+        If its files name a host that already has a directory, the host name is decoded from the directory's name instead.
+        """
         if not is_safe(directory):
             self._add_problem(f"hosts/{directory[:80]!r}: invalid name, ignored")
             return
-        name = self._name_in(directory)
+        name = self._host_name_in(directory)
         if name in directories:
             self._add_problem(f"hosts/{directory}: {name!r} is already in hosts/{directories[name]}")
             name = name_of(directory)
         directories.setdefault(name, directory)
 
-    def _name_in(self, directory: str) -> str:
-        """The name of a directory's host: from host.json, from the evidence, or else from the directory's own name."""
+    def _host_name_in(self, directory: str) -> str:
+        """Find the name of a directory's host: in host.json, at the top of an evidence file, or else in the directory's own name."""
         if name := self._host_file(directory).name:
             return name
         for file in self.evidence_files(directory):
@@ -455,10 +544,11 @@ class Record:
         return name_of(directory)
 
     def evidence_files(self, directory: str) -> list[str]:
-        """The names of the evidence files in a host's directory."""
+        """Return the names of the evidence files in a host's directory."""
         return [file for file in self.files.names("hosts", directory) if file.endswith(EVIDENCE_SUFFIX)]
 
     def _add_problem(self, problem: str) -> None:
+        """Remember a read error once, summarising all errors beyond MAX_PROBLEMS in a single line."""
         if len(self._problems) < MAX_PROBLEMS:
             self._problems[problem] = None
         else:
@@ -466,18 +556,21 @@ class Record:
 
 
 def to_json(data: Any, **layout: Any) -> str:
-    """As json.dumps(), also for Structs. msgspec's own encoder refuses Ansible's strings, and names that are not UTF-8."""
+    """Serialise data that may contain Structs, passing `layout` on to json.dumps().
+
+    msgspec's own encoder is not used because it rejects Ansible's strings, and names that are not valid UTF-8.
+    """
     return json.dumps(data, default=structs.asdict, **layout)
 
 
 def evidence_file_of(command_id: str) -> str:
-    """The file in a host's directory that holds a command's output."""
+    """Return the name of the file that holds a command's output, such as "underlay.evidence" for "underlay.routes"."""
     role, _dot, _name = command_id.partition(".")
     return safe_name(role) + EVIDENCE_SUFFIX
 
 
 def is_host_output_file(file: str) -> bool:
-    """Whether a file in a host's directory is part of its answer."""
+    """Return whether a file in a host's directory was written by collection: host.json or an evidence file."""
     return file == "host.json" or file.endswith(EVIDENCE_SUFFIX)
 
 
@@ -486,14 +579,18 @@ def _looks_like_record(path: Path) -> bool:
 
 
 def _encode(content: str) -> bytes:
+    """Encode text as UTF-8, restoring any invalid bytes that were decoded as surrogates."""
     try:
         return content.encode("utf-8", "surrogateescape")
-    except UnicodeEncodeError:  # a surrogate that stands for no byte: cannot come from a host's output
+    except UnicodeEncodeError:  # a surrogate that does not represent a byte, so it did not come from a host's output
         return content.encode("utf-8", "surrogatepass")
 
 
 def _overall_state(rounds: list[_Round]) -> tuple[CollectionState, str]:
-    """One state and reason for a host from those of its rounds, of which there is at least one."""
+    """Combine a host's rounds, of which there must be at least one, into its overall (state, reason).
+
+    The host is "partial" if some round is incomplete but there is output. Without any output, the first round's state applies.
+    """
     incomplete = [entry for entry in rounds if entry.state != "complete"]
     if not incomplete:
         return "complete", ""
@@ -505,6 +602,7 @@ def _overall_state(rounds: list[_Round]) -> tuple[CollectionState, str]:
 
 
 def _groups_from_files(evidence_files: Iterable[str]) -> list[str]:
+    """Infer a host's groups from the names of its evidence files, for a record that has lost its group information."""
     roles = {file.removesuffix(EVIDENCE_SUFFIX) for file in evidence_files}
     groups = {group for role, group in _GROUP_OF_ROLE.items() if role in roles}
     if "gateway" in groups:  # gateways have evidence of the overlay, too
@@ -513,6 +611,7 @@ def _groups_from_files(evidence_files: Iterable[str]) -> list[str]:
 
 
 def _describe_error(error: Exception) -> str:
+    """Return a short phrase for a file or parse error, such as "permission denied" or "not understood (...)"."""
     if isinstance(error, OSError) and error.strerror:
         return error.strerror.lower()
     message = str(error)

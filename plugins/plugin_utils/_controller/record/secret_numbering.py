@@ -1,7 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Number secrets consistently: ***REDACTED(7)***. Collection uses keyed hashes because it runs in many processes, but anyone with the
-key could brute-force those.
+"""Replace the hashes of redacted secrets with numbers, as in ***REDACTED(7)***, so that equal secrets get equal numbers.
+
+Collection uses keyed hashes because it runs in many processes, but anyone with the key could brute-force those hashes.
 """
 
 from __future__ import annotations
@@ -16,25 +17,34 @@ _NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\
 
 
 class SecretNumbers:
-    """The numbers of the secrets in one record."""
+    """The numbers assigned to the distinct redacted secrets of one record, starting at 1."""
 
     def __init__(self) -> None:
         self._known: dict[tuple[str, str], int] = {}
 
     def renumber(self, text: str, source: str = "") -> str:
-        """Replace hashes with numbers. `source` identifies the original record, because numbers are only valid within one."""
+        """Return the text with the hash or old number in each redaction mark replaced by the secret's new number.
 
-        def number(match: re.Match[str]) -> str:
+        Args:
+            source: Identifies the record that the text comes from. Equal hashes mean the same secret in any source, whereas equal old
+                numbers do so only within one source.
+        """
+
+        def numbered_mark(match: re.Match[str]) -> str:
             is_hash = "sha8=" in match[0]
-            valid_in = "" if is_hash else source
-            assigned = self._known.setdefault((match[1], valid_in), len(self._known) + 1)
+            scope = "" if is_hash else source
+            assigned = self._known.setdefault((match[1], scope), len(self._known) + 1)
             return f"{MARK}({assigned})***"
 
-        return _NUMBERED.sub(number, text) if MARK in text else text
+        return _NUMBERED.sub(numbered_mark, text) if MARK in text else text
 
 
 def number_secrets(record: Record) -> None:
-    """Number the secrets in a record's evidence, once. Slices are left for merge, which compares them. Skips unwritable files."""
+    """Replace the hashes of redacted secrets in a record's evidence with numbers, unless that was already done.
+
+    A run without a diagnosis, such as a slice, keeps its hashes, because merging compares them across records. Numbering stops silently if
+    a file cannot be written.
+    """
     if not record.run.playbook.diagnoses or record.run.secrets == "numbered":
         return
     numbers = SecretNumbers()
@@ -45,6 +55,7 @@ def number_secrets(record: Record) -> None:
 
 
 def _number_in_directory(record: Record, directory: str, numbers: SecretNumbers) -> None:
+    """Number the redacted secrets in one host's output files, rewriting only the files that change."""
     with record.files.holding("hosts", directory):
         for file in filter(is_host_output_file, record.files.names("hosts", directory)):
             path = f"hosts/{directory}/{file}"

@@ -11,12 +11,13 @@
     ==== underlay.routes round=1 state=timeout ms=5000 truncated reason=still running after 5 s
     ==== end
 
-A section begins with a line "==== ITEM", followed by what is known about it; all of that is optional, so that one
-can write such a file by hand. The lines up to the next header are the output as it came. A line of output that could be
-taken for a header ("====" at its start, with or without backslashes before it) is stored with one more backslash.
-There are no byte counts: a line can be edited, added or removed. Lines beginning with "#" before the first header are
-comments, except that the two of the example name the program that wrote the file (it then ends with "==== end", whose absence shows
-that the file was cut off) and the inventory name of the host.
+A section begins with a header line: "==== ", the command ID, and attributes. All attributes are optional, so that a file is easy to
+write by hand. The lines up to the next header are the verbatim output. An output line that looks like a header ("====" at its start,
+with or without backslashes before it) is stored with one more backslash. There are no byte counts, so lines can be edited, added or
+removed.
+
+Lines beginning with "#" before the first header are comments. The two in the example are special: the first marks a generated file,
+which counts as truncated unless it ends with "==== end", and the second gives the host's inventory name.
 
 Text is str decoded from UTF-8 with surrogateescape, so that any bytes survive.
 """
@@ -43,6 +44,7 @@ _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
 _HEADER = re.compile(r"^====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)([ \t].*|[ \t\r]*)$\n?", re.MULTILINE)
 _BLANKS = re.compile(r"\s+")
 _NO_FINAL_NEWLINE = "no-final-newline"
+# For the fast parser: the most common forms of the lines that append() writes.
 _WRITTEN_PREAMBLE = re.compile(rf'{re.escape(_TITLE)}{FORMAT}\n{_HOST}"([\w.-]+)"\n')
 _WRITTEN_HEADER = re.compile(
     r"==== stderr\n|==== ([a-z]+\.[a-z0-9_]+) round=([1-9]) state=(ok|failed) rc=([0-9]{1,3}) ms=([0-9]{1,9}) at=([0-9TZ:.-]+)"
@@ -59,17 +61,17 @@ class EvidenceText(Struct, frozen=True):
 
 
 def preamble(host: str) -> str:
-    """The first lines of a new evidence file of `host`."""
+    """Return the two comment lines that start an evidence file, giving the format version and the host's name."""
     return f"{_TITLE}{FORMAT}\n{_HOST}{json.dumps(host)}\n"
 
 
 def dump(outputs: Iterable[Output]) -> str:
-    """The sections of `outputs`, without the preamble and the end line."""
+    """Format outputs as sections of an evidence file, without the preamble and the end line."""
     return "".join(_format_section(output) for output in outputs)
 
 
 def append(existing: str, outputs: Iterable[Output], host: str) -> str:
-    """The text of an evidence file after `outputs` were added to it; `existing` is "" for a new file."""
+    """Return the text of an evidence file with `outputs` added before the end line; `existing` is "" for a new file."""
     body = existing.removesuffix(END) if existing else preamble(host)
     if not body.endswith("\n"):
         body += "\n"
@@ -77,17 +79,21 @@ def append(existing: str, outputs: Iterable[Output], host: str) -> str:
 
 
 def has_section(content: str, command_id: str) -> bool:
-    """Whether an evidence file has a section for this command. Much quicker than load()."""
+    """Return whether the text of an evidence file has a section for this command, much faster than load() could."""
     return f"\n==== {command_id} " in content
 
 
 def load(text: str) -> EvidenceText:
-    """Parse an evidence file. Never raises: errors are listed in `problems`."""
+    """Parse the text of an evidence file, listing any errors in the result's `problems` instead of raising."""
     return _load_as_written(text) or _load_any(text)
 
 
 def _load_as_written(text: str) -> EvidenceText | None:
-    """Read a file that is just as append() wrote it, several times faster; None for any other."""
+    """Parse an evidence file that is exactly as append() wrote it, several times faster than the general parser.
+
+    Returns:
+        None on meeting anything unusual, such as an edited header, a timeout or a missing end line. Use _load_any() then.
+    """
     preamble_match = _WRITTEN_PREAMBLE.match(text)
     if preamble_match is None or not text.endswith(f"\n{END}"):
         return None
@@ -109,7 +115,7 @@ def _load_as_written(text: str) -> EvidenceText | None:
         if command_id:
             state: State = "ok" if state_word == "ok" else "failed"
             outputs.append(Output(command_id, int(round_number), state, int(code), int(ms), content, "", False, reason, started))
-        elif content and outputs and not outputs[-1].stderr:
+        elif content and outputs and not outputs[-1].stderr:  # the stderr section of the previous command
             outputs[-1].stderr = content
         else:
             return None
@@ -117,8 +123,9 @@ def _load_as_written(text: str) -> EvidenceText | None:
 
 
 def _load_any(text: str) -> EvidenceText:
+    """Parse any evidence file, even a handwritten or damaged one."""
     reader = _Reader()
-    start, *parts = _HEADER.split(text)
+    start, *parts = _HEADER.split(text)  # three parts for each section: name, attributes and body
     reader.check_lines(start, is_output=False)
     for name, attributes, body in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
         reader.read_section(name, attributes.strip(" \t\r"), body)
@@ -126,6 +133,10 @@ def _load_any(text: str) -> EvidenceText:
 
 
 def _format_section(output: Output) -> str:
+    """Format one command's output for an evidence file: a header line, stdout, and a stderr section if there is any stderr.
+
+    Each section ends with a newline, so a flag in the header records when the original output did not.
+    """
     words = [f"==== {output.command_id}", f"round={output.round}", f"state={output.state}"]
     if output.exit_code is not None:
         words.append(f"rc={output.exit_code}")
@@ -146,11 +157,13 @@ def _format_section(output: Output) -> str:
 
 
 def _escape_content(content: str) -> str:
+    """Put a backslash before output lines that look like section headers, and terminate the last line."""
     escaped = _HEADER_LIKE.sub(r"\\\1", content) if "====" in content else content
     return _with_final_newline(escaped)
 
 
-def _content_of(body: str, header_words: list[str]) -> str:
+def _original_output(body: str, header_words: list[str]) -> str:
+    """Restore a command's output from a section's body, unescaping it and dropping the last newline if the header says so."""
     content = _unescaped(body)
     return content.removesuffix("\n") if _NO_FINAL_NEWLINE in header_words else _with_final_newline(content)
 
@@ -160,24 +173,29 @@ def _with_final_newline(text: str) -> str:
 
 
 def _unescaped(content: str) -> str:
+    """Remove the backslash that _escape_content() put before output lines that look like section headers."""
     may_be_escaped = "\\" in content and "\\====" in content  # one character is found much faster than five
     return _ESCAPED.sub(r"\1", content) if may_be_escaped else content
 
 
 def _escape_line(text: str) -> str:
+    """Escape backslashes and line breaks, so that the text fits on a header line."""
     return text.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r")
 
 
 def _unescape_line(text: str) -> str:
+    """Restore the backslashes and line breaks that _escape_line() escaped."""
     plain = {"\\n": "\n", "\\r": "\r", "\\\\": "\\"}
     return re.sub(r"\\[nr\\]", lambda match: plain[match.group()], text)
 
 
 class _Reader(Struct):
-    """Reads any evidence file, section by section.
+    """The state of the general parser, which reads an evidence file section by section.
 
-    takes_stderr   the last section was a command's standard output
-    by_program     the file has the title that append() writes, so it must also have the end line
+    Attributes:
+        by_program: The file has the title that append() writes, so it must also have the end line.
+        ended: The end line has been seen since the last command.
+        takes_stderr: The last section was a command's stdout, so a stderr section may follow.
     """
 
     outputs: list[Output] = field(default_factory=list)
@@ -189,14 +207,20 @@ class _Reader(Struct):
     line_number: int = 1
 
     def read_section(self, name: str, attributes: str, body: str) -> None:
-        """Read a header, and the lines up to the next one."""
+        """Parse one section, adding its content to `outputs` and any errors to `problems`.
+
+        Args:
+            name: The word after "====" in the header: a command ID, "stderr" or "end".
+            attributes: The rest of the header line.
+            body: The lines up to the next header.
+        """
         is_command = name not in ("stderr", "end")
         is_stderr = name == "stderr" and self.takes_stderr
         if is_command:
-            self.outputs.append(self._output(name, attributes, body))
+            self.outputs.append(self._parse_output(name, attributes, body))
             self.ended = False
         elif is_stderr:
-            self.outputs[-1].stderr = _content_of(body, attributes.split())
+            self.outputs[-1].stderr = _original_output(body, attributes.split())
         elif name == "end":
             self.ended = True
         else:
@@ -206,9 +230,16 @@ class _Reader(Struct):
         self.check_lines(body, is_output=is_command or is_stderr)
 
     def check_lines(self, body: str, is_output: bool) -> None:
-        """Report the lines between two headers that do not belong there, and read the comments before the first output."""
+        """Report malformed headers and stray lines in the text between two headers, and advance the line count.
+
+        Comments before the first command's section are parsed here too.
+
+        Args:
+            is_output: Whether `body` is a command's stdout or stderr, where arbitrary lines are allowed.
+        """
         is_plain_output = is_output and not body.startswith("====") and "\n====" not in body
-        for line_number, line in enumerate([] if is_plain_output else body.split("\n"), start=self.line_number):
+        lines_to_check = [] if is_plain_output else body.split("\n")
+        for line_number, line in enumerate(lines_to_check, start=self.line_number):
             if line.startswith("===="):
                 self.problems.append(f"line {line_number}: not understood as a header, taken as output: {line[:60]!r}")
             if not self.outputs and line.startswith("#"):
@@ -218,6 +249,7 @@ class _Reader(Struct):
         self.line_number += body.count("\n")
 
     def finish(self) -> EvidenceText:
+        """Return the parsed file, dropping the last output if a generated file lacks its end line and so was truncated."""
         if self.by_program and not self.ended:
             # Truncated output would make the lost ports or processes appear to be missing.
             lost = self.outputs.pop().command_id if self.outputs else "nothing"
@@ -225,6 +257,7 @@ class _Reader(Struct):
         return EvidenceText(tuple(self.outputs), self.host, tuple(self.problems))
 
     def _read_comment(self, line: str) -> None:
+        """Parse the comment that gives the format version or the host's name, and ignore any other comment."""
         if line.startswith(_TITLE):
             self.by_program = True
             version = line.removeprefix(_TITLE).strip()
@@ -240,13 +273,17 @@ class _Reader(Struct):
             else:
                 self.problems.append("the line that names the host is not understood")
 
-    def _output(self, command_id: str, attributes: str, body: str) -> Output:
+    def _parse_output(self, command_id: str, attributes: str, body: str) -> Output:
+        """Build a command's Output from its section's body and header attributes, such as "round=1 state=ok rc=0 ms=4".
+
+        All attributes are optional. Without a valid state, the exit code decides, and that defaults to 0.
+        """
         words, reason = _split_off_reason(attributes)
         values = dict(word.split("=", 1) for word in words if "=" in word)
-        round_number = self._number("round", values)
-        exit_code = self._number("rc", values)
-        duration_ms = self._number("ms", values)
-        state = self._state(values)
+        round_number = self._parse_number("round", values)
+        exit_code = self._parse_number("rc", values)
+        duration_ms = self._parse_number("ms", values)
+        state = self._parse_state(values)
         if state is None:  # a header that was written by hand
             state = "failed" if exit_code else "ok"
             if "rc" not in values:
@@ -258,13 +295,14 @@ class _Reader(Struct):
             state=state,
             exit_code=exit_code,
             duration_ms=duration_ms or 0,
-            stdout=_content_of(body, words),
+            stdout=_original_output(body, words),
             truncated="truncated" in words,
             reason=reason,
             started=values.get("at", ""),
         )
 
-    def _number(self, key: str, values: Mapping[str, str]) -> int | None:
+    def _parse_number(self, key: str, values: Mapping[str, str]) -> int | None:
+        """Return the header attribute `key` as an integer, or None if it is absent or invalid, reporting the latter."""
         text = values.get(key)
         if text is None:
             return None
@@ -273,7 +311,8 @@ class _Reader(Struct):
         self.problems.append(f"line {self.line_number}: {key} is not a number: {text[:30]!r}")
         return None
 
-    def _state(self, values: Mapping[str, str]) -> State | None:
+    def _parse_state(self, values: Mapping[str, str]) -> State | None:
+        """Return the state from a header's attributes, or None if it is absent or invalid, reporting the latter."""
         word = values.get("state")
         if word in _STATES:
             return cast(State, word)
@@ -283,7 +322,10 @@ class _Reader(Struct):
 
 
 def _split_off_reason(attributes: str) -> tuple[list[str], str]:
-    """The words of a header, and its reason, which takes the rest of the line."""
+    """Split a header's attributes into words and the reason, which runs to the end of the line.
+
+    For example, "rc=1 reason=no such file" gives (["rc=1"], "no such file"). The reason is "" if there is none.
+    """
     before, separator, reason = attributes.partition("reason=")
     begins_word = not before or before[-1].isspace()
     if separator and begins_word:
