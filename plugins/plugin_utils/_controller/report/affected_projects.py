@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The report's drawings of the projects that its causes hurt."""
+"""Choose and draw the networks of the affected OpenStack projects for the HTML report."""
 
 from __future__ import annotations
 
@@ -17,28 +17,34 @@ from ..topology.model import Topology
 from ..topology.relations import shared_filters
 from .project_drawing import Broken, Drawing, Drawings
 
-# These limits keep the report small. affected.csv has everybody.
+# These limits keep the report small. affected.csv lists all affected ports.
 _MAX_PROJECTS = 20
 _MAX_PORTS = 4000  # of all drawn projects together
 
 
 class AffectedProjects(Struct, frozen=True):
-    """drawings: of those with the most ports hurt. undrawn: the number of the others."""
+    """The network drawings of the affected projects.
+
+    Attributes:
+        drawings: One for each project that is shown, starting with the project that has the most affected ports.
+        undrawn: The number of affected projects that were left out to keep the report small.
+    """
 
     drawings: Sequence[Drawing]
     undrawn: int
 
 
 def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> AffectedProjects:
+    """Draw the projects with the most ports affected by these causes, marking the faulty and the affected objects."""
     ports = {port for cause in causes for port in affected_ports(cause) if port in topology.ports}
-    counts = Counter(topology.ports[port].project or "" for port in ports)
-    drawn = _fitting(topology, sorted(counts, key=lambda project: (-counts[project], project)))
-    cloud = Drawings(topology, _marks(topology, causes))
-    return AffectedProjects(list(map(cloud.of, drawn)), len(counts) - len(drawn))
+    affected_counts = Counter(topology.ports[port].project or "" for port in ports)
+    drawn = _projects_within_limits(topology, sorted(affected_counts, key=lambda project: (-affected_counts[project], project)))
+    drawings = Drawings(topology, _marks(topology, causes))
+    return AffectedProjects(list(map(drawings.of, drawn)), len(affected_counts) - len(drawn))
 
 
-def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
-    """The projects to draw, in the given order. One that would take the total above _MAX_PORTS is skipped."""
+def _projects_within_limits(topology: Topology, projects: Sequence[str]) -> list[str]:
+    """Return the first _MAX_PROJECTS project IDs, skipping any project that would take the total of ports above _MAX_PORTS."""
     sizes = Counter(port.project or "" for port in topology.ports.values())
     ports_left = _MAX_PORTS
     fitting = []
@@ -50,16 +56,20 @@ def _fitting(topology: Topology, projects: Sequence[str]) -> list[str]:
 
 
 def _marks(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:
+    """Return a label for each faulty object and affected port, by UUID, that refers to the relevant causes by number."""
     texts = defaultdict(list)
     for cause in causes:
-        at_fault = set(_at_fault(topology, cause))
+        at_fault = set(_objects_at_fault(topology, cause))
         for uuid in at_fault.union(affected_ports(cause)):
             texts[uuid].append(t("drawing.cause" if uuid in at_fault else "drawing.affected", n=cause["number"]))
-    return {uuid: names.listing(own) for uuid, own in texts.items()}
+    return {uuid: names.listing(labels) for uuid, labels in texts.items()}
 
 
-def _at_fault(topology: Topology, cause: NumberedCause) -> Iterator[str]:
-    """The objects that a cause names. Routes and rules are not drawn, so their router stands for them."""
+def _objects_at_fault(topology: Topology, cause: NumberedCause) -> Iterator[str]:
+    """Yield the keys, such as UUIDs, of the objects that a cause's findings are about.
+
+    Routes and rules do not appear in drawings, so the routers that use them are yielded as well.
+    """
     subjects = [finding["subject"] for finding in cause["findings"]]
     yield from (subject["key"] for subject in subjects)
     objects = {subject["key"] for subject in subjects if subject["kind"] == "object"}

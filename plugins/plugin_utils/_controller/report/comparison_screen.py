@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What changed between two records, for a terminal."""
+"""Render the comparison of two records for a terminal."""
 
 from __future__ import annotations
 
@@ -14,12 +14,13 @@ from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
 from .terminal_page import TerminalPage
 
-_CAUSES = 5  # of each kind
-_FACTS = 3  # findings per cause
-_OTHERS = 4  # kinds of findings, and of values
+_MAX_CAUSES = 5  # of each kind
+_MAX_FINDINGS = 3  # findings per cause
+_MAX_OTHERS = 4  # kinds of findings, and of values
 _COLLECTION_STATES = ("complete", "partial", "not_reached", "failed")
-_CONNECTIONS = {"lost": (" !  ", "red"), "opened": (" !  ", "red"), "unknown": (" ?  ", "yellow"), "gained": (" ~  ", "")}
-_CHANGES = {
+# The (line prefix, style) for each kind of change, in display order.
+_CONNECTION_MARKS = {"lost": (" !  ", "red"), "opened": (" !  ", "red"), "unknown": (" ?  ", "yellow"), "gained": (" ~  ", "")}
+_FINDING_MARKS = {
     "appeared": (" +  ", "yellow"),
     "worse": (" +  ", "yellow"),
     "better": (" -  ", ""),
@@ -28,64 +29,76 @@ _CHANGES = {
 }
 
 
-def comparison_screen(compared: Mapping[str, Any], width: int = 100, colour: bool = False) -> str:
-    """The comparison as text for a terminal of `width` columns, with a newline at its end."""
-    return _Comparison(width, colour).draw(compared)
+def comparison_screen(comparison: Mapping[str, Any], width: int = 100, colour: bool = False) -> str:
+    """Render the content of comparison.json as newline-terminated text for a terminal of `width` columns."""
+    return _Comparison(width, colour).draw(comparison)
 
 
 class _Comparison(TerminalPage):
-    def draw(self, compared: Mapping[str, Any]) -> str:
-        self._head(compared)
-        connections = compared["connections"]
-        self._connections(connections["changes"])
+    """The terminal page for a comparison of two records."""
+
+    def draw(self, comparison: Mapping[str, Any]) -> str:
+        """Return the whole screen: changed connections, causes, other changes, and whatever could not be compared.
+
+        A cause counts as gone only if it was checked again ("judged"). If the earlier state was rebuilt from ZooKeeper's log ("from_log"),
+        only the topology was compared, so the lines about hosts and the overall all-clear are left out.
+        """
+        self._add_heading(comparison)
+        connections = comparison["connections"]
+        self._add_connections(connections["changes"])
         if connections["counts"]:
             self.fix(t("connections.fix"))
-        causes = compared["causes"]
-        self._causes(" +  ", "new", causes["new"], "red")
-        self._causes(" =  ", "still", causes["still"], "yellow")
-        self._causes(" -  ", "gone", [cause for cause in causes["gone"] if cause["judged"]], "green")
-        self._causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
-        self._others(compared)
+        causes = comparison["causes"]
+        self._add_causes(" +  ", "new", causes["new"], "red")
+        self._add_causes(" =  ", "still", causes["still"], "yellow")
+        self._add_causes(" -  ", "gone", [cause for cause in causes["gone"] if cause["judged"]], "green")
+        self._add_causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
+        self._add_other_problems(comparison)
         if not connections["from_log"]:
-            self._context(compared)
+            self._add_context(comparison)
         self.blank()
-        gaps = compared["verdict"]["gaps"]
+        gaps = comparison["verdict"]["gaps"]
         for gap in gaps:
-            self.put(" ?  ", plain(gap), "yellow", most=3)
-        self._connection_coverage(connections, is_green=not gaps and not compared["verdict"]["exceeded"])
+            self.put(" ?  ", plain(gap), "yellow", max_lines=3)
+        self._add_connection_coverage(connections, is_otherwise_healthy=not gaps and not comparison["verdict"]["exceeded"])
         if connections["from_log"]:
             self.put(" ~  ", plain(connections["from_log"]), "dim")
             return self.text()
-        has_news = any(causes.values()) or any(compared["findings"].values()) or connections["changes"] or gaps
-        if not has_news:
+        has_anything_to_report = any(causes.values()) or any(comparison["findings"].values()) or connections["changes"] or gaps
+        if not has_anything_to_report:
             self.put(" ok ", t("compare.same"), "green")
         return self.text()
 
-    def _connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
-        for kind, (lead, style) in _CONNECTIONS.items():
-            of_kind = _each_reason_first([change for change in changes if change["kind"] == kind])
-            of_kind.sort(key=lambda change: bool(_suppression_reason(change)))  # waived and accepted ones last
-            if of_kind:
+    def _add_connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
+        """Add the first few changed connections of each kind (lost, opened, unknown, gained), and count the rest."""
+        for kind, (lead, style) in _CONNECTION_MARKS.items():
+            matching = _each_reason_first([change for change in changes if change["kind"] == kind])
+            matching.sort(key=lambda change: bool(_suppression_reason(change)))  # waived and accepted ones last
+            if matching:
                 self.blank()
-            for change in of_kind[:_CAUSES]:
-                self._connection(lead, change, style, is_first=change is of_kind[0])
-            self.more(lead, of_kind[_CAUSES:], style)
+            for change in matching[:_MAX_CAUSES]:
+                self._add_connection(lead, change, style, is_first=change is matching[0])
+            self.more(lead, matching[_MAX_CAUSES:], style)
 
-    def _connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
-        """Add one changed connection. Trace commands are long, so at most the first change gets one; the HTML page has them all."""
+    def _add_connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
+        """Add one changed connection and the NSDB writes behind it, dimmed if the change is waived or accepted.
+
+        Trace commands are long, so at most the first change of a kind (`is_first`) shows one. The HTML page has them all.
+        """
         suppression = _suppression_reason(change)
-        self.put(lead, plain(change["text"]), "dim" if suppression else style, most=6)
+        self.put(lead, plain(change["text"]), "dim" if suppression else style, max_lines=6)
         for event in change["events"]:
-            self.put("      ", plain(event["text"]), most=4)
+            self.put("      ", plain(event["text"]), max_lines=4)
         if suppression:
-            self.put("    ", plain(suppression), "dim", most=1)
+            self.put("    ", plain(suppression), "dim", max_lines=1)
         elif is_first and change["command"] and change["kind"] != "gained":
             self.line("    ", change["command"], "dim")
 
-    def _connection_coverage(self, connections: Mapping[str, Any], is_green: bool) -> None:
-        """Add what the comparison of connections left out, and a line if none changed.
+    def _add_connection_coverage(self, connections: Mapping[str, Any], is_otherwise_healthy: bool) -> None:
+        """Add lines about the VMs and connections that could not be compared, and a line if no connection changed.
 
-        That line is green only if nothing else is wrong (is_green): an unchanged virtual topology does not prove that VMs work.
+        That line is green only if nothing else is wrong, because an unchanged virtual topology does not prove that VMs work. "came" and
+        "went" list the VMs that run only in the later or only in the earlier record.
         """
         if connections["not_compared"]:
             if not connections["gaps"]:
@@ -93,114 +106,125 @@ class _Comparison(TerminalPage):
             return
         for side in ("came", "went"):
             if connections[side]:
-                self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", most=1)
+                self.put(" ~  ", t(f"connections.{side}", vms=hosts(connections[side])), "dim", max_lines=1)
         gaps = [gap for gap in ("not_simulated", "unaddressed") if connections[gap]]
         for gap in gaps:
             self.put(" ?  ", t(f"connections.{gap}", n=connections[gap]), "yellow")
         if connections["changes"]:
             return
-        if is_green and not gaps:
+        if is_otherwise_healthy and not gaps:
             self.put(" ok ", t("connections.same"), "green")
         else:
             self.put(" -  ", t("connections.same_as_far"))
 
-    def _head(self, compared: Mapping[str, Any]) -> None:
+    def _add_heading(self, comparison: Mapping[str, Any]) -> None:
+        """Add the title and a summary of both sides, worded differently if the earlier side was rebuilt from ZooKeeper's log."""
         sides = []
-        section = "past" if compared["connections"]["from_log"] else "compare"
+        section = "past" if comparison["connections"]["from_log"] else "compare"
         for name in ("before", "after"):
-            side = compared[name]
+            side = comparison[name]
             sides.append(t(f"{section}.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
         self.columns([t("compare.title"), *sides], "bold")
 
-    def _causes(self, lead: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
+    def _add_causes(self, lead: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
+        """Add the titles of the first few causes of one kind ("new", "still", "gone" or "unsure"), with details for new causes."""
         if not causes:
             return
         self.blank()
-        for cause in causes[:_CAUSES]:
-            self.put(lead, t(f"compare.{kind}", title=plain(cause["title"])), style, most=2)
+        for cause in causes[:_MAX_CAUSES]:
+            self.put(lead, t(f"compare.{kind}", title=plain(cause["title"])), style, max_lines=2)
             if kind == "new":
-                self._details(cause)
-        self.more(lead, causes[_CAUSES:], style)
+                self._add_cause_details(cause)
+        self.more(lead, causes[_MAX_CAUSES:], style)
 
-    def _details(self, cause: Mapping[str, Any]) -> None:
+    def _add_cause_details(self, cause: Mapping[str, Any]) -> None:
+        """Add a new cause's details, the earlier state of its first findings, its number of symptoms, and its fix."""
         for detail in cause["details"]:
-            self.put("      ", plain(detail), most=4)
-        for finding in cause["findings"][:_FACTS]:
-            self._previous_state(finding)
-        self.more("      ", cause["findings"][_FACTS:])
+            self.put("      ", plain(detail), max_lines=4)
+        for finding in cause["findings"][:_MAX_FINDINGS]:
+            self._add_previous_state(finding)
+        self.more("      ", cause["findings"][_MAX_FINDINGS:])
         if cause["explains"]:
             self.put("    ", t("cause.explains", n=cause["explains"], hosts=0), "dim")
         self.fix(cause["remedy"])
 
-    def _previous_state(self, finding: Mapping[str, Any]) -> None:
-        """Describe the previous state of a finding."""
+    def _add_previous_state(self, finding: Mapping[str, Any]) -> None:
+        """Add a line with the values of a finding that changed between the records, or with its earlier status if none did."""
         where = plain(finding["subject"]["text"])
-        changed = [_change(name, value) for name, value in finding["values"].items()]
-        status = finding["before"] and t(f"status.{finding['before']}")
-        text = f"{where}: {', '.join(changed[:_FACTS])}" if changed else t("compare.was", where=where, status=status)
-        self.put("      ", text, most=2, right=finding["check"])
+        changed = [_format_change(name, value) for name, value in finding["values"].items()]
+        status = finding["before"]
+        if status:
+            status = t(f"status.{status}")
+        text = f"{where}: {', '.join(changed[:_MAX_FINDINGS])}" if changed else t("compare.was", where=where, status=status)
+        self.put("      ", text, max_lines=2, right=finding["check"])
 
-    def _others(self, compared: Mapping[str, Any]) -> None:
-        """Problems other than the causes, by check."""
-        details = CheckDetails.of(compared)
+    def _add_other_problems(self, comparison: Mapping[str, Any]) -> None:
+        """Summarise the changed findings that belong to no cause: a line per kind of change, naming the most frequent checks."""
+        details = CheckDetails.of(comparison)
         self.blank()
-        for kind, (lead, style) in _CHANGES.items():
-            counts = Counter(change["check"] for change in compared["findings"][kind] if not change["cause"])
-            checks = sorted(sorted(counts), key=counts.__getitem__, reverse=True)
-            names = [f"{label(check, details)} ({counts[check]:,})" for check in checks[:_OTHERS]]
-            if len(checks) > _OTHERS:
-                names.append(count(len(checks) - _OTHERS, "other kind"))
+        for kind, (lead, style) in _FINDING_MARKS.items():
+            counts = Counter(change["check"] for change in comparison["findings"][kind] if not change["cause"])
+            checks = [check for check, _count in sorted(counts.items(), key=lambda item: (-item[1], item[0]))]
+            names = [f"{label(check, details)} ({counts[check]:,})" for check in checks[:_MAX_OTHERS]]
+            if len(checks) > _MAX_OTHERS:
+                names.append(count(len(checks) - _MAX_OTHERS, "other kind"))
             if names:
-                self.put(lead, t(f"compare.{kind}", kinds=listed(names)), style, most=2)
+                self.put(lead, t(f"compare.{kind}", kinds=listed(names)), style, max_lines=2)
 
-    def _context(self, compared: Mapping[str, Any]) -> None:
-        """Changes that are not problems: values, hosts, checks and thresholds."""
+    def _add_context(self, comparison: Mapping[str, Any]) -> None:
+        """Add the changes that are not problems in themselves: values, hosts, checks and thresholds."""
         self.blank()
-        self._values(compared["values"])
+        self._add_changed_values(comparison["values"])
         for kind in ("added", "removed"):
-            host_names = compared["hosts"][kind]
+            host_names = comparison["hosts"][kind]
             if host_names:
-                self.put(" ~  ", t(f"compare.hosts_{kind}", hosts=hosts(host_names)), "dim", most=1)
-            checks = compared["checks"][kind]
+                self.put(" ~  ", t(f"compare.hosts_{kind}", hosts=hosts(host_names)), "dim", max_lines=1)
+            checks = comparison["checks"][kind]
             if checks:
-                self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", most=1)
+                self.put(" ~  ", t(f"compare.checks_{kind}", n=len(checks), checks=listed(checks)), "dim", max_lines=1)
         for state in _COLLECTION_STATES:
-            self._hosts_now_in(state, compared["hosts"]["changed"])
-        for name, limit in list(compared["limits"].items())[:_OTHERS]:
-            self.put(" ~  ", t("compare.threshold", change=_change(name, limit)), "yellow", most=1)
+            self._add_hosts_now_in(state, comparison["hosts"]["changed"])
+        for name, limit in list(comparison["limits"].items())[:_MAX_OTHERS]:
+            self.put(" ~  ", t("compare.threshold", change=_format_change(name, limit)), "yellow", max_lines=1)
         self.put(" ~  ", t("compare.secrets"), "dim")
 
-    def _values(self, changes: Sequence[Mapping[str, Any]]) -> None:
-        for change in sorted(changes, key=lambda change: -change["count"])[:_OTHERS]:
+    def _add_changed_values(self, changes: Sequence[Mapping[str, Any]]) -> None:
+        """Add the values that changed on the most hosts, naming the hosts if their list is complete and counting them otherwise."""
+        for change in sorted(changes, key=lambda change: -change["count"])[:_MAX_OTHERS]:
             all_are_named = change["count"] <= len(change["hosts"])
             where = hosts(change["hosts"], 3) if all_are_named else count(change["count"], "host")
-            text = t("compare.value", change=_change(change["value"], change), hosts=where)
-            self.put(" ~  ", text, "dim", most=1, right=change["check"])
-        self.more(" ~  ", changes[_OTHERS:], text_key="compare.more_values")
+            text = t("compare.value", change=_format_change(change["value"], change), hosts=where)
+            self.put(" ~  ", text, "dim", max_lines=1, right=change["check"])
+        self.more(" ~  ", changes[_MAX_OTHERS:], text_key="compare.more_values")
 
-    def _hosts_now_in(self, state: str, changed_hosts: Sequence[Mapping[str, Any]]) -> None:
+    def _add_hosts_now_in(self, state: str, changed_hosts: Sequence[Mapping[str, Any]]) -> None:
+        """Add a line for the hosts whose collection state changed to `state`, with the reason if there is only one such host."""
         changes = [change for change in changed_hosts if change["after"] == state]
         if not changes:
             return
         reason = shorten(plain(changes[0]["reason"]), 80) if len(changes) == 1 else ""
         names = hosts(change["host"] for change in changes)
         style = "" if state == "complete" else "yellow"
-        self.put(" ~  ", t("compare.collection_state", state=t(f"collection_state.{state}"), hosts=names, reason=reason), style, most=2)
+        self.put(" ~  ", t("compare.collection_state", state=t(f"collection_state.{state}"), hosts=names, reason=reason), style, max_lines=2)
 
 
 def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Move the first change of each reason to the front, so that the up to three changes of one edit don't push another off the screen."""
-    firsts = {change["reason"]: change for change in reversed(changes)}
-    return sorted(changes, key=lambda change: change is not firsts[change["reason"]])
+    """Reorder changed connections so that the first change for each distinct reason comes before all the others.
+
+    One edit to the topology can produce up to three changes, which would otherwise push another edit off the screen.
+    """
+    first_by_reason = {change["reason"]: change for change in reversed(changes)}
+    return sorted(changes, key=lambda change: change is not first_by_reason[change["reason"]])
 
 
 def _suppression_reason(change: Mapping[str, Any]) -> str:
-    """Why a changed connection does not count; empty if nothing excuses it."""
+    """Return a note that a changed connection is waived or accepted, or "" if it is neither."""
     if change["waiver"]:
         return t("connections.waived", **change["waiver"])
     return t("connections.accepted") if change["accepted"] else ""
 
 
-def _change(name: str, change: Mapping[str, Any]) -> str:
+def _format_change(name: str, change: Mapping[str, Any]) -> str:
+    """Format a value's {"before", "after"} pair as "name before → after"."""
     before, after = (shorten(value_text(change[side], name), 60) for side in ("before", "after"))
     return f"{plain(name)} {before} → {after}"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lines of evidence that show a finding."""
+"""Select the lines of collected output that reports quote as evidence for a finding."""
 
 from __future__ import annotations
 
@@ -20,36 +20,45 @@ from ..diagnosis.types import CauseEntry, FindingEntry
 from ..model import PLACEHOLDER, UUID
 from ..texts.plain import plain, shorten, with_short_ids
 
-# (host, command) → (file in the record, output); both empty if there is no output
+# Looks up collected output: takes (host, command ID) and returns (path in the record, output), or two empty strings.
 Quote = Callable[[str, str], tuple[str, str]]
 
+# The fields of a topology object that are always quoted.
 _STATE_FIELD = re.compile("name|host_?id|interface_?name|admin_?state_?up", re.IGNORECASE)
-_WITHOUT_JSON = str.maketrans("{}", "()", '"')
-_PRESENT = re.compile("^### (?!history)")
-_HOSTS = re.compile(" Host$")
+_SIMPLIFY_JSON = str.maketrans("{}", "()", '"')
+_NON_HISTORY_HEADING = re.compile("^### (?!history)")
+_HOSTS_HEADING = re.compile(" Host$")
 _NAME_AND_ID = re.compile(r'\{"name":"([^"]+)"[^{}]*"at":\["([^"]+)"\]')
-_PLACES = 3  # outputs searched per finding
-_MARKED = 6
-_KEY_LINES = 3
+_MAX_SOURCES = 3  # outputs searched per finding
+_MAX_MARKED_LINES = 6
+_MAX_KEY_LINES = 3
 _MAX_LINE_LENGTH = 240
-_SEARCHED = 1000  # characters of each line
+_MAX_SEARCH_LENGTH = 1000  # characters of each line
 
 
 def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> list[dict[str, Any]]:
-    """The output that shows a finding, as its check's proof describes it: at most one {"host", "item", "file", "lines"}.
+    """Find the excerpt of collected output that best shows a finding.
 
-    Each line is {"text", "marked"}. No line is marked on a guess: without a pattern, the start of the output is quoted.
+    The `proof` in the check's definition names the output, the section and the lines to highlight ("mark"). An output with a matching line
+    is preferred. Nothing is marked on a guess: without a pattern or a match, the start of the output is quoted.
+
+    Args:
+        quote: Returns (path in the record, output) for a host and a command ID.
+
+    Returns:
+        A list of at most one {"host", "item" (the command ID), "file", "lines"}, where each line is {"text", "marked"}.
     """
     values = proof_values(finding)
     proof, sources = _where_to_look(finding, details)
-    line_pattern = _pattern(proof.line, values)
-    section_pattern = _pattern(proof.section, values)
+    line_pattern = _compile_pattern(proof.line, values)
+    section_pattern = _compile_pattern(proof.section, values)
     unmarked = []
-    for host, command_id in sources[:_PLACES]:
+    for host, command_id in sources[:_MAX_SOURCES]:
         file, output = quote(host, command_id)
         section = _sections(output, section_pattern)
         if command_id.startswith("topology."):
-            lines = _excerpt_of_topology(_sections(section, _PRESENT) or section, line_pattern, _sections(output, _HOSTS))
+            current_state = _sections(section, _NON_HISTORY_HEADING) or section
+            lines = _excerpt_of_topology(current_state, line_pattern, _sections(output, _HOSTS_HEADING))
         else:
             lines = _excerpt(section, line_pattern)
         if not lines:
@@ -61,65 +70,87 @@ def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> lis
     return unmarked[:1]
 
 
-def _excerpt_of_topology(output: str, wanted: re.Pattern[str] | None, hosts: str) -> list[dict[str, Any]]:
-    host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(hosts)}
-    lines = [{"text": text, "marked": wanted is not None} for text in islice(_objects(output, wanted, host_names), _MARKED)]
-    return lines or _excerpt(output, wanted)
+def _excerpt_of_topology(output: str, pattern: re.Pattern[str] | None, hosts_section: str) -> list[dict[str, Any]]:
+    """Quote the first matching objects of a topology dump as {"text", "marked"} lines, or its raw lines if no object matches.
+
+    `hosts_section` is the part of the dump that lists MidoNet hosts. It is used to replace host UUIDs with names.
+    """
+    host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(hosts_section)}
+    lines = [{"text": text, "marked": pattern is not None} for text in islice(_describe_objects(output, pattern, host_names), _MAX_MARKED_LINES)]
+    return lines or _excerpt(output, pattern)
 
 
-def _objects(output: str, wanted: re.Pattern[str] | None, host_names: Mapping[str, str]) -> Iterator[str]:
-    """A line for each wanted object in the JSON lists of NSDB or the API. It has the object's state, and the fields that match."""
+def _describe_objects(output: str, pattern: re.Pattern[str] | None, host_names: Mapping[str, str]) -> Iterator[str]:
+    """Yield a readable line, "Type: field value · field value", for each matching object in a topology dump.
 
-    def is_wanted(value: object) -> bool:
-        return wanted is None or wanted.search(json.dumps(value, separators=(",", ":"))) is not None
+    A line has the object's name, binding and admin state, and the fields that match.
+
+    Args:
+        output: A dump from NSDB or the API: "### " headings, each followed by lines with JSON lists. Other lines are skipped.
+        pattern: Searched for in each object's compact JSON. None matches everything.
+        host_names: The names to show in place of host UUIDs.
+    """
+
+    def matches(value: object) -> bool:
+        return pattern is None or pattern.search(json.dumps(value, separators=(",", ":"))) is not None
 
     def fields_of(entry: Mapping[str, Any]) -> Iterator[str]:
+        """Yield "name value" for each non-empty field or list element that describes the object's state or matches the pattern."""
         for name, value in entry.items():
-            for part in value if isinstance(value, list) else [value]:
-                if part not in (None, "") and (_STATE_FIELD.fullmatch(name) or is_wanted({name: part})):
-                    yield f"{'id' if name == 'at' else name} {json.dumps(part, ensure_ascii=False).translate(_WITHOUT_JSON)}"
+            label = "id" if name == "at" else name  # the NSDB dump has an object's ID under "at"
+            parts = value if isinstance(value, list) else [value]
+            for part in parts:
+                if part in (None, ""):
+                    continue
+                if _STATE_FIELD.fullmatch(name) or matches({name: part}):
+                    yield f"{label} {json.dumps(part, ensure_ascii=False).translate(_SIMPLIFY_JSON)}"
 
     section = ""
     for line in output.splitlines():
         if line.startswith("### "):
             section = line.split()[-1]
-        elif wanted is None or wanted.search(line):
+        elif pattern is None or pattern.search(line):
             with contextlib.suppress(ValueError, msgspec.DecodeError, RecursionError):
-                for entry in filter(is_wanted, msgspec.json.decode(line, type=list[dict[str, Any]])):
+                for entry in filter(matches, msgspec.json.decode(line, type=list[dict[str, Any]])):
                     text = UUID.sub(lambda uuid: host_names.get(uuid[0], uuid[0]), " · ".join(fields_of(entry)))
                     yield shorten(with_short_ids(plain(f"{section}: {text}")), _MAX_LINE_LENGTH)
 
 
 def _where_to_look(finding: FindingEntry, details: CheckDetails) -> tuple[Proof, list[tuple[str, str]]]:
-    """A finding's proof, and the outputs (host, command ID) that may show it, the most likely first."""
+    """Return the patterns for quoting a finding, and the (host, command ID) of the outputs to search, most likely first.
+
+    A finding that cites a log message is looked up in the logs. Otherwise, if the check's proof names a command, only that command's
+    outputs are searched, starting on the finding's own host.
+    """
     sources = [(evidence["host"], evidence["item"]) for evidence in finding["evidence"]]
     if finding["values"].get("log"):  # the service's own log gave the reason
         return Proof(line="{log}"), [(host, command_id) for host, command_id in reversed(sources) if command_id.endswith("log")]
     proof = details[finding["check"]].proof
     if not proof.output:
         return proof, sources
-    own = (finding["subject"]["host"], proof.output)
-    elsewhere = [(host, command_id) for host, command_id in sources if command_id == proof.output]
-    return proof, [own, *(source for source in elsewhere if source != own)]
+    on_subject_host = (finding["subject"]["host"], proof.output)
+    in_evidence = [(host, command_id) for host, command_id in sources if command_id == proof.output]
+    return proof, [on_subject_host, *(source for source in in_evidence if source != on_subject_host)]
 
 
 def key_lines(cause: CauseEntry, quote: Quote, details: CheckDetails) -> tuple[str, list[str]] | None:
-    """(host, lines) that prove a cause; None if the fault is not visible in any line."""
+    """Return (host, lines) with the few lines of output that prove a cause, or None if its first three findings have none."""
     for finding in cause["findings"][:3]:
         for quotation in quotes_of(finding, quote, details):
             marked = [line["text"].strip() for line in quotation["lines"] if line["marked"]]
             if marked:
-                return quotation["host"], marked[-_KEY_LINES:]
+                return quotation["host"], marked[-_MAX_KEY_LINES:]
     return None
 
 
-def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None:
-    """Compile a pattern with its {fields} filled in; None if it is empty.
+def _compile_pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None:
+    """Compile a regular expression after filling its {placeholders} from `values`, or return None if the template is empty.
 
     A value matches as a whole word, a list matches by any of its entries, and a missing value never matches.
     """
 
-    def filled(field: re.Match[str]) -> str:
+    def placeholder_regex(field: re.Match[str]) -> str:
+        """Return a regular expression for the placeholder's value as a whole word, or one that never matches if it has none."""
         value = values.get(field[1])
         entries = value if isinstance(value, list) else [value]
         words = [re.escape(str(entry)) for entry in entries if entry]
@@ -129,41 +160,54 @@ def _pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str] | None
 
     if not template:
         return None
-    return re.compile(PLACEHOLDER.sub(filled, template))
+    return re.compile(PLACEHOLDER.sub(placeholder_regex, template))
 
 
 def _sections(output: str, heading: re.Pattern[str] | None) -> str:
-    """The "### sections" with a matching heading; without a pattern, everything."""
+    """Return the sections of an output whose "### " heading matches, or the whole output if `heading` is None."""
     if heading is None:
         return output
     starts = [0, *(match.start() + 1 for match in re.finditer("\n### ", output)), len(output)]
-    wanted = ((start, end) for start, end in pairwise(starts) if heading.search(output[start : start + _SEARCHED].partition("\n")[0]))
-    return "".join(output[start:end] for start, end in wanted)
+    sections = []
+    for start, end in pairwise(starts):
+        first_line = output[start : start + _MAX_SEARCH_LENGTH].partition("\n")[0]
+        if heading.search(first_line):
+            sections.append(output[start:end])
+    return "".join(sections)
 
 
-def _excerpt(output: str, wanted: re.Pattern[str] | None) -> list[dict[str, Any]]:
-    """The wanted lines with their neighbours, else the first lines; "…" stands for lines left out."""
+def _excerpt(output: str, pattern: re.Pattern[str] | None) -> list[dict[str, Any]]:
+    """Quote the first matching lines with one line of context on each side, or the start of the output if none match.
+
+    Returns:
+        A {"text", "marked"} for each line, where matching lines are marked. A line "…" replaces lines that are left out.
+    """
     lines = output.rstrip().splitlines()
-    marked = _matching_lines(lines, wanted)
+    marked = _matching_lines(lines, pattern)
     neighbours = {number + offset for number in marked for offset in (-1, 0, 1)}
-    shown = neighbours or set(range(2 * _MARKED))
+    shown = neighbours or set(range(2 * _MAX_MARKED_LINES))
     quoted = []
     for number in sorted(shown.intersection(range(len(lines)))):
-        quoted.append({"text": shorten(_verbatim(lines[number][:_SEARCHED]), _MAX_LINE_LENGTH), "marked": number in marked})
+        quoted.append({"text": shorten(_escape_keeping_columns(lines[number][:_MAX_SEARCH_LENGTH]), _MAX_LINE_LENGTH), "marked": number in marked})
         if number + 1 not in shown and number + 1 < len(lines):
             quoted.append({"text": "…", "marked": False})
     return quoted
 
 
-def _matching_lines(lines: list[str], wanted: re.Pattern[str] | None) -> list[int]:
-    if wanted is None:
+def _matching_lines(lines: list[str], pattern: re.Pattern[str] | None) -> list[int]:
+    """Return the indexes of the first few lines that match, or an empty list without a pattern."""
+    if pattern is None:
         return []
-    numbers = (number for number, line in enumerate(lines) if wanted.search(line, 0, _SEARCHED))
-    return list(islice(numbers, _MARKED))
+    numbers = (number for number, line in enumerate(lines) if pattern.search(line, 0, _MAX_SEARCH_LENGTH))
+    return list(islice(numbers, _MAX_MARKED_LINES))
 
 
-def _verbatim(line: str) -> str:
-    """A line of evidence with its columns kept and everything harmful shown as an escape."""
+def _escape_keeping_columns(line: str) -> str:
+    """Escape unsafe characters in a line of output while preserving its indentation and columns.
+
+    plain() collapses white space, so it is applied to each column separately.
+    """
     line = line.expandtabs()
     indent = len(line) - len(line.lstrip(" "))
-    return " " * indent + "  ".join(plain(part) if part.strip() else part for part in line[indent:].split("  "))
+    columns = [plain(column) if column.strip() else column for column in line[indent:].split("  ")]
+    return " " * indent + "  ".join(columns)

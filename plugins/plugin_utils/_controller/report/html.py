@@ -32,17 +32,17 @@ from ..texts.plain import hosts, moment, plain, value_text, with_commands
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
 from .evidence_quotes import Quote, key_lines, quotes_of
-from .path_screen import Notes, described, step_state
+from .path_screen import Notes, describe_endpoint, step_state
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
-_CAUSES = 30
-_QUOTED_FINDINGS = 60
-_QUOTED_PER_CHECK = 12
-_LIST = 100  # lines per list
-_LINES = 2000  # in all lists together, and again in all host sections
-_HOSTS = 500  # hosts with a section of their own
-_FINDINGS_PER_HOST = 20
+_MAX_CAUSES = 30
+_MAX_QUOTED_FINDINGS = 60
+_MAX_QUOTED_PER_CHECK = 12
+_MAX_LIST_LENGTH = 100  # lines per list
+_MAX_LINES = 2000  # in all lists together, and again in all host sections
+_MAX_HOSTS = 500  # hosts with a section of their own
+_MAX_FINDINGS_PER_HOST = 20
 
 
 def html(
@@ -53,31 +53,37 @@ def html(
     meanings: Mapping[str, Mapping[str, str]] | None = None,
     projects: AffectedProjects | None = None,
 ) -> str:
-    """The report of `diagnosis` as a complete HTML document.
+    """Render a diagnosis as a complete HTML document.
 
-    quote   gives the evidence to show
-    labels  by host, its "rack" and "role" as far as they are known; hosts that are missing here are not drawn
-    probes  findings of pictures.checks_drawn(), including passes
-    meanings  by check and field, what a finding's value means
+    Args:
+        quote: Returns (path in the record, output) for a host and a command ID. Without it, no evidence is quoted.
+        labels: Each host's "rack" and "role", as far as they are known. Hosts that are missing here are not drawn.
+        probes: The findings of the checks in pictures.checks_drawn(), including passes.
+        meanings: Descriptions of the findings' values, as {check ID: {field: description}}.
+        projects: The network drawings of the affected projects, if any.
     """
     labels = labels or {}
     details = CheckDetails.of(diagnosis)
-    causes = diagnosis["causes"][:_CAUSES]
+    causes = diagnosis["causes"][:_MAX_CAUSES]
     drawn = pictures.draw(diagnosis, probes, labels)
     sections = _host_sections(diagnosis, drawn["states"], quote)
-    lists = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
+    list_count = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
+
+    shown_causes = [
+        {**cause, "tree": pictures.tree(cause), "key_lines": key_lines(cause, quote, details) if quote else None} for cause in causes
+    ]
 
     def link(host: str) -> str:
-        """The section of a host, or else its files in the record."""
-        return f"#{_anchor(host)}" if host in sections else _files(host)
+        """Return a link to the host's section of the page, or to its files in the record if it has no section."""
+        return f"#{_anchor(host)}" if host in sections else _host_files_url(host)
 
     return render(
         "report",
         details,
         d=diagnosis,
-        causes=[{**cause, "tree": pictures.tree(cause), "key_lines": quote and key_lines(cause, quote, details)} for cause in causes],
-        checks=_checks(diagnosis),
-        layers=_layers(diagnosis),
+        causes=shown_causes,
+        checks=_check_rows(diagnosis),
+        layers=_counts_by_layer(diagnosis),
         meanings=meanings or {},
         parts=sections,
         labels=labels,
@@ -86,32 +92,50 @@ def html(
         projects=projects,
         link=link,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),
-        most=min(_LIST, 1 + _LINES // (1 + lists)),
+        most=min(_MAX_LIST_LENGTH, 1 + _MAX_LINES // (1 + list_count)),
     )
 
 
-def comparison_html(compared: Mapping[str, Any]) -> str:
-    """What changed between two records as a complete HTML document."""
-    return render("comparison", CheckDetails.of(compared), d=compared)
+def comparison_html(comparison: Mapping[str, Any]) -> str:
+    """Render the content of comparison.json as a complete HTML document."""
+    return render("comparison", CheckDetails.of(comparison), d=comparison)
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[NumberedCause], notes: Notes) -> str:
-    """A trace as a complete HTML document: the answer, and a drawing of each direction with its virtual devices above its hosts."""
+    """Render a trace as a complete HTML document, drawing each direction with its virtual devices above its hosts.
+
+    Args:
+        ends: The source and destination endpoints.
+        path: The trace's result, with the "simulation" through the topology, if any, and the "hops" observed on hosts.
+        causes: The root causes that explain the result.
+        notes: (source, text) for each result of an opt-in tool, such as a capture.
+    """
     simulation = path["simulation"]
     steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
-    ways = {way: (_boxes(steps, way, "device"), _boxes(path["hops"], way, "host")) for way in ("there", "back")}
-    described_ends = [(end["asked"], described(end)) for end in ends]
+    ways = {direction: (_boxes(steps, direction, "device"), _boxes(path["hops"], direction, "host")) for direction in ("there", "back")}
+    described_ends = [(end["asked"], describe_endpoint(end)) for end in ends]
     return render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
 
 
-def _boxes(steps: Iterable[Mapping[str, Any]], way: str, place: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
-    """(name, steps) for each run of steps in one direction that share a device or host. place: "device" or "host"."""
-    of_way = (step for step in steps if step["way"] == way)
-    return [(name, list(together)) for name, together in groupby(of_way, key=itemgetter(place))]
+def _boxes(steps: Iterable[Mapping[str, Any]], direction: str, group_key: str) -> list[tuple[str, list[Mapping[str, Any]]]]:
+    """Group the consecutive steps of a trace that share a device or host into (name, steps), one for each box in the drawing.
+
+    Args:
+        direction: "there" or "back". Steps in the other direction are ignored.
+        group_key: "device" or "host".
+    """
+    in_direction = (step for step in steps if step["way"] == direction)
+    return [(name, list(group)) for name, group in groupby(in_direction, key=itemgetter(group_key))]
 
 
 def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **values: Any) -> str:
-    """The template NAME.html.j2 as a complete document. scripts: the files that it needs besides report.js."""
+    """Render the template <name>.html.j2 as a self-contained document, with its scripts and styles inlined.
+
+    Args:
+        details: The checks' labels and other report settings, for the template's filters.
+        scripts: The files in templates/ that the page needs besides report.js.
+        **values: The template's variables.
+    """
     script = "\n".join((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", *scripts))
     style = (_TEMPLATES / "report.css").read_text("utf-8")
     environment = _environment(json.dumps(details.own))
@@ -122,7 +146,11 @@ def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **v
 
 @cache
 def _environment(own_checks: str) -> jinja2.Environment:
-    """The Jinja environment, cached to keep its compiled templates. own_checks: CheckDetails.own as JSON, which some filters need."""
+    """Create the Jinja environment for the HTML pages, cached so that templates are compiled only once.
+
+    Args:
+        own_checks: The details of the operator's own checks (CheckDetails.own), which some filters need. JSON makes them hashable.
+    """
     details = CheckDetails(json.loads(own_checks))
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True
@@ -130,62 +158,73 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.optimized = False  # optimising takes longer than it saves on one page
     environment.filters.update(plain=plain, why=why, words=value_text, moment=moment, url=_url)
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
-    environment.filters.update(anchor=_anchor, files=_files, with_commands=with_commands, at_fault=hosts_at_fault)
+    environment.filters.update(anchor=_anchor, files=_host_files_url, with_commands=with_commands, at_fault=hosts_at_fault)
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
-    environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_LIST, statuses=STATUSES)
+    environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_MAX_LIST_LENGTH, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())
     return environment
 
 
 def _url(path: str) -> str:
-    """A link to a file of the record."""
+    """Return the relative URL of a file in the record."""
     return "./" + url_quote(path, errors="surrogatepass")
 
 
-def _files(host: str) -> str:
+def _host_files_url(host: str) -> str:
+    """Return the relative URL of a host's directory in the record, or of hosts/ if the name is empty."""
     return _url(f"hosts/{safe_name(host)}/" if host else "hosts/")
 
 
 def _anchor(host: str) -> str:
-    """The anchor of a host's section."""
+    """Return the HTML ID of a host's section."""
     return "host-" + url_quote(host, safe="", errors="surrogatepass")
 
 
 def _hash(text: str) -> str:
-    """The hash of an inline script or style for the content security policy."""
+    """Return the base64 SHA-256 hash with which the content security policy allows an inline script or style."""
     return base64.b64encode(hashlib.sha256(text.encode()).digest()).decode()
 
 
-def _checks(diagnosis: Diagnosis) -> list[dict[str, Any]]:
-    """The checks with their counts, worst first."""
+def _check_rows(diagnosis: Diagnosis) -> list[dict[str, Any]]:
+    """Return a table row for each check with its assertion and its finding counts by status, worst status first."""
     rows = [
-        {"id": check, "asserts": diagnosis["asserts"].get(check, ""), "counts": counts, "worst": _worst(counts)}
+        {"id": check, "asserts": diagnosis["asserts"].get(check, ""), "counts": counts, "worst": _worst_status(counts)}
         for check, counts in diagnosis["counts"]["by_check"].items()
     ]
     return sorted(rows, key=lambda row: (STATUSES.index(row["worst"]), row["id"]))
 
 
-def _layers(diagnosis: Diagnosis) -> dict[str, Counter[str]]:
-    """The status counts by the first word of the check's ID, which the screen and midonet_layers call its layer."""
+def _counts_by_layer(diagnosis: Diagnosis) -> dict[str, Counter[str]]:
+    """Count the findings by layer and status, where a layer is the first word of a check ID, as on the screen and in midonet_layers."""
     layers: dict[str, Counter[str]] = {}
     for check, counts in diagnosis["counts"]["by_check"].items():
         layers.setdefault(check.partition(".")[0], Counter()).update(counts)
     return layers
 
 
-def _worst(counts: Mapping[str, int]) -> str:
+def _worst_status(counts: Mapping[str, int]) -> str:
+    """Return the worst status with a non-zero count, or "pass" if there is none."""
     return next((status for status in STATUSES if counts[status]), "pass")
 
 
 def _host_sections(diagnosis: Diagnosis, states: Mapping[str, str], quote: Quote | None) -> dict[str, dict[str, Any]]:
-    """Each host's findings and evidence, worst host first. Fleet-wide findings use the empty name."""
-    sections: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _HOSTS + 1]}
-    per_host = min(_FINDINGS_PER_HOST, _LINES // len(sections))
+    """Build the report's per-host sections, limiting the hosts, findings and quotations so that the page stays small.
+
+    Args:
+        states: The state of each host with a problem, worst first. Only the names and their order are used.
+        quote: Looks up collected output. Without it, no evidence is quoted.
+
+    Returns:
+        {host: {"findings": entries, "more": number left out}}, with fleet-wide findings under "". An entry has the "finding", the number of
+        the "cause" to link to (0 for none), whether it "follows" from that cause as a symptom, and its "quotes".
+    """
+    sections: dict[str, dict[str, Any]] = {host: {"findings": [], "more": 0} for host in ["", *states][: _MAX_HOSTS + 1]}
+    per_host = min(_MAX_FINDINGS_PER_HOST, _MAX_LINES // len(sections))
     details = CheckDetails.of(diagnosis)
     seen = set()
     quoted: Counter[tuple[int, str]] = Counter()  # by cause and check
-    for finding, cause, follows in _findings(diagnosis):
+    for finding, cause_number, is_symptom in _findings_by_importance(diagnosis):
         section = sections.get(finding["subject"]["host"])
         key = entry_key(finding)
         if section is None or key in seen:
@@ -195,17 +234,17 @@ def _host_sections(diagnosis: Diagnosis, states: Mapping[str, str], quote: Quote
             section["more"] += 1
             continue
         quotes = []
-        has_room = quoted.total() < _QUOTED_FINDINGS and quoted[cause, finding["check"]] < _QUOTED_PER_CHECK
-        if quote and has_room:
+        may_quote = quoted.total() < _MAX_QUOTED_FINDINGS and quoted[cause_number, finding["check"]] < _MAX_QUOTED_PER_CHECK
+        if quote and may_quote:
             quotes = quotes_of(finding, quote, details)
-            quoted[cause, finding["check"]] += 1
-        linked_cause = cause if cause <= _CAUSES else 0
-        section["findings"].append({"finding": finding, "cause": linked_cause, "follows": follows, "quotes": quotes})
+            quoted[cause_number, finding["check"]] += 1
+        linked_cause = cause_number if cause_number <= _MAX_CAUSES else 0
+        section["findings"].append({"finding": finding, "cause": linked_cause, "follows": is_symptom, "quotes": quotes})
     return {host: section for host, section in sections.items() if section["findings"]}
 
 
-def _findings(diagnosis: Diagnosis) -> Iterator[tuple[FindingEntry, int, bool]]:
-    """Yield (finding, cause number or 0, is a symptom), most important first."""
+def _findings_by_importance(diagnosis: Diagnosis) -> Iterator[tuple[FindingEntry, int, bool]]:
+    """Yield (finding, number of its cause or 0, whether it is a symptom): root findings first, symptoms last."""
     for cause in diagnosis["causes"]:
         for finding in cause["findings"]:
             yield finding, cause["number"], False

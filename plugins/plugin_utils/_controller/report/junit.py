@@ -23,7 +23,7 @@ from ..model import LAYERS, Finding, Subject, UnreportedCount
 from ..texts import t
 from ..texts.plain import plain
 
-# The JUnit element for each outcome, in order of precedence.
+# The JUnit element for each outcome, in order of precedence. "broke" is an internal error, and "explained" is a symptom of a cause.
 _ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
     "failed": Failure,
     "broke": Error,
@@ -36,7 +36,7 @@ _ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
     "pass": None,
     "not applicable": Skipped,
 }
-_KINDS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
+_OUTCOME_OF_STATUS = {"unknown": "not checked", "warn": "warned"}  # outcomes that the status alone decides
 _MAX_LINES = 50  # per case
 
 
@@ -45,24 +45,33 @@ class _Case(Struct):
 
     counts: Counter[str] = field(default_factory=Counter)
     lines: dict[str, list[str]] = field(default_factory=dict)
-    title: str = ""  # of the first cause that has one of its findings as a root
+    title: str = ""  # of the first root cause that includes one of this case's findings
 
     def add(self, kind: str, line: str, number: int = 1) -> None:
+        """Count `number` findings with the outcome `kind`, and keep their description unless it is a duplicate or over the limit."""
         self.counts[kind] += number
         lines = self.lines.setdefault(kind, [])
         if len(lines) < _MAX_LINES and line not in lines:
             lines.append(line)
 
     def is_full(self, kind: str) -> bool:
+        """Return whether the case already has the maximum number of lines for this outcome."""
         return len(self.lines.get(kind, ())) == _MAX_LINES
 
     @property
     def kind(self) -> str:
+        """The outcome of the whole case: the one with the highest precedence among its findings."""
         return next(kind for kind in _ELEMENTS if self.counts[kind])
 
 
 def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], unreported: Iterable[UnreportedCount] = ()) -> str:
-    """Render `findings` and `quiet` as JUnit XML, with causes from the diagnosis. `roles` maps hosts to their roles."""
+    """Render a run's findings as a JUnit XML document.
+
+    Args:
+        diagnosis: Supplies the causes, the state of the cloud's functions, and internal errors.
+        roles: The role of each host, such as "compute", by host name.
+        unreported: Counts of the passed and skipped subjects that are not in `findings`.
+    """
     report = JUnitXml("Diagnosis")
     for layer, cases in _suites(diagnosis, findings, roles, unreported).items():
         if not cases:
@@ -81,25 +90,32 @@ def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str,
 def _suites(
     diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], unreported: Iterable[UnreportedCount]
 ) -> dict[str, dict[tuple[str, str], _Case]]:
-    """The cases by layer, and by check and role."""
-    roots, causes = _titles(diagnosis)
-    doubts = _doubts(diagnosis)
+    """Group the findings into test cases, as {layer: {(check ID, host role): case}}.
+
+    Two extra suites hold the state of the cloud's functions ("functions") and internal errors ("tool").
+
+    Args:
+        roles: The role of each host. Findings without a known host get the role "fleet".
+        unreported: Counts of passed and skipped subjects. A placeholder finding is used to classify each count.
+    """
+    root_titles, symptom_titles = _titles(diagnosis)
+    caveats = _caveats(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
     for counted in unreported:
         example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
-        suites[counted.layer][counted.check, counted.role].add(*_outcome(example, causes, doubts), counted.number)
+        suites[counted.layer][counted.check, counted.role].add(*_outcome(example, symptom_titles, caveats), counted.number)
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
         case = suites[finding.layer][finding.check, role]
-        case.title = case.title or roots.get(finding_key(finding), "")
-        kind = None if finding.waiver else _KINDS.get(finding.status)
+        case.title = case.title or root_titles.get(finding_key(finding), "")
+        kind = None if finding.waiver else _OUTCOME_OF_STATUS.get(finding.status)
         if kind == "warned" and finding_key(finding) in unexplained:
             case.add("unexplained", f"{finding.subject.host}: {finding.message}")
-        elif kind and case.is_full(kind):  # saves wording a line that would be dropped
+        elif kind and case.is_full(kind):  # avoids formatting a line that would be dropped
             case.counts[kind] += 1
         else:
-            case.add(*_outcome(finding, causes, doubts))
+            case.add(*_outcome(finding, symptom_titles, caveats))
     for function in diagnosis["functions"]:
         suites["functions"][function["name"], "fleet"].add(_function_outcome(function), describe_function(function))
     for error in diagnosis["tool_errors"]:
@@ -108,7 +124,7 @@ def _suites(
 
 
 def _function_outcome(function: FunctionStatus) -> str:
-    """A key of _ELEMENTS."""
+    """Return the test outcome (a key of _ELEMENTS) for a cloud function; a required function fails unless it was seen working."""
     if function["state"] == "seen_working":
         return "noted"
     if function["required"] or function["state"] == "broken":
@@ -117,23 +133,28 @@ def _function_outcome(function: FunctionStatus) -> str:
 
 
 def _titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
-    """The title of the cause of each root, and of each symptom."""
+    """Return two mappings from a finding to the title of its cause: one for root findings, and one for symptoms."""
     roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
     return roots, {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
 
 
-def _doubts(diagnosis: Diagnosis) -> dict[FindingKey, str]:
-    """Map the findings of possible causes to the check that might explain them."""
-    doubts: dict[FindingKey, str] = {}
+def _caveats(diagnosis: Diagnosis) -> dict[FindingKey, str]:
+    """Map the root findings of each uncertain cause to a phrase naming the first inconclusive check that might explain it."""
+    caveats: dict[FindingKey, str] = {}
     for cause in diagnosis["causes"]:
         if cause["may_follow_from"]:
             roots = map(entry_key, cause["findings"])
-            doubts.update(dict.fromkeys(roots, perhaps_from(cause["may_follow_from"][0], CheckDetails.of(diagnosis))))
-    return doubts
+            caveats.update(dict.fromkeys(roots, perhaps_from(cause["may_follow_from"][0], CheckDetails.of(diagnosis))))
+    return caveats
 
 
-def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping[FindingKey, str]) -> tuple[str, str]:
-    """Return (key of _ELEMENTS, description). causes: for each symptom, the title of its cause."""
+def _outcome(finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats: Mapping[FindingKey, str]) -> tuple[str, str]:
+    """Return a finding's test outcome (a key of _ELEMENTS) and a one-line description.
+
+    Args:
+        symptom_titles: The title of each symptom's cause. Symptoms count as "explained", so that only causes fail a pipeline.
+        caveats: For the findings of uncertain causes, a phrase naming a check that might explain them.
+    """
     if finding.status == "pass":
         return "pass", ""
     where = str(finding.subject)
@@ -151,32 +172,35 @@ def _outcome(finding: Finding, causes: Mapping[FindingKey, str], doubts: Mapping
     if finding.status == "warn":
         return "warned", description
     key = finding_key(finding)
-    if key in causes:
-        return "explained", t("junit.follows", cause=causes[key])
+    if key in symptom_titles:
+        return "explained", t("junit.follows", cause=symptom_titles[key])
     if finding.remedy:
         description += f"; {t('word.fix')}: {finding.remedy}"
-    if key in doubts:
-        description += f"; {doubts[key]}"
+    if key in caveats:
+        description += f"; {caveats[key]}"
     return "failed", description
 
 
 def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
-    """Build the JUnit test case. Texts go through plain(), because junitparser does not escape the characters that XML forbids."""
+    """Build the JUnit element for a case, listing only the findings with its decisive outcome.
+
+    Texts go through plain(), because junitparser does not escape the characters that XML forbids.
+    """
     test_case = TestCase(plain(check), plain(class_name))
     kind = case.kind
     element = _ELEMENTS[kind]
     if element is None:
         return test_case
     number = case.counts[kind]
-    share = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
+    count_prefix = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
     lines = list(map(plain, case.lines[kind]))
     if case.is_full(kind) and number > len(lines):
         lines.append(t("word.more", n=number - len(lines)))
     if element is SystemOut:
-        test_case.system_out = "\n".join([share, *lines])
+        test_case.system_out = "\n".join([count_prefix, *lines])
         return test_case
     summary = plain(case.title) if kind == "failed" and case.title else lines[0]
-    result = element(share + summary)
+    result = element(count_prefix + summary)
     result.text = "\n".join(lines)
     test_case.append(result)
     return test_case

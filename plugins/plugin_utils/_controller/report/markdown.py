@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The diagnosis as Markdown, short enough for a ticket.
+"""Render the diagnosis as Markdown that is short enough to paste into a bug tracker.
 
 Text from hosts is escaped so that it cannot create markup, links or mentions.
 """
@@ -19,20 +19,25 @@ from ..texts import count, t
 from ..texts.plain import hosts, moment, plain, with_commands
 from .evidence_quotes import Quote, key_lines
 
-_CAUSES = 10
-_GAPS = 5
-_MESSAGES = 6
+_MAX_CAUSES = 10
+_MAX_GAPS = 5
+_MAX_MESSAGES = 6
 _MARKUP = re.compile(r"([\\`*_\[\]<>|~&$!])")
 # Trackers detect links and mentions after parsing Markdown. An invisible word joiner prevents that.
 _LINKS = re.compile(r"(@|#|://|www\.)")
 
 
 def markdown(diagnosis: Diagnosis, quote: Quote | None = None) -> str:
-    """The verdict, and each cause with its commands, fix, evidence and hosts."""
+    """Render the verdict and the main causes, each with its commands, fix, evidence and hosts.
+
+    Args:
+        quote: Returns (path in the record, output) for a host and a command ID. Without it, no evidence is quoted.
+    """
     return "\n".join(_lines(diagnosis, quote)) + "\n"
 
 
 def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
+    """Yield the lines of the Markdown report: verdict, causes, recent changes, cloud functions, log messages and coverage gaps."""
     causes = diagnosis["causes"]
     verdict = diagnosis["verdict"]
     result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
@@ -41,33 +46,34 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     yield from (f"\n{_text(line)}" for line in context_lines(diagnosis))
     if diagnosis["tool_errors"]:
         yield f"\n{t('page.tool_failed')}: {_text(diagnosis['tool_errors'][0])}"
-    for cause in causes[:_CAUSES]:
+    for cause in causes[:_MAX_CAUSES]:
         yield f"\n### {cause['number']}. {_text(cause['title'])}\n"
-        yield from (f"- {line}" for line in _cause(cause, quote, CheckDetails.of(diagnosis)))
-    if len(causes) > _CAUSES:
-        yield "\n" + t("markdown.more_causes", n=len(causes) - _CAUSES)
+        yield from (f"- {line}" for line in _cause_bullets(cause, quote, CheckDetails.of(diagnosis)))
+    if len(causes) > _MAX_CAUSES:
+        yield "\n" + t("markdown.more_causes", n=len(causes) - _MAX_CAUSES)
     if causes:
         yield from _section(t("page.changes"), [change["text"] for change in diagnosis.get("changes", ())])
     yield from _section(t("page.functions"), list(map(describe_function, diagnosis["functions"])))
     yield from _section(t("page.unexplained"), [message["title"] for message in diagnosis["unexplained"]])
     if verdict["not_checked"]:
         yield f"\n### {t('page.not_checked')}\n"
-        for gap in verdict["not_checked"][:_GAPS]:
-            fix = f" {_fix(gap['fix'])}" if gap["fix"] else ""
+        for gap in verdict["not_checked"][:_MAX_GAPS]:
+            fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
             yield f"- {_text(gap['text'])}{fix}"
 
 
 def _section(title: str, items: Sequence[str]) -> Iterator[str]:
+    """Yield a heading and a bullet list of the first few items, or nothing if there are no items."""
     if items:
         yield f"\n### {title}\n"
-    for item in items[:_MESSAGES]:
+    for item in items[:_MAX_MESSAGES]:
         yield f"- {_text(item)}"
-    if len(items) > _MESSAGES:
-        yield f"- {t('word.more', n=len(items) - _MESSAGES)}"
+    if len(items) > _MAX_MESSAGES:
+        yield f"- {t('word.more', n=len(items) - _MAX_MESSAGES)}"
 
 
 def _subtitle(diagnosis: Diagnosis) -> str:
-    """When the run began, and what it covered."""
+    """Return a line with the run's start time, host coverage and scope."""
     started = diagnosis["times"].get("started")
     coverage = diagnosis["coverage"]["hosts"]
     parts = [
@@ -78,19 +84,20 @@ def _subtitle(diagnosis: Diagnosis) -> str:
     return " · ".join(map(_text, filter(None, parts)))
 
 
-def _cause(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
+def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
+    """Yield the text of each bullet point under a cause: details, commands, fix, evidence, impact and certainty."""
     yield from map(_text, cause["details"])
     yield from (t("markdown.prove", command=_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:
         yield t("markdown.look_for", what=_text(cause["look_for"]))
     if cause["remedy"]:
-        yield _fix(cause["remedy"])
+        yield _format_fix(cause["remedy"])
     yield from (t("markdown.confirm", command=_code(command)) for command in cause["confirm"])
     evidence = key_lines(cause, quote, details) if quote else None
     if evidence:
         host, lines = evidence
         yield t("markdown.evidence", host=_text(host), line=" ".join(map(_code, lines)))
-    yield from (t("markdown.log", title=_text(message["title"])) for message in cause["quotes"][:_MESSAGES])
+    yield from (t("markdown.log", title=_text(message["title"])) for message in cause["quotes"][:_MAX_MESSAGES])
     if age := age_of(cause):
         yield _text(age)
     yield t("markdown.impact", impact=_text(impact_of(cause)))
@@ -102,21 +109,25 @@ def _cause(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> 
     yield t("markdown.certainty", certainty=t(f"certainty.{cause['certainty']}"))
 
 
-def _fix(remedy: str) -> str:
+def _format_fix(remedy: str) -> str:
+    """Format a remedy as Markdown, with its commands as inline code."""
     pieces = [_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
     return t("markdown.fix", fix="".join(pieces))
 
 
 def _text(value: object) -> str:
+    """Convert an untrusted value to one line of escaped Markdown."""
     return _escaped(plain(value))
 
 
 def _escaped(text: str) -> str:
+    """Escape Markdown's special characters, and break links and mentions with an invisible word joiner."""
     return _LINKS.sub("\\1\u2060", _MARKUP.sub(r"\\\1", text))
 
 
 def _code(value: object) -> str:
-    """An inline code span, fenced with more backticks than the text contains."""
+    """Format a value as inline code, fenced with more backticks than any run of them in the text."""
     text = plain(value)
-    fence = "`" * (max(map(len, re.findall("`+", text)), default=0) + 1)
+    longest_run = max(map(len, re.findall("`+", text)), default=0)
+    fence = "`" * (longest_run + 1)
     return f"{fence} {text} {fence}" if fence != "`" else f"`{text}`"

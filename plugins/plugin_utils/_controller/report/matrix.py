@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who can reach whom, as CSV. The input is a Matrix of topology/matrix."""
+"""Render the reachability matrix (a Matrix from topology/matrix) as CSV.
+
+A "transit" is a place where many senders meet many destinations, such as a public network. Connections through it are listed in two halves:
+from the senders to the transit, and from the transit to the destinations.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,13 @@ Entry = Mapping[str, Any]
 
 
 class _Row(Struct, frozen=True):
-    """The columns of the CSV file. source_kind: outside, vms, or the ID of a transit. Server and project are the destination's."""
+    """One row of the CSV file. The field names are the column headings.
+
+    Attributes:
+        source_kind: "outside", "vms", or the ID of a transit.
+        server_id: The UUID of the destination's VM.
+        project_id: The ID of the destination's project.
+    """
 
     destination: str
     id: str
@@ -32,24 +42,29 @@ class _Row(Struct, frozen=True):
 
 
 def matrix_csv(matrix: Entry) -> str:
-    """A row for each entry of each destination, then those of the transits, and then what was not simulated."""
-    rows = chain(_to_destinations(matrix), _to_transits(matrix), _not_simulated(matrix))
+    """Render a reachability matrix as CSV: traffic to each destination, traffic into transits, and the gaps in the simulation."""
+    rows = chain(_destination_rows(matrix), _transit_rows(matrix), _not_simulated_rows(matrix))
     return as_csv(_Row.__struct_fields__, map(astuple, rows))
 
 
-def _to_destinations(matrix: Entry) -> Iterator[_Row]:
+def _destination_rows(matrix: Entry) -> Iterator[_Row]:
+    """Yield a row for each destination and each group of its sources: external addresses, VMs, or a transit such as a public network."""
     for destination in matrix["destinations"]:
-        end = destination["name"], destination["id"], _addresses(destination)
+        target = destination["name"], destination["id"], _addresses(destination)
         owner = destination["server"] or "", destination["project"] or ""
         for entry in destination["from_outside"]:
-            yield _Row(*end, "outside", _addresses(entry), *_traffic(entry), *owner)
+            yield _Row(*target, "outside", _addresses(entry), *_traffic(entry), *owner)
         for entry in destination["from_vms"]:
-            yield _Row(*end, "vms", ", ".join(entry["vms"]), *_traffic(entry), *owner)
+            yield _Row(*target, "vms", ", ".join(entry["vms"]), *_traffic(entry), *owner)
         for entry in destination["from_transits"]:
-            yield _Row(*end, entry["transit"], _addresses(entry), *_traffic(entry), *owner)
+            yield _Row(*target, entry["transit"], _addresses(entry), *_traffic(entry), *owner)
 
 
-def _to_transits(matrix: Entry) -> Iterator[_Row]:
+def _transit_rows(matrix: Entry) -> Iterator[_Row]:
+    """Yield a row for each group of VMs that can send into a transit, such as a public network.
+
+    Each sender is written as "vm=address", with the source address that it has in the transit.
+    """
     for transit in matrix["transits"]:
         name = t("matrix.transit", id=transit["id"])
         for entry in transit["senders"]:
@@ -57,7 +72,8 @@ def _to_transits(matrix: Entry) -> Iterator[_Row]:
             yield _Row(name, transit["id"], _addresses(entry), "vms", senders, *_traffic(entry))
 
 
-def _not_simulated(matrix: Entry) -> Iterator[_Row]:
+def _not_simulated_rows(matrix: Entry) -> Iterator[_Row]:
+    """Yield rows for the matrix's gaps: connections that were not simulated, VMs without an address, omissions and assumptions."""
     for entry in matrix["not_simulated"]:
         yield _Row("", "", "", "", ", ".join(entry["sources"]), "not_simulated", f"{'; '.join(entry['connections'])}: {entry['reason']}")
     if matrix["unaddressed"]:
@@ -67,9 +83,11 @@ def _not_simulated(matrix: Entry) -> Iterator[_Row]:
 
 
 def _addresses(entry: Entry) -> str:
+    """Format a matrix entry's addresses and their exceptions, as in "10.0.0.0/8 but 10.1.0.0/16"."""
     included = ", ".join(entry["addresses"])
     return f"{included} but {', '.join(entry['excepted'])}" if entry["excepted"] else included
 
 
 def _traffic(entry: Entry) -> tuple[str, str]:
+    """Return the "result" and "services" cells for a matrix entry."""
     return entry["result"], ", ".join(entry["services"])

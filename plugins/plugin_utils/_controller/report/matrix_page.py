@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The page of the matrix: its data, from which templates/matrix.js makes the views."""
+"""Render the interactive HTML page of the reachability matrix, embedding the data from which templates/matrix.js builds its views."""
 
 from __future__ import annotations
 
@@ -25,34 +25,44 @@ _SOURCES = ("from_outside", "from_vms", "from_transits")
 
 
 class _Project(TypedDict):
+    """An entry in the page's list of projects."""
+
     id: str
     name: str
     title: str
     size: str
-    broken: int  # nodes of its drawing
+    broken: int  # how many of the project's own nodes are marked as broken
 
 
-class _End(TypedDict):
-    """What can be searched for, or be the end of a connection. What is not known is empty."""
+class _Endpoint(TypedDict):
+    """An object that can be searched for, or be the source or destination of a connection. Unknown values are empty."""
 
     id: str
     name: str
     project: str | None
     vm_id: str
-    is_port: bool  # it has a view of its own
-    addresses: list[str]  # a port's fixed and floating ones
-    also: list[str]  # other addresses by which it is found, such as a VIP
+    is_port: bool  # ports have their own view on the page
+    addresses: list[str]  # a port's fixed and floating IPs
+    also: list[str]  # other addresses that a search matches, such as a VIP
     marks: list[Mark]
 
 
-def matrix_html(topology: Topology, matrix: Matrix, date: str, given: Mapping[str, Any]) -> str:
-    """A complete HTML document. date: when the topology was read, in ISO 8601. given: the command line's options, for its commands."""
-    cloud = Drawings(topology, _unloadable_devices(topology))
-    drawings = list(map(cloud.of, cloud.projects()))
-    projects = [_project(topology, drawing) for drawing in drawings]
+def matrix_html(topology: Topology, matrix: Matrix, date: str, run_options: Mapping[str, Any]) -> str:
+    """Render the reachability matrix and a network drawing of each project as a complete HTML document.
+
+    Three blocks of data are embedded for the page's scripts: "index" (projects and searchable endpoints), "open" (destinations reachable
+    from outside) and "matrix" (all two-way connections).
+
+    Args:
+        date: When the topology was read, in ISO 8601.
+        run_options: The run's command-line options, for the trace commands that the page suggests.
+    """
+    builder = Drawings(topology, _unloadable_devices(topology))
+    drawings = list(map(builder.of, builder.projects()))
+    projects = [_project_summary(topology, drawing) for drawing in drawings]
     projects.sort(key=lambda project: (not project["broken"], natural(project["title"])))
     blocks = {
-        "index": {"projects": projects, "ends": _ends(topology, matrix, drawings), "traceOptions": trace_options(given)},
+        "index": {"projects": projects, "ends": _endpoints(topology, matrix, drawings), "traceOptions": trace_options(run_options)},
         "open": {
             "destinations": _destinations(matrix, ["from_outside"]),
             "not_outside": matrix["not_outside"],
@@ -69,17 +79,25 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, given: Mapping[st
 
 
 def _packed(data: object) -> str:
-    """The data as compressed JSON in base64. That is about a tenth of the size, and no name in it can close the HTML element."""
+    """Encode data as zlib-compressed JSON in base64, for embedding in the page.
+
+    The result is about a tenth of the size, and no name in it can close the HTML element.
+    """
     return base64.b64encode(zlib.compress(json.dumps(data, default=to_builtins, separators=(",", ":")).encode())).decode()
 
 
 def _unloadable_devices(topology: Topology) -> dict[str, str]:
+    """Return an error label, by UUID, for each router or bridge that agents cannot load because a chain or group is missing."""
     devices = (*topology.routers, *topology.bridges)
     return {device: t("drawing.unloadable") for device in devices if topology.missing_chains(device) or topology.missing_groups(device)}
 
 
 def _destinations(matrix: Mapping[str, Any], sources: Sequence[str]) -> list[dict[str, Any]]:
-    """The destinations that these kinds of source (of _SOURCES) reach, with the fields that connections.js reads."""
+    """Return the destinations that have two-way traffic from these kinds of source, with only the fields that connections.js reads.
+
+    Args:
+        sources: Any of "from_outside", "from_vms" and "from_transits".
+    """
     reached = []
     for destination in matrix["destinations"]:
         entries = {source: _two_way(destination[source]) for source in sources}
@@ -89,38 +107,46 @@ def _destinations(matrix: Mapping[str, Any], sources: Sequence[str]) -> list[dic
 
 
 def _two_way(entries: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Drop the one-way entries, such as fragments and ICMP errors. The data files list them, but the page does not."""
+    """Filter out one-way traffic, such as fragments and ICMP errors, which the data files list but the page does not."""
     return [entry for entry in entries if entry["result"] != "one_way"]
 
 
-def _project(topology: Topology, drawing: Drawing) -> _Project:
-    own = [node for node in drawing.nodes() if not node.is_foreign]
-    vms = {topology.owner(node.id).server or node.id for node in own if node.kind == "vm"}
+def _project_summary(topology: Topology, drawing: Drawing) -> _Project:
+    """Summarise a project's drawing for the project list, counting a VM with several ports once and ignoring other projects' nodes."""
+    project_nodes = [node for node in drawing.nodes() if not node.is_foreign]
+    vms = {topology.owner(node.id).server or node.id for node in project_nodes if node.kind == "vm"}
     return _Project(
         id=drawing.project,
         name=plain(topology.directory.owner(None, drawing.project).project_name or ""),
         title=plain(drawing.title),
         size=count(len(vms), "VM"),
-        broken=sum(node.is_broken for node in own),
+        broken=sum(node.is_broken for node in project_nodes),
     )
 
 
-def _ends(topology: Topology, matrix: Matrix, drawings: Sequence[Drawing]) -> list[_End]:
-    """What is drawn, and the other senders and receivers, such as DHCP ports and the outside."""
-    own_nodes = ((drawing.project, node) for drawing in drawings for node in drawing.nodes() if not node.is_foreign)
-    ends = {node.id: _drawn_end(topology, project, node) for project, node in own_nodes}
+def _endpoints(topology: Topology, matrix: Matrix, drawings: Sequence[Drawing]) -> list[_Endpoint]:
+    """Build the page's search index: every drawn node, plus senders and receivers that are not drawn, such as DHCP ports and the outside."""
+    endpoints = {}
+    for drawing in drawings:
+        for node in drawing.nodes():
+            if not node.is_foreign:
+                endpoints[node.id] = _drawn_endpoint(topology, drawing.project, node)
     for vm in matrix["vms"]:
-        ends.setdefault(vm["port"], _other_end(topology, vm["port"], vm["name"]))
+        endpoints.setdefault(vm["port"], _undrawn_endpoint(topology, vm["port"], vm["name"]))
     for destination in matrix["destinations"]:
-        end = ends.setdefault(destination["id"], _other_end(topology, destination["id"], destination["name"]))
-        end["also"] += [address for address in destination["addresses"] if address not in end["addresses"] + end["also"]]
-    return list(ends.values())
+        endpoint = endpoints.setdefault(destination["id"], _undrawn_endpoint(topology, destination["id"], destination["name"]))
+        endpoint["also"] += [address for address in destination["addresses"] if address not in endpoint["addresses"] + endpoint["also"]]
+    return list(endpoints.values())
 
 
-def _drawn_end(topology: Topology, project: str, node: Node) -> _End:
+def _drawn_endpoint(topology: Topology, project: str, node: Node) -> _Endpoint:
+    """Build the search entry for a node in a project's drawing.
+
+    A device's name is prefixed with its kind, and its addresses serve only as search terms ("also").
+    """
     is_port = node.kind in ("vm", "port")
     addresses = list(map(plain, (*node.addresses, *node.floating)))
-    return _End(
+    return _Endpoint(
         id=node.id,
         name=plain(node.name if is_port else f"{t('drawing.' + node.kind)} {node.name}"),
         project=project,
@@ -132,5 +158,6 @@ def _drawn_end(topology: Topology, project: str, node: Node) -> _End:
     )
 
 
-def _other_end(topology: Topology, uuid: str, name: str) -> _End:
-    return _End(id=uuid, name=plain(name), project=topology.owner(uuid).project, vm_id="", is_port=False, addresses=[], also=[], marks=[])
+def _undrawn_endpoint(topology: Topology, uuid: str, name: str) -> _Endpoint:
+    """Build a minimal search entry for a sender or receiver that is in no drawing, such as a DHCP port."""
+    return _Endpoint(id=uuid, name=plain(name), project=topology.owner(uuid).project, vm_id="", is_port=False, addresses=[], also=[], marks=[])

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Terminal output for locate and trace."""
+"""Render the results of the locate and trace playbooks for a terminal."""
 
 from __future__ import annotations
 
@@ -13,8 +13,9 @@ from ..texts import catalogue, count, t
 from ..texts.plain import hosts, plain
 from .terminal_page import TerminalPage
 
-_SEEN = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
-_OUTCOME = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
+# The (line prefix, style) for a hop where packets were seen, were missing or could not be observed; then for outcomes and stages.
+_SEEN_MARKS = {True: (" ok ", ""), False: (" !! ", "red"), None: (" ?  ", "yellow")}
+_OUTCOME_MARKS = {"works": (" ok ", "green"), "broken": (" !! ", "red"), "unknown": (" ?  ", "yellow")}
 _STAGE_MARKS = {
     "broken": (" !! ", "red"),
     "suspect": (" !  ", "yellow"),
@@ -28,76 +29,105 @@ _STAGE_MARKS = {
 }
 _VERDICT_STYLES = {"healthy": "green", "faults": "red", "incomplete": "yellow"}
 _ARROWS = {"there": "→", "back": "←"}
-_CAUSES = 2
+_MAX_CAUSES = 2
 _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
 def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
-    """Each port of a server with its stages, and then who must act (the verdict's "action") and why."""
+    """Add a VM's status to the page, followed by who must act and why, and return the page's text.
+
+    Args:
+        ports: The VM's ports. Each has "stages", the prerequisites for connectivity, with a "name", "status" and "text".
+        verdict: The "outcome", the "action" line that names who must act, and the "deciding" stages, each with its "fix".
+        notes: (source, text) for each result of an opt-in tool.
+    """
     shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
-        _show_endpoint(page, port)
+        _add_endpoint(page, port)
         page.blank()
         for stage in port["stages"]:
             mark, style = _STAGE_MARKS[stage["status"]]
             name = t(f"stage_name.{stage['name']}")
             page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
         page.blank()
-    _notes(page, notes)
+    _add_notes(page, notes)
     page.put("", plain(verdict["action"]), _VERDICT_STYLES[verdict["outcome"]])
     for index, stage in enumerate(verdict["deciding"]):
         text = t("action.see_above", stage=t(f"stage_name.{stage['name']}")) if stage["text"] in shown else stage["text"]
-        page.put("    ", plain(reason({**stage, "text": text}, is_first=index == 0)))
+        page.put("    ", plain(describe_deciding_stage({**stage, "text": text}, is_first=index == 0)))
         page.fix(stage["fix"])
     return page.text()
 
 
-def reason(stage: Mapping[str, Any], is_first: bool) -> str:
-    """The line for a stage that decided the verdict. It names who must act, except for the first stage, where the verdict does."""
+def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
+    """Format a stage of a VM's status as a reason for the verdict.
+
+    The verdict already names who must act on the first reason, so only further reasons name their owner.
+    """
     if is_first:
         return t("action.because", text=stage["text"])
-    return t("action.also", text=stage["text"], owner=stage["owner"] and t(f"action_owner.{stage['owner']}"))
+    owner = stage["owner"]
+    if owner:
+        owner = t(f"action_owner.{owner}")
+    return t("action.also", text=stage["text"], owner=owner)
 
 
 def path_screen(
     page: TerminalPage, ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Sequence[Mapping[str, Any]], notes: Notes = ()
 ) -> str:
-    """The path, the answer and the causes that explain it. A verbose page has each simulated step, and each hop there and back."""
-    for end in filter(described, ends):
-        _show_endpoint(page, end)
+    """Add a trace's path, conclusion, causes and fix to the page, and return the page's text.
+
+    A verbose page shows every simulated step, and every hop in both directions. A cause's remedy takes precedence over the trace's own fix.
+
+    Args:
+        ends: The source and destination. An endpoint with no known details is not shown.
+        path: The trace's result: "simulation", observed "hops", "outcome", "answer" (the conclusion in words) and "fix".
+        causes: The root causes that explain the result, most important first.
+        notes: (source, text) for each result of an opt-in tool.
+    """
+    for endpoint in filter(describe_endpoint, ends):
+        _add_endpoint(page, endpoint)
     page.blank()
     if path["simulation"]:
-        _simulation(page, path["simulation"], path["answer"])
-    _hops(page, path["hops"])
-    _notes(page, notes)
+        _add_simulation(page, path["simulation"], path["answer"])
+    _add_hops(page, path["hops"])
+    _add_notes(page, notes)
     page.blank()
-    lead, style = _OUTCOME[path["outcome"]]
+    lead, style = _OUTCOME_MARKS[path["outcome"]]
     page.put(lead, plain(path["answer"]), style)
-    for cause in causes[:_CAUSES]:
+    for cause in causes[:_MAX_CAUSES]:
         page.put(f"    {t('trace.because')} ", plain("; ".join([cause["title"], *cause["details"]])))
     fix = next((cause["remedy"] for cause in causes if cause["remedy"]), path["fix"])
     page.fix(fix)
     return page.text()
 
 
-def _hops(page: TerminalPage, hops: Sequence[Mapping[str, Any]]) -> None:
-    """Add the hops at which packets are missing, and count the others."""
-    for seen, key in () if page.is_verbose else ((True, "trace.hops_seen"), (None, "trace.hops_unknown")):
-        if names := [hop["host"] for hop in hops if hop["seen"] is seen]:
-            lead, style = _SEEN[seen]
-            page.put(lead, t(key, n=len(names), hosts=hosts(set(names))), style)
+def _add_hops(page: TerminalPage, hops: Sequence[Mapping[str, Any]]) -> None:
+    """Add a line for each hop where packets are missing and summarise the others, or list every hop on a verbose page.
+
+    A hop's "seen" is None if it is unknown whether packets passed there.
+    """
+    if not page.is_verbose:
+        for seen, key in ((True, "trace.hops_seen"), (None, "trace.hops_unknown")):
+            if names := [hop["host"] for hop in hops if hop["seen"] is seen]:
+                lead, style = _SEEN_MARKS[seen]
+                page.put(lead, t(key, n=len(names), hosts=hosts(set(names))), style)
     for hop in hops:
         if page.is_verbose or hop["seen"] is False:
-            lead, style = _SEEN[hop["seen"]]
-            page.put(lead, _hop_text(hop), style, most=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
+            lead, style = _SEEN_MARKS[hop["seen"]]
+            page.put(lead, _hop_text(hop), style, max_lines=2, right=catalogue()["source"].get(hop["evidence"], hop["evidence"]))
 
 
-def _simulation(page: TerminalPage, simulation: Mapping[str, Any], answer: str) -> None:
-    """Add the way through the virtual devices."""
-    for step in simulation["steps"] if page.is_verbose else _one_step_each_way(simulation["steps"], answer):
-        lead, style = _SEEN[step_state(simulation, step)]
+def _add_simulation(page: TerminalPage, simulation: Mapping[str, Any], conclusion: str) -> None:
+    """Add the simulated path through the virtual devices and the conditions that it assumes.
+
+    Unless the page is verbose, each direction gets a single line, which avoids repeating the trace's `conclusion`.
+    """
+    steps = simulation["steps"] if page.is_verbose else _one_step_per_direction(simulation["steps"], conclusion)
+    for step in steps:
+        lead, style = _SEEN_MARKS[step_state(simulation, step)]
         page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right=t("trace.simulated"))
         if step["headers"]:
             page.put("        ", plain(step["headers"]), "dim")
@@ -105,23 +135,29 @@ def _simulation(page: TerminalPage, simulation: Mapping[str, Any], answer: str) 
         page.put("    ", plain(t("trace.provided", conditions=" and ".join(simulation["conditions"]))))
 
 
-def _one_step_each_way(steps: Sequence[Mapping[str, Any]], answer: str) -> Iterator[Mapping[str, Any]]:
-    for _way, grouped in groupby(steps, itemgetter("way")):
-        of_way = list(grouped)
-        devices = ", ".join(device for device, _steps in groupby(of_way, itemgetter("device")))
-        last = next((step for step in of_way if step["stops"]), of_way[-1])
-        is_in_answer = last["stops"] and last["text"] in answer
-        yield {**last, "device": devices, "headers": "", "text": t("trace.stops") if is_in_answer else last["text"]}
+def _one_step_per_direction(steps: Sequence[Mapping[str, Any]], conclusion: str) -> Iterator[Mapping[str, Any]]:
+    """Condense the simulated steps into one per direction, which names all the devices on the path.
+
+    Its text comes from the step that stops the packet, or else from the last step. A reason for stopping that the trace's `conclusion`
+    already gives is not repeated.
+    """
+    for _direction, grouped in groupby(steps, itemgetter("way")):
+        in_direction = list(grouped)
+        devices = ", ".join(device for device, _steps in groupby(in_direction, itemgetter("device")))
+        last = next((step for step in in_direction if step["stops"]), in_direction[-1])
+        repeats_conclusion = last["stops"] and last["text"] in conclusion
+        yield {**last, "device": devices, "headers": "", "text": t("trace.stops") if repeats_conclusion else last["text"]}
 
 
 def step_state(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:
-    """Whether packets get past a simulated step; None if that is not known."""
+    """Return whether packets get past a simulated step, or None if the simulation stops there without finding them blocked."""
     if not step["stops"]:
         return True
     return False if simulation["verdict"] == "blocked" else None
 
 
 def _hop_text(hop: Mapping[str, Any]) -> str:
+    """Format a hop as "→ host: place", adding the packet count if known, and the reason if the hop could not be observed."""
     text = f"{_ARROWS[hop['way']]} {hop['host']}: {hop['place']}"
     if hop["packets"] is not None:
         text += f", {count(hop['packets'], 'packet')}"
@@ -130,17 +166,17 @@ def _hop_text(hop: Mapping[str, Any]) -> str:
     return plain(text)
 
 
-def _notes(page: TerminalPage, notes: Notes) -> None:
+def _add_notes(page: TerminalPage, notes: Notes) -> None:
     for source, text in notes:
         page.put("    ", plain(f"{source}: {text}"))
     if notes:
         page.blank()
 
 
-def _show_endpoint(page: TerminalPage, end: Mapping[str, Any]) -> None:
-    """Add where a VM is. A verbose page has a line for each attribute."""
-    page.line("", plain(end["asked"] or end["port"]), "bold")
-    attributes = described(end)
+def _add_endpoint(page: TerminalPage, endpoint: Mapping[str, Any]) -> None:
+    """Add an endpoint's name as the user gave it, and a line of its main attributes; a verbose page lists every attribute."""
+    page.line("", plain(endpoint["asked"] or endpoint["port"]), "bold")
+    attributes = describe_endpoint(endpoint)
     if not page.is_verbose:
         page.put("    ", plain(" · ".join(text for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)))
         return
@@ -148,21 +184,21 @@ def _show_endpoint(page: TerminalPage, end: Mapping[str, Any]) -> None:
         page.put(f"    {name:<8} ", plain(text))
 
 
-def described(end: Mapping[str, Any]) -> dict[str, str]:
-    """A VM's details, by label."""
-    floating = [t("trace.floating", address=address) for address in end["floating"]]
+def describe_endpoint(endpoint: Mapping[str, Any]) -> dict[str, str]:
+    """Return the known details of a VM port or other endpoint as {display label: text}, leaving out empty ones."""
+    floating = [t("trace.floating", address=address) for address in endpoint["floating"]]
     attributes = {
-        "owner": [end["owner"]],
-        "address": [*end["addresses"], *floating],
-        "role": [end["role"]],
-        "MAC": [end["mac"]],
-        "name": end["names"],
-        "host": _host_details(end),
-        "tap": [end["interface"]],
-        "port": [end["port"], _port_state(end)],
-        "network": [end["network_name"] or end["network"]],
-        "router": end["routers"],
-        "groups": end["security_group_names"],
+        "owner": [endpoint["owner"]],
+        "address": [*endpoint["addresses"], *floating],
+        "role": [endpoint["role"]],
+        "MAC": [endpoint["mac"]],
+        "name": endpoint["names"],
+        "host": _host_details(endpoint),
+        "tap": [endpoint["interface"]],
+        "port": [endpoint["port"], _port_state(endpoint)],
+        "network": [endpoint["network_name"] or endpoint["network"]],
+        "router": endpoint["routers"],
+        "groups": endpoint["security_group_names"],
     }
     details = {}
     for name, values in attributes.items():
@@ -171,19 +207,20 @@ def described(end: Mapping[str, Any]) -> dict[str, str]:
     return details
 
 
-def _host_details(end: Mapping[str, Any]) -> list[str]:
-    host = end["host"] or end["host_id"]
+def _host_details(endpoint: Mapping[str, Any]) -> list[str]:
+    """Return phrases for an endpoint's host: its name and a note if its agent is down, or a note that a VM's port is unbound."""
+    host = endpoint["host"] or endpoint["host_id"]
     if not host:
-        return [t("trace.unbound")] if end["kind"] == "vm" else []
-    if end["alive"] is False:
+        return [t("trace.unbound")] if endpoint["kind"] == "vm" else []
+    if endpoint["alive"] is False:
         return [host, t("trace.dead")]
     return [host]
 
 
-def _port_state(end: Mapping[str, Any]) -> str:
-    """Empty unless the port is known to be down."""
-    if end["admin_up"] is False:
+def _port_state(endpoint: Mapping[str, Any]) -> str:
+    """Return a note that the endpoint's port is disabled or inactive, or "" if it is up or its state is unknown."""
+    if endpoint["admin_up"] is False:
         return t("trace.disabled")
-    if end["active"] is False:
+    if endpoint["active"] is False:
         return t("trace.inactive")
     return ""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The pictures of the HTML report as data; templates/pictures.html.j2 draws them."""
+"""Prepare the data for the HTML report's pictures, which templates/pictures.html.j2 draws."""
 
 from __future__ import annotations
 
@@ -33,7 +33,8 @@ _VALUES_DRAWN = {
     "clocks": ("apart_s",),
 }
 _MAX_ENDS = 30  # rows of the tunnel matrix
-_ROW = 80  # hosts per row
+_MAX_ROW_LENGTH = 80  # hosts per row
+# The boundaries between the bins of the clock histogram.
 _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
 _CLOCK_BINS = ("< 10 ms", "< 100 ms", "< 1 s", "< 10 s", "≥ 10 s")
 
@@ -41,14 +42,21 @@ Labels = Mapping[str, Mapping[str, str]]
 
 
 class Row(Struct, frozen=True):
-    """Hosts that share a rack or a role, each with its state."""
+    """A row of the host map: the name of a rack or role, and its hosts as (name, state)."""
 
     name: str
     hosts: Sequence[tuple[str, str]]
 
 
 class Cell(Struct, frozen=True):
-    """The worst state between two ends, a host that measured it, and how many of the tunnels are in that state."""
+    """A cell of the tunnel matrix, which summarises the tunnels from one host or rack to another.
+
+    Attributes:
+        state: The worst state among the tunnels.
+        host: A host that measured this state.
+        number: How many tunnels are in this state.
+        total: How many tunnels the cell covers.
+    """
 
     state: str
     host: str
@@ -57,12 +65,18 @@ class Cell(Struct, frozen=True):
 
     @property
     def minority(self) -> bool:
-        """Whether it is a failure, and most of the tunnels are in a better state."""
+        """Whether the cell shows a failure although most of its tunnels are in a better state."""
         return self.state not in _WORKING_STATES and self.number * 2 < self.total
 
 
 class Matrix(Struct, frozen=True):
-    """Tunnels between hosts, or between racks when there are many. ends has a host to link to for each."""
+    """The state of the tunnels between hosts, or between racks in a large fleet.
+
+    Attributes:
+        ends: The row and column labels, each with a host to link to ("" for the row that combines the remaining hosts).
+        cells: The cells by (sender's label, receiver's label).
+        by_rack: Whether the labels are racks.
+    """
 
     ends: Mapping[str, str]
     cells: Mapping[tuple[str, str], Cell]
@@ -79,7 +93,13 @@ class Node(Struct, frozen=True, order=True):
 
 
 class Branch(Struct, frozen=True):
-    """The symptom group at `place` among those of its cause, and the groups that follow from it."""
+    """A node in a cause's tree of symptoms.
+
+    Attributes:
+        place: The group's position among the cause's symptom groups, starting at 1.
+        group: The symptoms that come from one check (a SymptomGroup).
+        children: The groups that this group explains.
+    """
 
     place: int
     group: Mapping[str, Any]
@@ -87,13 +107,18 @@ class Branch(Struct, frozen=True):
 
 
 def checks_drawn(details: CheckDetails) -> dict[str, tuple[str, ...]]:
-    """The checks that are drawn even where they pass, and the values needed for that."""
+    """Return the IDs of the checks that pictures show even when they pass, each with the names of the values that it must supply."""
     in_pictures = {check: _VALUES_DRAWN.get(picture, ()) for check, picture in details.having("picture").items()}
     return {**dict.fromkeys(details.having("tunnel_map"), ()), **in_pictures}
 
 
 def draw(diagnosis: Diagnosis, findings: Iterable[Finding], labels: Labels) -> dict[str, Any]:
-    """All pictures of the fleet by name. `findings` are those of checks_drawn(), including passes; they are read once."""
+    """Build the data for all pictures of the fleet, keyed by the names that the template uses.
+
+    Args:
+        findings: The findings of checks_drawn(), including passes. They are iterated only once.
+        labels: Each host's "rack" and "role", as far as they are known.
+    """
     details = CheckDetails.of(diagnosis)
     tunnel_checks = details.having("tunnel_map")
     by_picture: dict[str | None, list[Finding]] = defaultdict(list)
@@ -102,24 +127,25 @@ def draw(diagnosis: Diagnosis, findings: Iterable[Finding], labels: Labels) -> d
         if finding.status != "skipped":
             by_picture[picture].append(finding)
     states = host_states(diagnosis)
-    quorum = (finding.status for finding in by_picture["quorum"] if finding.status in ("pass", "warn", "fail"))
+    quorum_statuses = (finding.status for finding in by_picture["quorum"] if finding.status in ("pass", "warn", "fail"))
     return {
         "states": states,
         "rows": host_rows(labels, states),
         "tunnels": matrix(tunnels(by_picture["tunnels"], details), labels),
         "bgp": _bgp(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
-        "zookeeper": _worst_first(_voter(finding) for finding in by_picture["voters"]),
-        "quorum": next(quorum, ""),
-        "cassandra": _worst_first(_ring_node(finding) for finding in by_picture["ring"]),
+        "zookeeper": _worst_first(_zookeeper_node(finding) for finding in by_picture["voters"]),
+        "quorum": next(quorum_statuses, ""),
+        "cassandra": _worst_first(_cassandra_node(finding) for finding in by_picture["ring"]),
         "clocks": _clocks(by_picture["clocks"]),
     }
 
 
 def host_states(diagnosis: Diagnosis) -> dict[str, str]:
-    """The worst state of each host, worst first. Hosts without findings are left out."""
+    """Return each host's worst state (one of HOST_STATES), worst first, leaving out the hosts that are fine."""
     states: dict[str, str] = {}
 
     def mark(state: str, hosts: Iterable[str]) -> None:
+        """Give these hosts the state, unless an earlier call gave them a worse one."""
         for host in sorted(set(hosts), key=natural):
             states.setdefault(host, state)
 
@@ -127,7 +153,7 @@ def host_states(diagnosis: Diagnosis) -> dict[str, str]:
     affected: set[str] = set()
     for cause in diagnosis["causes"]:
         at_fault.update(hosts_at_fault(cause))
-        affected.update(_hosts(cause["findings"]), _suffering_hosts(cause))
+        affected.update(_hosts(cause["findings"]), _affected_hosts(cause))
     mark("cause", at_fault)
     mark("silent", (entry["host"] for entry in unresponsive_hosts(diagnosis)))
     mark("affected", affected)
@@ -139,51 +165,74 @@ def host_states(diagnosis: Diagnosis) -> dict[str, str]:
 
 
 def _hosts(findings: Iterable[FindingEntry]) -> set[str]:
+    """Return the hosts on which these findings were observed, ignoring fleet-wide findings."""
     return {finding["subject"]["host"] for finding in findings} - {""}
 
 
-def _suffering_hosts(cause: NumberedCause) -> set[str]:
-    """The hosts with a symptom of their own or an affected VM, but not those that only probed a faulty host."""
+def _affected_hosts(cause: NumberedCause) -> set[str]:
+    """Return the hosts where a cause has a local symptom or affects a VM.
+
+    Symptoms about a peer do not count, because their host merely probed a faulty host.
+    """
     own_symptoms = [finding for finding in symptoms_of(cause) if not finding["subject"]["peer"]]
     return _hosts(own_symptoms).union(cause["impact"]["hosts"])
 
 
 def host_rows(labels: Labels, states: Mapping[str, str]) -> list[Row]:
-    """All hosts by rack, or by role when no rack is known, worst first. Large groups take several rows."""
-    by = "rack" if any(known.get("rack") for known in labels.values()) else "role"
+    """Arrange all hosts in rows by rack, or by role if no rack is known, with the worst rows and hosts first.
+
+    A large group takes several rows.
+
+    Args:
+        labels: Each host's "rack" and "role".
+        states: Each host's state from host_states(). Missing hosts are fine.
+    """
+    group_label = "rack" if any(host_labels.get("rack") for host_labels in labels.values()) else "role"
     groups: dict[str, list[tuple[str, str]]] = {}
     for host in sorted(labels, key=lambda host: (HOST_STATES.index(states.get(host, "fine")), natural(host))):
-        groups.setdefault(labels[host].get(by, ""), []).append((host, states.get(host, "fine")))
+        groups.setdefault(labels[host].get(group_label, ""), []).append((host, states.get(host, "fine")))
 
-    def badness(row: Row) -> tuple[Any, ...]:
-        counted = Counter(state for _host, state in row.hosts)
-        most_bad_hosts_first = [-counted[state] for state in HOST_STATES[:-1]]  # all states but "fine"
+    def worst_first_key(row: Row) -> tuple[Any, ...]:
+        state_counts = Counter(state for _host, state in row.hosts)
+        most_bad_hosts_first = [-state_counts[state] for state in HOST_STATES[:-1]]  # all states but "fine"
         return most_bad_hosts_first, natural(row.name)
 
     rows = []
     for name, hosts in groups.items():
-        rows += [Row(name, hosts[start : start + _ROW]) for start in range(0, len(hosts), _ROW)]
-    return sorted(rows, key=badness)
+        rows += [Row(name, hosts[start : start + _MAX_ROW_LENGTH]) for start in range(0, len(hosts), _MAX_ROW_LENGTH)]
+    return sorted(rows, key=worst_first_key)
 
 
 def tunnels(findings: Iterable[Finding], details: CheckDetails) -> dict[tuple[str, str], str]:
-    """The state from one host to another: its worst failure, or else the best evidence that it works."""
-    states_of = details.having("tunnel_map")
+    """Return the state (one of TUNNEL_STATES) of each tested tunnel, keyed by (sending host, peer).
+
+    Each check's `tunnel_map` gives the state that its pass or failure implies, and a warning means "slow". A tunnel gets its worst failure,
+    or else the strongest evidence that it works.
+    """
+    states_by_check = details.having("tunnel_map")
     failures: dict[tuple[str, str], str] = {}
     working: dict[tuple[str, str], str] = {}
     for finding in findings:
         ends = (finding.subject.host, finding.subject.peer)
         if finding.status == "pass":
-            state = states_of[finding.check].passed
+            state = states_by_check[finding.check].passed
             working[ends] = max(state, working.get(ends, state), key=TUNNEL_STATES.index)
         elif finding.status in ("fail", "warn"):
-            state = states_of[finding.check].failed if finding.status == "fail" else "slow"
+            state = states_by_check[finding.check].failed if finding.status == "fail" else "slow"
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
     return {ends: state for ends, state in (working | failures).items() if all(ends)}
 
 
 def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | None:
-    """Tunnels as a table; None when none was tested. If there are too many ends, the ones with the fewest faults share a row."""
+    """Arrange the tunnels' states as a table, or return None if no tunnel was tested.
+
+    Each row and column (an "end") is a host, or a rack if there are too many hosts and several racks are known. If there are still too
+    many, the ends with the fewest faults are combined into one.
+
+    Args:
+        states: The state of each tunnel, by (sending host, peer).
+        labels: Each host's labels, of which "rack" is used.
+    """
     if not states:
         return None
     hosts = sorted(set(chain.from_iterable(states)))
@@ -203,7 +252,12 @@ def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | No
 
 
 def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> list[str]:
-    """The ends with the most faulty tunnels, as many as the matrix has rows, in natural order."""
+    """Choose the rows of the tunnel matrix: the hosts or racks with the most faulty tunnels, returned in natural order.
+
+    Args:
+        states: The state of each tunnel, by (sending host, peer).
+        end_of: Each host's row label: its own name or its rack.
+    """
     faults = dict.fromkeys(end_of.values(), 0)
     for (host, peer), state in states.items():
         if state not in _WORKING_STATES:
@@ -214,6 +268,12 @@ def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]
 
 
 def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> dict[tuple[str, str], Cell]:
+    """Group the tunnels by (row, column) of the matrix, and summarise each group by its worst state.
+
+    Args:
+        states: The state of each tunnel, by (sending host, peer).
+        end_of: Each host's row and column label, such as its own name or its rack.
+    """
     cells = {}
     for ends, pairs in group_by(states, lambda pair: (end_of[pair[0]], end_of[pair[1]])).items():
         worst = min((states[pair] for pair in pairs), key=TUNNEL_STATES.index)
@@ -223,7 +283,11 @@ def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> 
 
 
 def tree(cause: NumberedCause) -> list[Branch]:
-    """The symptom groups of a cause, each once, below the nearest check that explains it."""
+    """Arrange a cause's symptom groups (one per check) as a tree, and return its top-level branches.
+
+    Each group appears once, below the explaining check that is nearest to the root cause. Groups that no check in the tree explains go at
+    the end of the top level.
+    """
     top: list[Branch] = []
     unplaced = [Branch(place, group, []) for place, group in enumerate(cause["symptoms"], start=1)]
     queue = [({root["check"] for root in cause["findings"]}, top)]
@@ -235,6 +299,7 @@ def tree(cause: NumberedCause) -> list[Branch]:
 
 
 def _node(finding: Finding, name: str, detail: str) -> Node:
+    """Build a picture's box for a finding, replacing the `detail` caption if the check could not be evaluated."""
     if finding.status in ("unknown", "error"):
         detail = t("status.unknown")
     return Node(name or t("word.unknown"), finding.subject.host, finding.status, detail)
@@ -245,7 +310,13 @@ def _worst_first(nodes: Iterable[Node]) -> list[Node]:
 
 
 def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels) -> list[tuple[str, list[Node]]]:
-    """Each gateway with its neighbours. Gateways without any come first."""
+    """Return (gateway, boxes for its BGP neighbours) for each gateway: first gateways without neighbours, then the worst.
+
+    Args:
+        sessions: The findings about each BGP session's state. Without any, the result is empty.
+        prefixes: The findings about the prefixes received in each session.
+        labels: Each host's labels, whose "role" identifies the gateways.
+    """
     if not sessions:
         return []
     prefixes_of = {finding.subject: finding for finding in prefixes if finding.status not in ("unknown", "error")}
@@ -254,26 +325,32 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
         node = _bgp_neighbour(session, prefixes_of.get(session.subject, session))
         neighbours.setdefault(session.subject.host, []).append(node)
 
-    def badness(host: str) -> tuple[int, str]:
+    def worst_first_key(host: str) -> tuple[int, str]:
         worst = min((STATUSES.index(node.status) for node in neighbours[host]), default=-1)
         return worst, natural(host)
 
-    return [(host, _worst_first(neighbours[host])) for host in sorted(neighbours, key=badness) if host]
+    return [(host, _worst_first(neighbours[host])) for host in sorted(neighbours, key=worst_first_key) if host]
 
 
 def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:
+    """Build the box for a BGP neighbour from the findings about its session state and its received prefixes.
+
+    The box has the session's status, unless the prefix check fails or warns.
+    """
     state = term(session.values.get("session.state", "")).replace("_", " ")
     detail = t("picture.session", state=state, n=prefixes.values.get("session.prefixes_received"))
     decisive = prefixes if prefixes.status in ("fail", "warn") else session
     return _node(decisive, session.subject.name, detail)
 
 
-def _voter(finding: Finding) -> Node:
-    without_mode = t("picture.not_serving") if finding.status == "fail" else t("picture.up")
-    return _node(finding, finding.subject.host, finding.values.get("mode") or without_mode)
+def _zookeeper_node(finding: Finding) -> Node:
+    """Build the box for a ZooKeeper server, showing its mode (such as leader), or else whether it is serving."""
+    fallback = t("picture.not_serving") if finding.status == "fail" else t("picture.up")
+    return _node(finding, finding.subject.host, finding.values.get("mode") or fallback)
 
 
-def _ring_node(finding: Finding) -> Node:
+def _cassandra_node(finding: Finding) -> Node:
+    """Build the box for a Cassandra node, showing that it is up, or how many nodes see it as down."""
     name = finding.subject.host or finding.subject.name
     if finding.status == "pass":
         return _node(finding, name, t("picture.up"))
@@ -281,23 +358,28 @@ def _ring_node(finding: Finding) -> Node:
 
 
 def _clocks(findings: Iterable[Finding]) -> dict[str, Any] | None:
-    """ "bins": a histogram of (label, worst status, hosts); "outliers": the clocks that fail or warn, furthest first."""
+    """Build the histogram of the hosts' clock skew, or return None if no clock was measured.
+
+    Returns:
+        "bins": (label, worst status, number of hosts) for each bar.
+        "outliers": a box with the signed offset for each clock that fails or warns, largest skew first.
+    """
     bins: dict[str, list[Status]] = {label: [] for label in _CLOCK_BINS}
     outliers = []
     for finding in findings:
-        apart = finding.values.get("apart_s")
-        if apart is None:
+        skew_s = finding.values.get("apart_s")
+        if skew_s is None:
             bins.setdefault(t("picture.not_measured"), []).append(finding.status)
             continue
-        label = _CLOCK_BINS[bisect(_CLOCK_LIMITS_S, apart)]
+        label = _CLOCK_BINS[bisect(_CLOCK_LIMITS_S, skew_s)]
         bins[label].append(finding.status)
-        if apart and finding.status in ("fail", "warn"):
-            offset = apart if finding.values.get("ahead") else -apart
+        if skew_s and finding.status in ("fail", "warn"):
+            offset = skew_s if finding.values.get("ahead") else -skew_s
             node = _node(finding, finding.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))
-            outliers.append((-apart, node))
+            outliers.append((-skew_s, node))
     if not any(bins[label] for label in _CLOCK_BINS):
         return None
     return {
         "bins": [(label, min(set(statuses), key=STATUSES.index, default="pass"), len(statuses)) for label, statuses in bins.items()],
-        "outliers": [node for _apart, node in sorted(outliers)],
+        "outliers": [node for _sort_key, node in sorted(outliers)],
     }

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A project's networks, routers and servers, as trees that drawing.html.j2 shows.
+"""Arrange a project's networks, routers and VMs as the trees that drawing.html.j2 shows.
 
-A tree begins at an edge router, and each device hangs on its neighbour that is nearest to the outside. A router lists all of its
-interfaces, so a link that closes a loop is not lost.
+A tree starts at an edge router, and each device is the child of its neighbour that is nearest to the outside. A tree cannot show a link
+that closes a loop, so each router also lists its interfaces.
 """
 
 from __future__ import annotations
@@ -21,27 +21,28 @@ from ..topology.explain import names
 from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutrons_own
 
 Kind = Literal["network", "router", "balancer", "vm", "port"]
-Broken = Mapping[str, str]  # what is wrong, by the UUID of a port, server, network, router or floating IP
+Broken = Mapping[str, str]  # a description of each fault, by the UUID of a port, VM, network, router or floating IP
 
-_DEEPEST = 8  # devices below each other; the next begins a tree of its own
+_MAX_DEPTH = 8  # levels of devices in one tree; a deeper device starts a new tree
 
 
 class Mark(Struct, frozen=True, array_like=True):
-    """A note on a node. The status "off" means that it carries no traffic, which its owner may intend."""
+    """A note on a node. The status "fail" is a fault; "off" means that the node carries no traffic, which may be intended."""
 
     status: Literal["fail", "off"]
     text: str
 
 
 class Node(Struct, frozen=True):
-    """A device, or one port of a server.
+    """A device or a VM's port in a drawing.
 
-    addresses   a port's fixed addresses, or a network's subnets
-    details     further lines, such as a router's interfaces
-    floating    its floating IPs
-    is_foreign  it belongs to another project
-    ports       of a network: the project's servers, and its ports without one
-    children    the devices that hang on it
+    Attributes:
+        addresses: A port's fixed addresses, or a network's subnets.
+        details: Further lines of text, such as a router's interfaces.
+        floating: The floating IPs of a port, or of a router's VIPs.
+        is_foreign: Whether the device belongs to another project.
+        ports: The project's ports on a network, with or without a VM.
+        children: The devices below this one in the tree.
     """
 
     kind: Kind
@@ -61,7 +62,14 @@ class Node(Struct, frozen=True):
 
 
 class Drawing(Struct, frozen=True):
-    """One project's trees. project: its ID; empty for objects without one. is_partial: the project may have more than was read."""
+    """The network drawing of one project.
+
+    Attributes:
+        project: The project's ID, or "" for the objects that have no project.
+        trees: The root node of each tree.
+        unused_floating: The project's floating IPs that are not associated with a port.
+        is_partial: The topology was not read completely, so the project may have more objects.
+    """
 
     project: str
     title: str
@@ -70,6 +78,7 @@ class Drawing(Struct, frozen=True):
     is_partial: bool
 
     def nodes(self) -> Iterator[Node]:
+        """Yield every device and port in the drawing, breadth first."""
         pending = deque(self.trees)
         while pending:
             node = pending.popleft()
@@ -78,14 +87,15 @@ class Drawing(Struct, frozen=True):
 
 
 class Drawings:
-    """Draws the projects of one topology, as far as it was read. Never raises."""
+    """A builder of project drawings for one topology. It draws whatever was read, and never raises."""
 
     def __init__(self, topology: Topology, broken: Broken) -> None:
+        """Index the topology once for all drawings; `broken` gives the fault label to show for each object, by UUID."""
         self._topology = topology
         self._broken = broken
         devices: list[Router | Bridge] = [*topology.routers.with_stubs(), *topology.bridges.with_stubs()]
         self._devices = {device.id: device for device in devices}
-        self._devices_by_project = group_by(self._devices.values(), _owner)
+        self._devices_by_project = group_by(self._devices.values(), _project_of)
         ports = list(filter(self._is_for_a_vm, topology.ports.values()))
         self._ports_by_project = group_by(ports, lambda port: port.project)
         self._ports_by_vm = group_by(ports, lambda port: port.server)
@@ -93,26 +103,28 @@ class Drawings:
         self._vips_by_router = group_by(topology.vips.values(), lambda vip: topology.pool_routers.get(vip.pool_id))
         self._members_by_pool = group_by(topology.pool_members.values(), lambda member: member.pool_id)
         self._neighbours = {device.id: _neighbours(device) for device in self._devices.values()}
-        self._upstream_device = self._parents(topology.uplinks, among=set(self._devices), deepest=len(self._devices))
+        self._upstream_device = self._parents(topology.uplinks, among=set(self._devices), max_depth=len(self._devices))
 
     def projects(self) -> list[str]:
-        """The IDs of the projects that have a device or a port."""
+        """Return the sorted IDs of the projects that have a device or a port."""
         return sorted({*self._devices_by_project, *self._ports_by_project})
 
     def of(self, project: str | None) -> Drawing:
+        """Build the drawing for a project ID, or for the objects without a project if the ID is None or empty."""
         project = project or ""
         ports = group_by(self._ports_by_project.get(project, ()), lambda port: port.device_id)
         parents = self._forest(self._devices_to_draw(project, ports))
         children = group_by(parents, parents.get)
 
         def tree(device_id: str) -> Node:
+            """Build a device's node, with the project's ports on it and all the devices below it."""
             device = self._devices[device_id]
-            node = self._router(device, parents) if isinstance(device, Router) else self._network(device)
+            node = self._router_node(device, parents) if isinstance(device, Router) else self._network_node(device)
             return replace(
                 node,
-                is_foreign=_owner(device) != project,
-                ports=_by_name(map(self._port, ports.get(device_id, ()))),
-                children=_by_name(map(tree, children.get(device_id, ()))),
+                is_foreign=_project_of(device) != project,
+                ports=_sorted_for_display(map(self._port_node, ports.get(device_id, ()))),
+                children=_sorted_for_display(map(tree, children.get(device_id, ()))),
             )
 
         unused = [floating.address for floating in self._floating_by_project.get(project, ()) if not floating.port_id]
@@ -120,26 +132,36 @@ class Drawings:
         return Drawing(project, self._title(project), trees, sorted(unused, key=natural), self._is_partial())
 
     def _title(self, project: str) -> str:
+        """Return the project's display name, or a placeholder for the objects without a project."""
         return names.owner(self._topology.directory.owner(None, project)) or t("drawing.no_project")
 
     def _is_partial(self) -> bool:
+        """Return whether ports, devices or Neutron's objects may be missing because the topology was not read completely."""
         topology = self._topology
         is_intact = all(objects.is_intact for objects in (topology.ports, topology.bridges, topology.routers))
         return topology.is_part or topology.neutron_copy_failed or not is_intact
 
     def _is_for_a_vm(self, port: Port) -> bool:
+        """Return whether a port is meant for a VM: a bridge port that is bound to a host or known to Neutron.
+
+        Links to other devices and Neutron's own service ports, such as DHCP ports, are excluded.
+        """
         neutron_port = self._topology.neutron.ports.get(port.id)
         is_in_use = port.is_bound or neutron_port is not None
         return port.kind == "bridge" and is_in_use and not port.peer_id and not is_neutrons_own(neutron_port)
 
-    # Which devices, and where
+    # Choosing and arranging the devices
 
     def _devices_to_draw(self, project: str, networks_in_use: Iterable[str]) -> set[str]:
-        """The IDs of the project's devices, the networks that its servers and routers use, and the devices from there to the outside."""
-        own = self._devices_by_project.get(project, ())
-        routers = [device for device in own if isinstance(device, Router)]
-        attached = [neighbour for router in routers for neighbour in self._neighbours[router.id] if neighbour in self._topology.bridges]
-        pending = [*(device.id for device in own), *networks_in_use, *attached]
+        """Return the IDs of the project's devices, the networks that its VMs and routers use, and all devices from there to an uplink.
+
+        `networks_in_use` are the IDs of the networks on which the project has ports.
+        """
+        project_devices = self._devices_by_project.get(project, ())
+        pending = [*(device.id for device in project_devices), *networks_in_use]
+        for device in project_devices:
+            if isinstance(device, Router):
+                pending += [neighbour for neighbour in self._neighbours[device.id] if neighbour in self._topology.bridges]
         drawn: set[str] = set()
         while pending:
             device_id = pending.pop()
@@ -149,88 +171,110 @@ class Drawings:
         return drawn
 
     def _forest(self, devices: set[str]) -> dict[str, str]:
-        """The parent of each device; empty for a root."""
+        """Arrange devices in trees rooted nearest to the outside, and return {device ID: parent's ID, or "" for a root}."""
         parents: dict[str, str] = {}
         unplaced = set(devices)
         for root in sorted(devices, key=self._outermost_first):
             if root in unplaced:
-                tree = self._parents([root], among=unplaced, deepest=_DEEPEST)
+                tree = self._parents([root], among=unplaced, max_depth=_MAX_DEPTH)
                 unplaced.difference_update(tree)
                 parents.update(tree)
         return parents
 
     def _outermost_first(self, device: str) -> tuple[object, ...]:
-        """A sort key: routers with an uplink, external networks, other routers, other networks, and then the rest; each by name."""
-        topology = self._topology
-        named = names.device(topology, device)
-        is_external = device in topology.neutron.external_networks
-        return device not in topology.uplinks, not is_external, named.kind != "router", named.kind != "network", natural(named.name), device
+        """Return a sort key that orders device IDs from the outside inwards, and then by name.
 
-    def _parents(self, roots: Iterable[str], among: set[str], deepest: int) -> dict[str, str]:
-        """The parent of each device that a breadth-first search reaches within `deepest` levels; empty for a root."""
+        The order is: routers with an uplink, external networks, other routers, other networks, and the rest.
+        """
+        topology = self._topology
+        label = names.device(topology, device)
+        is_external = device in topology.neutron.external_networks
+        return device not in topology.uplinks, not is_external, label.kind != "router", label.kind != "network", natural(label.name), device
+
+    def _parents(self, roots: Iterable[str], among: set[str], max_depth: int) -> dict[str, str]:
+        """Search breadth first from `roots`, and return {device ID: parent's ID, or "" for a root} for the devices reached.
+
+        The search visits only the devices in `among`, down to `max_depth` levels including the roots.
+        """
         parents = dict.fromkeys(roots, "")
         pending = deque((root, 1) for root in parents)
         while pending:
             device, depth = pending.popleft()
             for neighbour in sorted(self._neighbours[device] & among):
-                if neighbour not in parents and depth < deepest:
+                if neighbour not in parents and depth < max_depth:
                     parents[neighbour] = device
                     pending.append((neighbour, depth + 1))
         return parents
 
-    # What each node says
+    # Building the nodes
 
-    def _network(self, bridge: Bridge) -> Node:
-        of_neutron = [subnet.prefix for subnet in self._topology.neutron.subnets_by_network.get(bridge.id, ())]
-        prefixes = of_neutron or [subnet.network for subnet in bridge.subnets.known]
+    def _network_node(self, bridge: Bridge) -> Node:
+        """Build a network's node, showing Neutron's subnets, or else the bridge's DHCP subnets."""
+        neutron_prefixes = [subnet.prefix for subnet in self._topology.neutron.subnets_by_network.get(bridge.id, ())]
+        prefixes = neutron_prefixes or [subnet.network for subnet in bridge.subnets.known]
         return Node("network", bridge.id, names.device(self._topology, bridge.id).name, self._device_marks(bridge), sorted(prefixes))
 
-    def _router(self, router: Router, drawn: Collection[str]) -> Node:
-        named = names.device(self._topology, router.id)
+    def _router_node(self, router: Router, drawn: Collection[str]) -> Node:
+        """Build the node for a router or load balancer, listing its uplinks, its links to the devices in `drawn`, and its VIPs."""
+        label = names.device(self._topology, router.id)
         ports = [port for port in router.ports.known if port.is_uplink or (port.peer and port.peer.device_id in drawn)]
         vips = self._vips_by_router.get(router.id, [])
-        details = [*sorted(map(self._interface, ports), key=natural), *map(self._vip, vips)]
-        marks = [*self._device_marks(router), *(mark for port in ports for mark in self._interface_marks(port))]
-        kind: Kind = "balancer" if named.kind == "load balancer" else "router"
-        return Node(kind, router.id, named.name, marks, details=details, floating=self._floating_of_vips(router, vips))
+        details = [*sorted(map(self._describe_interface, ports), key=natural), *map(self._describe_vip, vips)]
+        marks = self._device_marks(router)
+        for port in ports:
+            marks += self._interface_marks(port)
+        kind: Kind = "balancer" if label.kind == "load balancer" else "router"
+        return Node(kind, router.id, label.name, marks, details=details, floating=self._floating_of_vips(router, vips))
 
-    def _interface(self, port: Port) -> str:
+    def _describe_interface(self, port: Port) -> str:
+        """Describe a router port by its address and the linked device, or by its name if it has no peer, as with an uplink."""
         if port.peer is None:
             return str(names.port(self._topology, port.id))
         return t("drawing.interface", address=port.address, device=port.peer.device.name or port.peer.device_id)
 
-    def _vip(self, vip: Vip) -> str:
-        members = sorted(map(_member, self._members_by_pool.get(vip.pool_id or "", ())), key=natural)
+    def _describe_vip(self, vip: Vip) -> str:
+        """Describe a load balancer's VIP and its pool members, noting if the VIP is administratively down."""
+        members = sorted(map(_describe_member, self._members_by_pool.get(vip.pool_id or "", ())), key=natural)
         text = t("drawing.vip", address=f"{vip.address}:{vip.port}", members=", ".join(members))
         return text if vip.admin_up else t("drawing.down", what=text)
 
     def _floating_of_vips(self, router: Router, vips: Sequence[Vip]) -> list[str]:
-        """The floating IPs of these VIPs. The network must match too, because a project may use an address on several networks."""
-        places = {(network, vip.address) for vip in vips for network in self._neighbours[router.id]}
-        found = []
-        for floating in self._floating_by_project.get(_owner(router), ()) if vips else ():
-            port = self._topology.neutron.ports.get(floating.port_id or "")
-            if port and (port.network_id, floating.fixed_address) in places:
-                found.append(floating.address)
-        return found
+        """Return the floating IPs that point to these VIPs of a router.
 
-    def _port(self, port: Port) -> Node:
+        The floating IP's port must be on a network attached to the router, because a project may use an address on several networks.
+        """
+        if not vips:
+            return []
+        vip_locations = {(network, vip.address) for vip in vips for network in self._neighbours[router.id]}
+        addresses = []
+        for floating in self._floating_by_project.get(_project_of(router), ()):
+            port = self._topology.neutron.ports.get(floating.port_id or "")
+            if port and (port.network_id, floating.fixed_address) in vip_locations:
+                addresses.append(floating.address)
+        return addresses
+
+    def _port_node(self, port: Port) -> Node:
+        """Build the node for a VM's port, with its addresses, its faults, and the networks of the VM's other ports."""
         topology = self._topology
         siblings = [other for other in self._ports_by_vm[port.server] if other is not port] if port.server else []
         details = sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
         floating = topology.neutron.floating_ips_by_port.get(port.id, ())
-        marks = [*self._faults(port.id, port.server, *(address.id for address in floating)), *self._port_state(port)]
+        marks = [*self._fault_marks(port.id, port.server, *(address.id for address in floating)), *self._port_state_marks(port)]
         kind: Kind = "vm" if port.server or port.is_bound else "port"
-        return Node(kind, port.id, self._name(port), marks, self._addresses(port), details, [address.address for address in floating])
+        return Node(kind, port.id, self._port_name(port), marks, self._addresses(port), details, [address.address for address in floating])
 
-    def _name(self, port: Port) -> str:
-        """The server's name, else the port's name, address, interface or UUID. The project is in the drawing's title."""
+    def _port_name(self, port: Port) -> str:
+        """Return a port's label: the VM's name, or else the port's name, address, interface or UUID.
+
+        The project is left out, because it is in the drawing's title.
+        """
         neutron_port = self._topology.neutron.ports.get(port.id)
         port_name = neutron_port.name if neutron_port else None
         candidates = (self._topology.owner(port.id).server_name, port_name, *self._addresses(port), port.interface)
         return next(filter(None, candidates), port.id)
 
     def _addresses(self, port: Port) -> list[str]:
+        """Return a port's fixed IPs from Neutron, or from the bridge's DHCP entries if Neutron does not know the port."""
         neutron_port = self._topology.neutron.ports.get(port.id)
         if neutron_port:
             return neutron_port.addresses or []
@@ -239,21 +283,30 @@ class Drawings:
 
     # Marks
 
-    def _faults(self, *uuids: str | None) -> list[Mark]:
+    def _fault_marks(self, *uuids: str | None) -> list[Mark]:
+        """Return a "fail" mark for each distinct fault reported for these objects."""
         texts = [self._broken[uuid] for uuid in uuids if uuid and uuid in self._broken]
         return [Mark("fail", text) for text in dict.fromkeys(texts)]
 
     def _device_marks(self, device: Device) -> list[Mark]:
+        """Return the marks for a router's or bridge's faults, and for being administratively down."""
         disabled = [Mark("off", t("drawing.disabled"))] if device.admin_up is False else []
-        return [*self._faults(device.id), *disabled]
+        return [*self._fault_marks(device.id), *disabled]
 
     def _interface_marks(self, port: Port) -> list[Mark]:
+        """Return the marks for a router port and its peer, each prefixed with the interface because they appear on the router's node."""
         ends = [port, port.peer] if port.peer else [port]
-        marks = [mark for end in ends for mark in (*self._faults(end.id), *self._port_state(end))]
-        return [Mark(mark.status, f"{self._interface(port)}: {mark.text}") for mark in dict.fromkeys(marks)]
+        marks = []
+        for end in ends:
+            marks += self._fault_marks(end.id)
+            marks += self._port_state_marks(end)
+        return [Mark(mark.status, f"{self._describe_interface(port)}: {mark.text}") for mark in dict.fromkeys(marks)]
 
-    def _port_state(self, port: Port) -> list[Mark]:
-        """At most one mark for why the port is down. Inactive is only "off": the topology cannot tell a stopped server from a lost tap."""
+    def _port_state_marks(self, port: Port) -> list[Mark]:
+        """Return a single mark that explains why the port is down, or an empty list if it is not.
+
+        An inactive port is only "off", not a fault, because the topology cannot distinguish a stopped VM from a lost tap interface.
+        """
         host = self._topology.hosts.get(port.host_id or "")
         if host and host.alive is False:
             return [Mark("fail", t("drawing.agent_down", host=names.host(self._topology, host.id)))]
@@ -267,21 +320,30 @@ class Drawings:
 
 
 def _neighbours(device: Device) -> set[str]:
+    """Return the IDs of the devices linked to this one, as far as its ports were read."""
     return {port.peer.device_id for port in device.ports.known if port.peer}
 
 
-def _owner(device: Device) -> str:
-    """The ID of the device's project, or "". A load balancer's router has none, so that of its VIP's port is used."""
-    if device.project or not isinstance(device, Router) or not device.balancer_id:
-        return device.project or ""
-    return next((port.peer.project for port in device.ports.known if port.peer and port.peer.project), "")
+def _project_of(device: Device) -> str:
+    """Return the ID of the device's project, or "" if it has none.
+
+    A load balancer's router has no project itself, so it takes the project of the VIP's port, to which it is linked.
+    """
+    if device.project:
+        return device.project
+    if isinstance(device, Router) and device.balancer_id:
+        for port in device.ports.known:
+            if port.peer and port.peer.project:
+                return port.peer.project
+    return ""
 
 
-def _member(member: PoolMember) -> str:
+def _describe_member(member: PoolMember) -> str:
+    """Format a pool member as "address:port", noting if it is disabled or inactive."""
     text = f"{member.address}:{member.port}"
     return text if member.admin_up and member.status != "inactive" else t("drawing.down", what=text)
 
 
-def _by_name(nodes: Iterable[Node]) -> list[Node]:
-    """Sort by name, but put broken nodes first, because a long list is folded."""
+def _sorted_for_display(nodes: Iterable[Node]) -> list[Node]:
+    """Sort nodes by name, but put broken nodes first, because the page collapses the end of a long list."""
     return sorted(nodes, key=lambda node: (not node.is_broken, natural(node.name), node.id))

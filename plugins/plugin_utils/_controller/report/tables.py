@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The results of an *_info module as one table for all hosts. A table is a summary; the module's result has everything."""
+"""Render the results of an *_info module as one table for all hosts.
+
+The table is only a summary; the module's result has everything.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +22,18 @@ Result = Mapping[str, Any]
 
 
 class Table(Struct, frozen=True):
-    """rows: the paths of the entries that each make a row. columns: paths in such an entry, or in one that encloses it."""
+    """The layout of a module's table.
+
+    Attributes:
+        rows: Space-separated dotted paths into the result, such as "bgp.routers.peers". Each entry found there becomes a row.
+        columns: Space-separated dotted paths of the values to show, within such an entry or one that encloses it.
+    """
 
     rows: str
     columns: str
 
 
-# By module. Where it has several, the result decides.
+# The layouts by module name. If a module has several, the keys in its result select one.
 TABLES: Mapping[str, Sequence[Table]] = {
     "bgp_info": [Table("bgp.routers.peers", "namespace address remote_as state uptime_s prefixes_received prefixes_sent")],
     "cassandra_info": [Table("cassandra.ring", "running native_answers address up state datacenter rack")],
@@ -49,12 +57,19 @@ _NULL_MEANS_NONE = ("error", "namespace", "note", "policy")
 
 
 def table_for(module: str, result: Result) -> Table | None:
-    """The table that fits a module's result. None if the module has no table, or no_log or a loop has reshaped the result."""
-    return next((table for table in TABLES.get(module, ()) if table.rows.partition(".")[0] in result), None)
+    """Return the layout for a module's result, or None if the module has none, or if no_log or a loop has reshaped the result."""
+    for table in TABLES.get(module, ()):
+        top_level_key = table.rows.partition(".")[0]
+        if top_level_key in result:
+            return table
+    return None
 
 
 def render(table: Table, results: Mapping[str, Result]) -> str:
-    """The table of these results, by host, followed by what could not be read. A host without entries keeps one row."""
+    """Render module results, keyed by host, as an aligned table followed by the reasons for any missing values.
+
+    A host without entries still gets a row.
+    """
     columns = table.columns.split()
     rows = [[t("table.host"), *map(_heading, columns)]]
     for host in natural_order(results):
@@ -64,30 +79,37 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
     return "\n".join([*_aligned(rows), *_gaps(results)])
 
 
-def _entries_or_parent(result: Result, paths: Sequence[str], unknown: Result) -> list[Result]:
-    """Return the entries, or else what encloses them, with the values of `unknown` if their list was not read."""
+def _entries_or_parent(result: Result, paths: Sequence[str], unknown_cells: Result) -> list[Result]:
+    """Return the entries at these dotted paths of a module's result, falling back to the parents of the first path.
+
+    For example, if there are no "bgp.routers.peers", each of "bgp.routers" gets a row, so that the host does not vanish from the table.
+
+    Args:
+        unknown_cells: None for each column. It fills a parent's missing columns if the list was unreadable (None) rather than empty.
+    """
     entries = [entry for path in paths for entry in _entries(result, path.split("."))]
     if entries:
         return entries
     path, _dot, name = paths[0].rpartition(".")
-    parents = _entries_or_parent(result, [path], unknown) if path else [{name: result.get(name)}]
-    return [{**unknown, **parent} if _value(parent, name) is None else parent for parent in parents]
+    parents = _entries_or_parent(result, [path], unknown_cells) if path else [{name: result.get(name)}]
+    return [{**unknown_cells, **parent} if _value(parent, name) is None else parent for parent in parents]
 
 
 def _entries(parent: Result, path: Sequence[str]) -> Iterator[Result]:
-    """The entries at the end of a path, each with the values of those that enclose it."""
+    """Yield the dicts found by following the keys in `path` through nested dicts and lists, each with its ancestors' scalar fields."""
     if not path:
         yield parent
         return
     value = parent.get(path[0])
-    inherited = {name: own for name, own in parent.items() if not isinstance(own, (list, Mapping))}
-    for child in value if isinstance(value, list) else [value]:
+    inherited = {name: field for name, field in parent.items() if not isinstance(field, (list, Mapping))}
+    children = value if isinstance(value, list) else [value]
+    for child in children:
         if isinstance(child, Mapping):
             yield from _entries({**inherited, **child}, path[1:])
 
 
 def _value(entry: Result, column: str) -> Any:
-    """Return a column's value, which is empty if this kind of entry has no such field."""
+    """Look up a column's dotted path in an entry, returning "" if the last key is absent, or None if its parent is not a mapping."""
     value: Any = entry
     for name in column.split("."):
         value = value.get(name, "") if isinstance(value, Mapping) else None
@@ -95,10 +117,12 @@ def _value(entry: Result, column: str) -> Any:
 
 
 def _heading(column: str) -> str:
+    """Turn a column's path into its heading: "origin.source" gives "source", and "uptime_s" gives "uptime"."""
     return column.rpartition(".")[2].removesuffix("_s").replace("_", " ")
 
 
 def _cell(value: Any, column: str) -> str:
+    """Format a value for a table cell: "?" if unknown, "-" if empty, a list as its length, and seconds ("_s") as a duration."""
     if value is None and column not in _NULL_MEANS_NONE:
         return "?"
     if value is None or value == "":
@@ -111,14 +135,17 @@ def _cell(value: Any, column: str) -> str:
 
 
 def _aligned(rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    """The rows as lines with aligned columns. rich's Table is too slow: over 1 ms per row, and a fleet has tens of thousands of ports."""
+    """Yield the rows as lines with aligned columns.
+
+    rich's Table is too slow: it takes over 1 ms per row, and a fleet has tens of thousands of ports.
+    """
     widths = [max(map(cell_len, column)) for column in zip(*rows, strict=True)]
     for row in rows:
         yield "  ".join(map(set_cell_size, row, widths)).rstrip()
 
 
 def _gaps(results: Mapping[str, Result]) -> Iterator[str]:
-    """One line for each reason why values are missing, with the hosts that give it."""
+    """Yield "? hosts: reason" for each reason why values are missing, according to the collection status ("about") in the results."""
     hosts_by_reason: dict[str, set[str]] = defaultdict(set)
     for host, result in results.items():
         about = result.get("about") or {}

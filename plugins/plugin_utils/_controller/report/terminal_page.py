@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lines of text for a terminal: wrapped, indented, coloured."""
+"""Build wrapped, indented and coloured text for a terminal."""
 
 from __future__ import annotations
 
@@ -12,33 +12,41 @@ from rich.style import Style
 from ..texts import t
 from ..texts.plain import plain, with_short_ids, wrap, wrap_around_commands
 
-_NARROWEST = 40
-_NARROWEST_TEXT = 30  # a note at the right edge is dropped if it leaves fewer columns
+_MIN_WIDTH = 40
+_MIN_TEXT_WIDTH = 30  # a note at the right edge is dropped if it leaves fewer columns
 _BOLD_COLOURS = ("red", "green")
 
 
 class TerminalPage:
-    """Builds terminal output of at most `width` columns. A style is one of rich's, such as "dim" or "red"."""
+    """Terminal output that is built line by line.
+
+    In all methods, `lead` is a line's prefix, such as a status mark or an indent, and `style` is a rich style such as "dim" or "red".
+
+    Attributes:
+        width: The number of columns to wrap at, never less than 40.
+        colour: Whether styles are rendered as ANSI codes.
+        is_verbose: Whether to show full detail, including unabbreviated IDs.
+    """
 
     def __init__(self, width: int, colour: bool, is_verbose: bool = False) -> None:
-        self.is_verbose = is_verbose  # it shows whole IDs
-        self.width = max(width, _NARROWEST)
+        self.is_verbose = is_verbose
+        self.width = max(width, _MIN_WIDTH)
         self.colour = colour
         self.lines: list[str] = []
 
     def text(self) -> str:
-        """All lines, with a newline at the end."""
+        """Drop any trailing blank lines, and return the page as newline-terminated text."""
         while self.lines and not self.lines[-1]:
             self.lines.pop()
         return "\n".join(self.lines) + "\n"
 
     def blank(self) -> None:
-        """Add a blank line unless the last line is blank."""
+        """Add a blank line, unless the page is empty or already ends with one."""
         if self.lines and self.lines[-1]:
             self.lines.append("")
 
     def columns(self, parts: Sequence[str], style: str) -> None:
-        """Add parts side by side, three spaces apart, wrapping as needed."""
+        """Add parts side by side, three spaces apart, continuing on indented and unstyled lines if they do not fit."""
         line = ""
         for part in parts:
             if line and cell_len(line) + 3 + cell_len(part) > self.width:
@@ -48,28 +56,37 @@ class TerminalPage:
             line = f"{line}   {part}" if line.strip() else line + part
         self.line("", line, style)
 
-    def put(self, lead: str, text: str, style: str = "", most: int = 0, right: str = "") -> None:
-        """Add wrapped text after `lead`, with a hanging indent. most: lines, unless 0. right: a note at the right edge."""
+    def put(self, lead: str, text: str, style: str = "", max_lines: int = 0, right: str = "") -> None:
+        """Add wrapped text with a hanging indent, abbreviating IDs unless the page is verbose.
+
+        Args:
+            lead: The first line's prefix, which also sets the indent. The mark " ok " is looked up in the text catalogue.
+            max_lines: The number of lines at which the text is cut off; 0 for no limit.
+            right: A note for the right edge of the first line. It is dropped if it would leave the text too narrow.
+        """
         if lead == " ok ":
             lead = f" {t('word.ok')} "
         text_width = self.width - cell_len(lead)
         width_beside_right = text_width - cell_len(right) - 2
-        if right and width_beside_right >= _NARROWEST_TEXT:
+        if right and width_beside_right >= _MIN_TEXT_WIDTH:
             text_width = width_beside_right
         else:
             right = ""
-        lines = wrap(text if self.is_verbose else with_short_ids(text), text_width, most)
+        lines = wrap(text if self.is_verbose else with_short_ids(text), text_width, max_lines)
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line, style)
 
     def more(self, lead: str, omitted: Sized, style: str = "dim", text_key: str = "word.more") -> None:
-        """Add a line that counts the entries for which there was no room, if there are any."""
+        """Add a line that counts the omitted entries, if there are any, worded by the catalogue entry `text_key`."""
         if len(omitted):
             self.put(lead, t(text_key, n=len(omitted)), style)
 
     def fix(self, remedy: str) -> None:
-        """A remedy, if there is one. It is never shortened, and its commands may exceed the width."""
+        """Add a remedy under the label "fix", unless it is empty.
+
+        The remedy is never shortened. Its commands are not wrapped, so they may exceed the page's width.
+        """
         if not remedy:
             return
         lead = f"    {t('word.fix')} "
@@ -78,7 +95,7 @@ class TerminalPage:
             lead = " " * cell_len(lead)
 
     def line(self, lead: str, text: str, style: str = "", right: str = "") -> None:
-        """One line, with `right` at its right edge when there is room."""
+        """Add `lead` and `text` as one unwrapped line, with the dimmed note `right` at the right edge if it fits."""
         gap = self.width - cell_len(lead) - cell_len(text) - cell_len(right)
         if right and gap < 2:
             right = ""
@@ -88,6 +105,7 @@ class TerminalPage:
         self.lines.append(line.rstrip())
 
     def _styled(self, text: str, style: str) -> str:
+        """Wrap non-blank text in the style's ANSI codes if colour is enabled, making red and green bold."""
         if not self.colour or not style or not text.strip():
             return text
         return Style.parse(f"bold {style}" if style in _BOLD_COLOURS else style).render(text)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The timeline of a watch: what was bad when."""
+"""Build the timeline of the outages seen during a watch."""
 
 from __future__ import annotations
 
@@ -12,14 +12,17 @@ from ..diagnosis.types import TimelineRow
 from ..texts.plain import natural
 
 _MAX_ROWS = 40
-_LAST_SECOND = 253_402_300_799  # that datetime can show
-_NARROWEST_PERCENT = 0.4
+_LAST_SECOND = 253_402_300_799  # the end of the year 9999, the latest time that datetime supports
+_MIN_BAR_PERCENT = 0.4  # keeps a brief outage visible
 
 
 def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
-    """One row for each entry of fleet.watched that had an outage. Paths are last, because they are many and mostly symptoms."""
-    changing = [entry for entry in watched if entry["episodes"] and entry["ever_good"]]
-    changing.sort(key=lambda entry: (entry["kind"] in ("path", "tunnel", "full_size"), natural(entry["label"])))
+    """Return a timeline row for each entry of fleet.watched that had an outage but also worked at some point.
+
+    Paths between hosts come last, because they are numerous and mostly symptoms.
+    """
+    with_outages = [entry for entry in watched if entry["episodes"] and entry["ever_good"]]
+    with_outages.sort(key=lambda entry: (entry["kind"] in ("path", "tunnel", "full_size"), natural(entry["label"])))
     return [
         TimelineRow(
             kind=entry["kind"],
@@ -31,31 +34,39 @@ def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
             watched_s=entry["watched_s"],
             bad=[[episode["start_s"], episode["end_s"]] for episode in entry["episodes"]],
         )
-        for entry in changing
+        for entry in with_outages
     ]
 
 
 def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
-    """The first rows with their bars as (x, width, time), in percent of the time axis, and the times at its ends and middle."""
+    """Lay out the first rows of a timeline on a common time axis for the HTML report.
+
+    Returns:
+        {} for an empty timeline. Otherwise "rows", "more" (the number left out) and "ticks" (the times at the start, middle and end of the
+        axis). Each row gains "watch", a bar for the watched period, and "bars" for its outages. A bar is (x, width, time range as text),
+        with x and width in percent of the axis.
+    """
     shown = timeline[:_MAX_ROWS]
     if not shown:
         return {}
     start_s = min(row["start_s"] for row in shown)
     length_s = max(1, *(row["start_s"] + row["watched_s"] - start_s for row in shown))
 
-    def stretch(from_s: float, to_s: float) -> tuple[float, float, str]:
-        width = max(_NARROWEST_PERCENT, 100 * (to_s - from_s) / length_s)
-        return round(100 * (from_s - start_s) / length_s, 2), round(width, 2), f"{_clock(from_s)} to {_clock(to_s)} UTC"
+    def bar(from_s: float, to_s: float) -> tuple[float, float, str]:
+        """Return (x, width, time range as text) for a period, with x and width in percent of the time axis."""
+        width = max(_MIN_BAR_PERCENT, 100 * (to_s - from_s) / length_s)
+        return round(100 * (from_s - start_s) / length_s, 2), round(width, 2), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
 
     return {
         "rows": [
-            {**row, "watch": stretch(row["start_s"], row["start_s"] + row["watched_s"]), "bars": [stretch(*span) for span in row["bad"]]}
+            {**row, "watch": bar(row["start_s"], row["start_s"] + row["watched_s"]), "bars": [bar(*span) for span in row["bad"]]}
             for row in shown
         ],
         "more": len(timeline) - len(shown),
-        "ticks": [_clock(start_s + length_s * share) for share in (0, 0.5, 1)],
+        "ticks": [_time_of_day(start_s + length_s * share) for share in (0, 0.5, 1)],
     }
 
 
-def _clock(epoch_s: float) -> str:
+def _time_of_day(epoch_s: float) -> str:
+    """Format seconds since 1970 as HH:MM:SS in UTC, clamping values that are out of range."""
     return datetime.fromtimestamp(min(max(epoch_s, 0), _LAST_SECOND), timezone.utc).strftime("%H:%M:%S")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""locate.html: the stages of a server, whose move it is, and its project's network."""
+"""Render locate.html: a VM's status stage by stage, who must act, and a drawing of its project's network."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
 from .html import render
-from .path_screen import Notes, described, reason
+from .path_screen import Notes, describe_endpoint, describe_deciding_stage
 from .project_drawing import Drawings
 
 _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
@@ -21,23 +21,35 @@ _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"
 
 
 class Row(Struct, frozen=True):
-    """A line of locate's page. status: pass, warn, fail or unknown; any other gets no sign."""
+    """A line of the page. Its status gets an icon only if it is "pass", "warn", "fail" or "unknown"."""
 
     label: str
     status: str
     text: str
 
 
-def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, of_past: Notes = ()) -> str:
-    """A complete HTML document. ports and verdict are as for server_screen(); date is in ISO 8601."""
-    # A backtick in a tenant's name must not start a command.
-    reasons = [reason(stage, index == 0).replace("`", "'") + f". {stage['fix']}" for index, stage in enumerate(verdict["deciding"])]
+def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], date: str, history: Notes = ()) -> str:
+    """Render a VM's status as a complete HTML document.
+
+    Args:
+        ports: The VM's ports, at least one, each with its "stages": the prerequisites for connectivity.
+        verdict: The "outcome", the "action" line that names who must act, and the "deciding" stages, each with its "fix".
+        date: The date to show, in ISO 8601.
+        history: (time, description) for each past topology change to list.
+    """
+    reasons = []
+    for index, stage in enumerate(verdict["deciding"]):
+        # The page renders text in backticks as a command, which a name chosen by a tenant must not trigger.
+        reason = describe_deciding_stage(stage, is_first=index == 0).replace("`", "'")
+        reasons.append(f"{reason}. {stage['fix']}")
     answer = Row(verdict["action"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
-    if of_past:
-        sections.append((t("past.title"), [Row(when, "", text) for when, text in of_past]))
+    if history:
+        sections.append((t("past.title"), [Row(when, "", text) for when, text in history]))
     first = ports[0]
-    drawing = Drawings(topology, _broken(ports)).of(first["project"]) if first["kind"] == "vm" and first["port"] else None
+    drawing = None
+    if first["kind"] == "vm" and first["port"]:
+        drawing = Drawings(topology, _fault_labels(ports)).of(first["project"])
     chosen = [port["port"] for port in ports]  # highlighted in the drawing
     return render(
         "locate", CheckDetails(), title=first["asked"], date=date, answer=answer, sections=sections, drawing=drawing, chosen=chosen
@@ -45,12 +57,13 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
 
 
 def _rows(port: Mapping[str, Any]) -> list[Row]:
+    """Return a port's rows: the status of each stage of its connectivity, followed by details such as its addresses and host."""
     stages = [Row(t(f"stage_name.{stage['name']}"), _SIGN_OF_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
-    return [*stages, *(Row(label, "", text) for label, text in described(port).items())]
+    return [*stages, *(Row(label, "", text) for label, text in describe_endpoint(port).items())]
 
 
-def _broken(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
-    """By the UUID of each port and of each object that stops it, its first broken stage."""
+def _fault_labels(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    """Return the drawing's fault labels by UUID, naming the first broken stage for each port and each object that blocks a port."""
     marks: dict[str, str] = {}
     for port in ports:
         for stage in port["stages"]:
