@@ -55,7 +55,7 @@ def number_secrets(record: Record) -> None:
 
 
 def _number_in_directory(record: Record, directory: str, numbers: SecretNumbers) -> None:
-    """Number the redacted secrets in one host's output files, rewriting only the files that change."""
+    """Replace secrets' hashes with numbers in one host's output files, rewriting only the files that change."""
     with record.files.holding("hosts", directory):
         for file in filter(is_host_output_file, record.files.names("hosts", directory)):
             path = f"hosts/{directory}/{file}"

@@ -205,7 +205,7 @@ def _matching_lines(lines: list[str], pattern: re.Pattern[str] | None) -> list[i
 def _escape_keeping_columns(line: str) -> str:
     """Escape unsafe characters in a line of output while preserving its indentation and columns.
 
-    plain() collapses white space, so it is applied to each column separately.
+    plain() may strip surrounding spaces, so it is applied to each column separately.
     """
     line = line.expandtabs()
     indent = len(line) - len(line.lstrip(" "))

@@ -125,7 +125,7 @@ def _project_summary(topology: Topology, drawing: Drawing) -> _Project:
 
 
 def _endpoints(topology: Topology, matrix: Matrix, drawings: Sequence[Drawing]) -> list[_Endpoint]:
-    """Build the page's search index: every drawn node, plus senders and receivers that are not drawn, such as DHCP ports and the outside."""
+    """Build the page's search index: every drawn node, plus the other senders and receivers, such as DHCP ports and the outside."""
     endpoints = {}
     for drawing in drawings:
         for node in drawing.nodes():

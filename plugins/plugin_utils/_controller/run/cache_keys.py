@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fingerprints of what facts and findings are made from. What is kept in a record is used again only while its stamp matches."""
+"""Compute the cache keys for facts and findings.
+
+A key is a hash of the inputs, and a result cached in a record is reused only while its key matches.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from ..record.record import Record, to_json
 
 @cache
 def code_version() -> str:
-    """Changes whenever our code does: what is kept in a record must not outlive the code that made it."""
+    """Return a hash of the names, sizes and times of the plugins' Python files, so that a code change invalidates cached results."""
     digest = hashlib.sha256()
     for path in sorted((COLLECTION / "plugins").rglob("*.py")):
         status = path.stat()
@@ -23,10 +26,10 @@ def code_version() -> str:
 
 
 def facts_key(record: Record) -> str:
-    """Changes when the evidence does, or the code that reads it."""
+    """Return the cache key for a record's facts, which changes with its hosts, their evidence, or the collection's code."""
     digest = hashlib.sha256(code_version().encode())
     digest.update(to_json([record.run.hosts, record.run.nova]).encode())
-    # Problems are kept with the facts, and must go when the manifest is fixed.
+    # Read errors are cached with the facts, so repairing the manifest must invalidate the cache.
     digest.update(to_json([problem for problem in record.problems if problem.startswith("manifest.json")]).encode())
     with record.files.holding("hosts"):
         for host in record.hosts():
@@ -35,6 +38,9 @@ def facts_key(record: Record) -> str:
 
 
 def findings_key(inputs: object) -> str:
-    """Changes when these inputs do, or the code that makes findings of them."""
+    """Return a cache key for findings, which changes with `inputs` or the collection's code.
+
+    `inputs` is hashed as JSON, using str() for values that JSON cannot represent.
+    """
     text = json.dumps([code_version(), inputs], sort_keys=True, default=str)
     return hashlib.sha256(text.encode()).hexdigest()

@@ -34,18 +34,24 @@ from .gc_tuning import without_garbage_collection
 
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
-# The underlay looks for broken files in the errors of every command.
+# This role needs every command to run, because it searches all their error messages for signs of broken files.
 _ROLE_OF_EVERY_COMMAND = "underlay"
 _HOST_RESPONDED = "meta.host.answered"
+# These facts are slow to build, because they decode every rule in the topology.
 _FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
 
 class CheckConfig(Struct, frozen=True, dict=True):
-    """Everything that decides a record's findings.
+    """The configuration that turns a record's facts into findings.
 
-    maintenance     patterns of the hosts that the operator has taken out of service, here or in Nova
-    stamp           changes when a rule or the facts do
-    facts_key  changes when the facts do
+    Attributes:
+        checks: The applicable checks: the collection's, then the operator's own.
+        edges: The cause-and-effect relations between checks.
+        details: The checks' labels, proofs and other report settings.
+        maintenance: Glob patterns for the hosts that the operator has put into maintenance or disabled in Nova.
+        today: The day of the run, against which waivers expire.
+        findings_key: A cache key that changes with this configuration or the facts.
+        facts_key: A cache key that changes with the facts.
     """
 
     checks: Sequence[Check]
@@ -60,14 +66,24 @@ class CheckConfig(Struct, frozen=True, dict=True):
 
     @classmethod
     def of(cls, record: Record) -> CheckConfig:
-        """Return the rules of a record. Raises FileError if its own checks or waivers are wrong."""
+        """Return a record's configuration, cached in memory until its evidence, confirmation rounds or manifest change.
+
+        Raises:
+            FileError: The operator's checks or waivers in the record are invalid.
+        """
         facts_key = cache_keys.facts_key(record)
-        confirmations = [(cache_keys.facts_key(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
-        key = facts_key, confirmations, to_json(record.run)
-        return record.memo("rules", key, lambda: cls._load(record, facts_key, confirmations))
+        round_keys = [(cache_keys.facts_key(round_record), round_record.run.lookup) for round_record in record.confirmation_rounds()]
+        key = facts_key, round_keys, to_json(record.run)
+        return record.memo("rules", key, lambda: cls._load(record, facts_key, round_keys))
 
     @classmethod
-    def _load(cls, record: Record, facts_key: str, confirmations: object) -> CheckConfig:
+    def _load(cls, record: Record, facts_key: str, round_keys: object) -> CheckConfig:
+        """Build a record's configuration, with a cache key that covers every input to its findings.
+
+        Args:
+            facts_key: The cache key of the record's facts.
+            round_keys: A value that identifies the content of the confirmation rounds. It only goes into the cache key.
+        """
         run = record.run
         thresholds = thresholds_of(record)
         today = day_of(record)
@@ -75,7 +91,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
         inputs = (
             facts_key,
             run.lookup,
-            confirmations,
+            round_keys,
             [path.read_text("utf-8") for path in _check_files()],
             known_messages(),
             str(texts.catalogue()),
@@ -86,10 +102,11 @@ class CheckConfig(Struct, frozen=True, dict=True):
             str(today),
         )
         checks, edges = record.memo("checks", run.checks, lambda: _checks_for(record))
+        operator_checks = checks[len(collection_checks()) :]
         return cls(
             checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,
-            details=CheckDetails.with_own(check.definition for check in checks[len(collection_checks()) :]),
+            details=CheckDetails.with_own(check.definition for check in operator_checks),
             thresholds=thresholds,
             waivers=load_waivers(run.waivers),
             maintenance=maintenance,
@@ -99,6 +116,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
         )
 
     def is_in_maintenance(self, host: str) -> bool:
+        """Return whether the host matches a maintenance pattern or is disabled in Nova."""
         return self._maintenance_pattern.fullmatch(host) is not None
 
     @cached_property
@@ -107,45 +125,54 @@ class CheckConfig(Struct, frozen=True, dict=True):
         return re.compile("|".join(map(translate, self.maintenance)) or "(?!)")
 
     def is_out_of_service(self, host: str) -> bool:
-        """Tell whether the host is in maintenance, or waived as a whole."""
+        """Return whether the host is in maintenance, or has an unexpired waiver for all its checks."""
         waivers = (rule for rule in self.waivers if rule.is_for_whole_hosts and not rule.expired(self.today))
         return self.is_in_maintenance(host) or any(fnmatchcase(host, rule.host) for rule in waivers)
 
     def may_suppress(self, finding: Finding) -> bool:
+        """Return whether maintenance or a waiver matches the finding, so that the diagnosis might suppress it."""
         return self.is_in_maintenance(finding.subject.host) or any(rule.covers(finding) for rule in self.waivers)
 
     @cached_property
     def checks_with_unreported_subjects(self) -> set[str]:
-        """The checks whose passed and skipped subjects are always kept, for root causes, the state of functions or pictures."""
+        """The IDs of the checks whose passed and skipped subjects are always stored individually, rather than just counted.
+
+        These subjects are needed to rule out root causes, to show that cloud functions work, and to draw the report's pictures.
+        """
         traits = self.edges.traits
         for_causes = causes.checks_to_know(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
 
     def without_slow_checks(self) -> CheckConfig:
-        """Without the checks that simulate the whole cloud, or decode every rule."""
-        quick = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
-        return replace(self, checks=quick)
+        """Return a copy without the checks that simulate the whole cloud or decode every rule in the topology."""
+        quick_checks = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
+        return replace(self, checks=quick_checks)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
-        """The checks that these roles evaluate, role by role."""
+        """Return the checks that these roles evaluate, in the order of the roles."""
         return [check for role in wanted_roles for check in self.checks if role_of(check) == role]
 
 
 @lru_cache(maxsize=1)
 def roles() -> tuple[str, ...]:
-    """The roles that have checks, the report last."""
+    """Return the names of the Ansible roles that have checks, with the report role last."""
     return tuple(path.parent.name for path in _check_files())
 
 
 def roles_of(record: Record) -> list[str]:
-    """The roles that the record's manifest names, in its order; all roles if it names none."""
-    named = dict.fromkeys(record.run.roles)
-    return [role for role in named if role in roles()] or list(roles())
+    """Return the known roles that the record's manifest lists, in its order, or all roles if it lists none."""
+    requested = dict.fromkeys(record.run.roles)
+    return [role for role in requested if role in roles()] or list(roles())
 
 
 def unneeded_commands(record: Record) -> set[str]:
-    """Return the IDs of the commands that the run's layers do not need. Whoever skips them must tell Record.write_host_output()."""
-    run, layers = record.run, roles_of(record)
+    """Return the IDs of the commands that can be skipped because the run is limited to certain layers (roles).
+
+    Only a plain diagnosis of the fleet skips any: a watch, a connectivity test, the operator's own checks and the underlay role may all
+    need other layers' output. A caller that skips commands must pass their IDs to Record.write_host_output().
+    """
+    run = record.run
+    layers = roles_of(record)
     only_checks_layers = run.playbook.diagnoses and run.playbook.collects_from_fleet and not run.watch_s and not run.connectivity
     if only_checks_layers and not run.checks and _ROLE_OF_EVERY_COMMAND not in layers:
         return only_for_other_layers(layers)
@@ -153,27 +180,34 @@ def unneeded_commands(record: Record) -> set[str]:
 
 
 def role_of(check: Check) -> str:
-    """The role that evaluates a check."""
+    """Return the role that evaluates a check, which is the report role unless the check names a known one."""
     return check.role if check.role in roles() else _REPORT_ROLE
 
 
 @lru_cache(maxsize=1)
 @without_garbage_collection()
 def collection_checks() -> tuple[Check, ...]:
-    """The checks of the collection's own roles, compiled once per process (100 ms): a parent may do it before it forks."""
-    cache_keys.code_version()  # cached too
+    """Load the checks of the collection's own roles.
+
+    Compiling them takes 100 ms and is done once per process, so a parent process may call this before it forks.
+    """
+    cache_keys.code_version()  # fill this cache before a fork, too
     return tuple(load_checks(_check_files()))
 
 
 @lru_cache(maxsize=1)
 @without_garbage_collection()
 def collection_edges() -> causes.Edges:
-    """The edges and traits of the collection's own checks."""
+    """Return the cause-and-effect relations (edges) and traits that the collection's own checks declare."""
     return causes.read_edges(collection_checks())
 
 
 def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edges]:
-    """The collection's checks followed by those of an operator's files, and the edges of all. Raises FileError, one line."""
+    """Return the collection's checks followed by the operator's checks from `files`, and the cause-and-effect edges of them all.
+
+    Raises:
+        FileError: A file is invalid. The message is one line.
+    """
     if not files:
         return collection_checks(), collection_edges()
     checks = load_checks(files, loaded=collection_checks())
@@ -181,13 +215,16 @@ def with_own_checks(files: Sequence[Path]) -> tuple[Sequence[Check], causes.Edge
 
 
 def thresholds_of(record: Record) -> dict[str, Any]:
-    """The thresholds: the defaults of the roles, overridden by the manifest."""
-    defaults = collection_checks()[-1].thresholds  # a check knows those of all files before it
+    """Return the checks' thresholds by name: the roles' defaults, overridden by the record's manifest."""
+    defaults = collection_checks()[-1].thresholds  # thresholds accumulate from file to file, so the last check has them all
     return {**defaults, **record.run.limits}
 
 
 def day_of(record: Record) -> datetime.date:
-    """The day of the run. It decides which waivers still hold, so that an old record keeps its diagnosis."""
+    """Return the day on which the run started, or today in UTC if the record has no valid start time.
+
+    Waivers expire relative to this day, so that an old record keeps its diagnosis.
+    """
     try:
         return datetime.date.fromisoformat(str(record.run.started)[:10])
     except ValueError:
@@ -195,7 +232,13 @@ def day_of(record: Record) -> datetime.date:
 
 
 def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
-    """The collection's checks, and the operator's own that the manifest keeps."""
+    """Load the collection's checks plus the operator's checks stored in the manifest, and return them with their edges.
+
+    The loader reads only files, so the stored checks are written to a temporary directory first.
+
+    Raises:
+        CheckError: The stored checks are invalid.
+    """
     if not record.run.checks:
         return with_own_checks([])
 
@@ -210,32 +253,41 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
         try:
             return with_own_checks(paths)
         except FileError as error:
-            mistake = str(error).replace(f"{directory}/", "")
-            raise CheckError(f"{record.path}: its own checks cannot be used; analyse it with midonet_rules=ours: {mistake}") from None
+            message = str(error).replace(f"{directory}/", "")
+            raise CheckError(f"{record.path}: its own checks cannot be used; analyse it with midonet_rules=ours: {message}") from None
 
 
 def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    """The checks that make sense for this kind of run."""
-    if record.run.slices:  # they may start at any time
+    """Filter out the checks that do not apply to this kind of run."""
+    if record.run.slices:  # slices are collected separately, so their evidence may differ in age
         checks = [check for check in checks if check.id != "meta.evidence.age"]
-    if record.run.left_out or record.run.hosts_of_missing_slices:  # those hosts cannot be told from agents outside the inventory
+    if record.run.left_out or record.run.hosts_of_missing_slices:  # uncollected hosts would look like agents missing from the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
     return checks if record.run.playbook.simulates_cloud else checks_of_trace(checks)
 
 
 def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
-    """The checks without those that simulate the whole cloud."""
+    """Return the checks that a trace evaluates: all except the ones that simulate the whole cloud."""
     return [check for check in checks if not check.definition.not_in_trace]
 
 
 def _assigned_to_roles(checks: Sequence[Check], record: Record) -> Sequence[Check]:
-    """For a role used alone, give it the checks without a role and _HOST_RESPONDED, because the report role does not run after it."""
+    """Return the checks, reassigning some to the run's only role if that role is used alone in the user's playbook.
+
+    The report role does not run in that case, so the standalone role takes over the checks without a known role, and the check that each
+    host responded.
+    """
     if not record.run.playbook.is_role:
         return checks
     role = roles_of(record)[0]
-    return [replace(check, role=role) if check.role not in roles() or check.id == _HOST_RESPONDED else check for check in checks]
+    assigned = []
+    for check in checks:
+        needs_role = check.role not in roles() or check.id == _HOST_RESPONDED
+        assigned.append(replace(check, role=role) if needs_role else check)
+    return assigned
 
 
 @lru_cache(maxsize=1)
 def _check_files() -> list[Path]:
+    """Return the paths of the roles' checks.yml files, sorted, with the report role's last."""
     return sorted(role_files(), key=lambda path: (path.parent.name == _REPORT_ROLE, path))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The findings of each role: read from the record, or evaluated now and kept there."""
+"""Evaluate each role's checks, and cache the results in the record."""
 
 from __future__ import annotations
 
@@ -31,9 +31,12 @@ from .host_facts import topology_of
 
 
 def results_by_role(record: Record, roles: Sequence[str], check_config: CheckConfig, every: bool = False) -> dict[str, CheckResults]:
-    """The results of these roles. every: with a finding for each subject that passed.
+    """Return the check results of these roles, from the record's cache if it is up to date.
 
-    If one of them is missing or outdated, all roles of the record are evaluated, so that the facts are built only once.
+    Otherwise all the record's roles are evaluated and cached together, so that the facts are built only once.
+
+    Args:
+        every: Keep each passed or skipped subject, instead of just counting them.
     """
     stored = _stored_results(record, roles, check_config, every)
     if stored is not None:
@@ -47,13 +50,23 @@ def results_by_role(record: Record, roles: Sequence[str], check_config: CheckCon
 
 
 def begin_confirmation(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, every: bool = False) -> Confirmation:
-    """Evaluate these roles on the first answers, and find the suspicions."""
+    """Evaluate these roles on the initially collected facts, and identify the findings that a further round must confirm.
+
+    Args:
+        every: Keep each passed or skipped subject, instead of just counting them.
+    """
     return Confirmation.begin(facts, check_config, _evaluate_roles(facts, roles, check_config, every))
 
 
 @without_garbage_collection()
 def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_config: CheckConfig) -> None:
-    """Evaluate each confirmation pass of the record that the review has not seen yet."""
+    """Update `confirmation` with the record's confirmation rounds that it has not processed yet.
+
+    For each new round, the checks with unconfirmed findings are evaluated again on the refreshed facts.
+
+    Args:
+        facts: The facts of the initial collection. Every round, old or new, is layered on top of them in order.
+    """
     round_records = facts.record.confirmation_rounds()
     if len(round_records) == confirmation.rounds_done:
         return
@@ -63,19 +76,21 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
         if number <= confirmation.rounds_done:
             continue
         facts.topology.directory.add(known_names.vms.values())
-        outcomes = findings_of(confirmation.checks_to_repeat(check_config, facts.topology), facts, check_config)
+        findings = findings_of(confirmation.checks_to_repeat(check_config, facts.topology), facts, check_config)
+        # The hosts whose own state this round tried to collect. Output counts only if it includes the network links.
         collected = {
             host
             for host in round_record.hosts()
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
-        passed = _passed({check for check, _subject in confirmation.resampling.open}, facts, check_config)
-        confirmation.apply_round(ConfirmationRound(facts, outcomes, collected, passed, confirmation.vms))
+        passed = _passing_keys({check for check, _subject in confirmation.resampling.open}, facts, check_config)
+        confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors
 
 
-def _passed(check_ids: set[str], facts: LoadedFacts, check_config: CheckConfig) -> set[FindingKey]:
+def _passing_keys(check_ids: set[str], facts: LoadedFacts, check_config: CheckConfig) -> set[FindingKey]:
+    """Evaluate the checks with these IDs, and return the keys of the findings that pass."""
     findings = evaluate(
         [check for check in check_config.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, check_config.thresholds
     )
@@ -88,48 +103,62 @@ def findings_of(checks: Sequence[Check], facts: LoadedFacts, check_config: Check
 
 
 def keep_results(confirmation: Confirmation, record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
-    """Conclude the review, and keep its results in the record if that can be written."""
-    results = _concluded(confirmation, record, check_config)
+    """Finish the confirmation and return the final results by role, caching them in the record if it is writable."""
+    results = _final_results(confirmation, record, check_config)
     for role, role_results in results.items():
         Cache(record, role, CheckResults, check_config.findings_key).write(role_results)
     return results
 
 
 def results_for_trace(record: Record, roles: Sequence[str], check_config: CheckConfig) -> dict[str, CheckResults]:
-    """By role, the stored results, or else those of a trace's checks alone. These are not kept, because another playbook needs all."""
+    """Return the cached results by role, or else evaluate only the checks that a trace needs.
+
+    Such partial results are not cached, because other playbooks need every check.
+    """
     stored = _stored_results(record, roles, check_config, every=False)
     if stored:
         return stored
-    # The trace has decoded the rules that its packets depend on. Unless something is broken, the other hundred thousand add nothing.
-    check_config = (
-        replace(check_config, checks=checks_of_trace(check_config.checks))
-        if topology_of(record).broken
-        else check_config.without_slow_checks()
-    )
+    # The trace has already decoded the rules on its path. Decoding the rest, perhaps a hundred thousand, is worthwhile only if a
+    # malformed object has turned up.
+    if topology_of(record).broken:
+        check_config = replace(check_config, checks=checks_of_trace(check_config.checks))
+    else:
+        check_config = check_config.without_slow_checks()
     facts = LoadedFacts(record)
     confirmation = begin_confirmation(facts, roles, check_config)
     apply_new_rounds(confirmation, facts, check_config)
-    return _concluded(confirmation, record, check_config)
+    return _final_results(confirmation, record, check_config)
 
 
-def _concluded(confirmation: Confirmation, record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
-    """The final results, with remedies that have the run's login, and work on hosts whose services run in containers."""
+def _final_results(confirmation: Confirmation, record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
+    """Finish the confirmation, apply waivers and maintenance, and return the results by role.
+
+    The commands in remedies are adapted to use the run's login options, and to work on hosts whose services run in containers.
+    """
     by_role = with_suppression(confirmation.concluded(record, check_config).results_so_far(), record, check_config)
-    hosts = {name: host for name, host in HostOverview.of(record, check_config).hosts.items() if host.containers}
-    given = command_line(record)
+    container_hosts = {name: host for name, host in HostOverview.of(record, check_config).hosts.items() if host.containers}
+    run_options = command_line(record)
 
-    def adapted(finding: Finding) -> Finding:
-        host = hosts.get(finding.subject.host)
-        remedy = with_login(finding.remedy, given)
-        return replace(finding, remedy=remedy_for(host, remedy) if host else remedy) if remedy else finding
+    def with_adapted_remedy(finding: Finding) -> Finding:
+        """Return the finding with its remedy adapted to the run's login options and to any containers on its host."""
+        host = container_hosts.get(finding.subject.host)
+        remedy = with_login(finding.remedy, run_options)
+        if not remedy:
+            return finding
+        if host:
+            remedy = remedy_for(host, remedy)
+        return replace(finding, remedy=remedy)
 
     for results in by_role.values():
-        results.findings = {check: list(map(adapted, findings)) for check, findings in results.findings.items()}
+        results.findings = {check: list(map(with_adapted_remedy, findings)) for check, findings in results.findings.items()}
     return by_role
 
 
 def _stored_results(record: Record, roles: Sequence[str], check_config: CheckConfig, every: bool) -> dict[str, CheckResults] | None:
-    """The results that are kept in the record; None unless all of them are up to date."""
+    """Return the cached results by role, or None if any are missing or outdated.
+
+    With `every`, results are also rejected unless they list each passed or skipped subject.
+    """
     stored = {}
     for role in roles:
         results = Cache(record, role, CheckResults, check_config.findings_key).read()
@@ -141,6 +170,14 @@ def _stored_results(record: Record, roles: Sequence[str], check_config: CheckCon
 
 @without_garbage_collection()
 def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, every: bool) -> dict[str, CheckResults]:
+    """Evaluate the checks of these roles and return the results by role, saving the host overview on the way.
+
+    Earlier evaluations on the same facts are reused. A check that crashes produces an error finding. Checks behind an earlier run's causes
+    (`followed_up`) keep their passed and skipped subjects, so that the diagnosis can report what was fixed.
+
+    Args:
+        every: Keep each passed or skipped subject of every check, instead of just counting them.
+    """
     facts.overview.save(facts.record, check_config)
     host_roles = facts.overview.roles
     evaluator = Evaluator(facts.of_hosts, facts.of_fleet, check_config.thresholds)
@@ -152,13 +189,14 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
         hosts = set()
         for check in checks:
             try:
-                evaluation = facts.evaluations[check.id] = facts.evaluations.get(check.id) or evaluator.evaluate(check)
+                evaluation = facts.evaluations.get(check.id) or evaluator.evaluate(check)
+                facts.evaluations[check.id] = evaluation
                 hosts |= _add_unreported(results, check, evaluation, host_roles, check_config)
                 if check.id in followed_up:
                     results.followed_up[check.id] = [
-                        UnreportedSubject(one.subject(), one.status, one.reason, {}) for one in evaluation.unreported
+                        UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {}) for verdict in evaluation.unreported
                     ]
-            except Exception as error:  # one broken check must not take the others along
+            except Exception as error:  # one broken check must not stop the others
                 evaluation = Evaluation([crash_finding(check, "", error)], [])
             if evaluation.findings:
                 results.findings[check.id] = evaluation.findings
@@ -170,7 +208,11 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
 def _add_unreported(
     results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], check_config: CheckConfig
 ) -> set[str]:
-    """Count the subjects that passed or were skipped, and keep those that later steps need. Returns their hosts."""
+    """Add a check's passed and skipped ("unreported" or "quiet") subjects to `results`, and return their hosts.
+
+    They are always counted by host role, status and reason. They are also stored individually if `results.every` is set or later steps need
+    them, in the latter case with only the values that are needed.
+    """
     hosts = set()
     counts: Counter[tuple[str, Status, str]] = Counter()
     for verdict in evaluation.unreported:
@@ -179,18 +221,22 @@ def _add_unreported(
         counts[host_roles.get(host, "fleet"), verdict.status, verdict.reason] += 1
     results.quiet_counts += [UnreportedCount(check.id, check.layer, *key, number) for key, number in sorted(counts.items())]
     if results.every or _needs_unreported_subjects(check.id, evaluation.findings, check_config):
-        paths = (
-            None
-            if results.every
-            else causes.values_to_know(check_config.edges, check.id).union(checks_drawn(check_config.details).get(check.id, ()))
-        )
+        value_names = None  # keep all values
+        if not results.every:
+            for_causes = causes.values_to_know(check_config.edges, check.id)
+            for_pictures = checks_drawn(check_config.details).get(check.id, ())
+            value_names = for_causes.union(for_pictures)
         results.quiet_subjects[check.id] = [
-            UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(paths)) for verdict in evaluation.unreported
+            UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(value_names)) for verdict in evaluation.unreported
         ]
     return hosts
 
 
 def _needs_unreported_subjects(check: str, findings: Sequence[Finding], check_config: CheckConfig) -> bool:
+    """Return whether later steps need a check's passed and skipped subjects, either always or because of these findings."""
     if check in check_config.checks_with_unreported_subjects:
         return True
-    return bool(findings) and check in checks_needing_unreported_subjects({check: {finding.status for finding in findings}}, check_config)
+    if not findings:
+        return False
+    statuses = {finding.status for finding in findings}
+    return check in checks_needing_unreported_subjects({check: statuses}, check_config)

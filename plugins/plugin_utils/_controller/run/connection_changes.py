@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The connections that were lost or gained between two records."""
+"""Find the connections that were lost or gained between two records, by simulating both topologies."""
 
 from __future__ import annotations
 
@@ -32,85 +32,114 @@ from .check_config import CheckConfig, roles_of
 from .facts import LoadedFacts
 from .host_facts import topology_of
 
-# What a waiver names in place of a check. opened: newly open to the outside.
+# The kinds of change that count as problems, each with the ID that a waiver uses as its check. "opened" is newly reachable from outside.
 WAIVABLE = {"lost": "compare.connection.lost", "opened": "compare.connection.opened", "unknown": "compare.connection.unknown"}
 _MAX_NAMED = 4
 _MAX_BLOCKS = 2
 
 
 class _Context(Struct, frozen=True):
-    """What decides whether a change counts, and what can date it."""
+    """The inputs for deciding whether a changed connection counts as a problem, and for finding out when it changed."""
 
     check_config: CheckConfig
     accepts_neutron_changes: bool
     window: HistoryWindow | None
-    record: Path  # the later one, in which the examples can be traced
-    states: Mapping[str, NovaState]  # by VM, what Nova last said in that record
+    record: Path  # the later record, for the suggested trace commands
+    states: Mapping[str, NovaState]  # each VM's latest state in Nova according to that record, by UUID
 
 
 def connection_changes(before: Record | HistoryWindow, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
-    """Compare who can reach whom, with the later record's waivers. accepts_neutron_changes: accept changes that Neutron explains."""
+    """Compare the simulated connectivity at two points in time.
+
+    Args:
+        before: The earlier record, or a window of ZooKeeper's history, which supplies both topologies.
+        after: The later record, whose waivers apply.
+        accepts_neutron_changes: Do not count a change as a problem if Neutron's objects changed accordingly.
+
+    Returns:
+        The "connections" part of comparison.json. If either record lacks a whole topology, it only says why nothing was compared.
+    """
     window = before if isinstance(before, HistoryWindow) else None
-    states = {vm: state for record in (after, *after.confirmation_rounds()) for vm, state in record.run.lookup.states.items()}
+    states: dict[str, NovaState] = {}
+    for record in (after, *after.confirmation_rounds()):
+        states.update(record.run.lookup.states)
     context = _Context(CheckConfig.of(after), accepts_neutron_changes, window, after.path, states)
     if isinstance(before, HistoryWindow):
-        return {**_changes(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
+        return {**_compare_topologies(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
     earlier, later = topology_of(before), topology_of(after)
     has_earlier, has_later = _is_comparable(earlier), _is_comparable(later)
     if has_earlier and has_later:
-        return _changes(earlier, later, context)
+        return _compare_topologies(earlier, later, context)
     is_expected = has_earlier or has_later or _should_have_topology(before) or _should_have_topology(after)
     return without_topology(has_earlier, has_later, is_expected)
 
 
-def _changes(earlier: Topology, later: Topology, context: _Context) -> ConnectionChanges:
-    cuts = {"connections.cut_before": _what_is_left_out(earlier), "connections.cut_after": _what_is_left_out(later)}
-    gaps = [t(key, reason=reason) for key, reason in cuts.items() if reason]
+def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -> ConnectionChanges:
+    """Return the connections that differ between two topologies, and the gaps in the comparison.
+
+    VMs on failed hosts come first, then VMs that lost their binding. The result's `counts` is true if any change is a problem that is
+    neither waived nor accepted.
+    """
+    gap_reasons = {"connections.cut_before": _incompleteness_reason(earlier), "connections.cut_after": _incompleteness_reason(later)}
+    gaps = [t(key, reason=reason) for key, reason in gap_reasons.items() if reason]
     try:
-        found = diff.changes(earlier, later)
+        difference = diff.changes(earlier, later)
     except NotComputed as error:
         return not_compared(t("connections.not_computed", reason=str(error)), is_gap=True)
-    if found.contradicted:
-        gaps.append(t("connections.contradicted", example=found.contradicted[0]))
-    changes = [_stranded(host, vms, context, earlier) for host, vms in found.stranded.items()]
-    changes += _unbound(context.window, context) if context.window else []
-    changes += [_describe_change(change, context, later) for change in found.changes]
+    if difference.contradicted:
+        gaps.append(t("connections.contradicted", example=difference.contradicted[0]))
+    changes = [_failed_host_change(host, vms, context, earlier) for host, vms in difference.stranded.items()]
+    if context.window:
+        changes += _unbound_vm_changes(context.window, context)
+    changes += [_describe_change(change, context, later) for change in difference.changes]
     return ConnectionChanges(
         not_compared="",
         gaps=gaps,
         changes=changes,
-        came=found.came,
-        went=found.went,
-        not_simulated=found.not_simulated,
-        unaddressed=found.unaddressed,
+        came=difference.came,
+        went=difference.went,
+        not_simulated=difference.not_simulated,
+        unaddressed=difference.unaddressed,
         counts=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
         from_log="",
     )
 
 
 def _is_comparable(topology: Topology) -> bool:
+    """Return whether the topology was read for the whole cloud, including its ports and rules."""
     return not topology.is_part and topology.ports.was_read and topology.rules.was_read
 
 
 def _should_have_topology(record: Record) -> bool:
+    """Return whether the run was expected to read the topology: it includes that role, and has an agent or an API host."""
     fleet = LoadedFacts(record).indexed()
     has_midonet = bool(fleet.agents or fleet.in_group("api"))
     return has_midonet and "topology" in roles_of(record)
 
 
-def _what_is_left_out(topology: Topology) -> str | None:
-    """Why the topology is incomplete, or None. A malformed object counts: its missing connections must not pass for "no change"."""
+def _incompleteness_reason(topology: Topology) -> str | None:
+    """Return why the topology is incomplete, or None if it is complete.
+
+    A malformed object counts, because its missing connections must not be mistaken for "no change".
+    """
     broken = names.listing(f"{entry.kind} {entry.id}" for entry in topology.all_broken())
-    return coverage_of(topology).reason or (f"{broken} could not be decoded" if broken else None)
+    if reason := coverage_of(topology).reason:
+        return reason
+    return f"{broken} could not be decoded" if broken else None
 
 
-def _stranded(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
-    """The change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
-    return _all_lost(vms, Edit(topology.ports[vms[0].id].host_id or "", t("connections.host_failed", host=host)), context, topology)
+def _failed_host_change(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
+    """Build the change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
+    host_id = topology.ports[vms[0].id].host_id or ""
+    return _all_lost(vms, Edit(host_id, t("connections.host_failed", host=host)), context, topology)
 
 
-def _unbound(window: HistoryWindow, context: _Context) -> Iterator[ConnectionChange]:
-    """Report the VMs that lost their binding, unless Nova shelved them. Between two records, that is a cause on their host instead."""
+def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[ConnectionChange]:
+    """Yield an "all connections lost" change for each VM port that lost its host binding during a window of ZooKeeper's history.
+
+    VMs that Nova has shelved are skipped. If a VM's state in Nova is unknown, the text mentions shelving as a possibility. Comparing two
+    records does not need this, because a lost binding then shows up as a cause on the VM's host.
+    """
     for vm in window.unbound():
         vm_id = window.now.owner(vm.port_id).server
         state = context.states.get(vm_id or "")
@@ -122,22 +151,24 @@ def _unbound(window: HistoryWindow, context: _Context) -> Iterator[ConnectionCha
 
 
 def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
+    """Build a change stating that these VMs lost every connection; `edit` gives the responsible object and the reason."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     entry = _describe_change(diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
-    return {**entry, "text": t("connections.all_lost", sources=_listed(end["name"] for end in entry["sources"]), reason=edit.text)}
+    return {**entry, "text": t("connections.all_lost", sources=_short_list(endpoint["name"] for endpoint in entry["sources"]), reason=edit.text)}
 
 
 def _describe_change(change: diff.Change, context: _Context, topology: Topology) -> ConnectionChange:
-    sources, destinations = _sorted(change.sources), _sorted(change.destinations)
+    """Convert a connectivity change to its entry in comparison.json, adding its sentence, any waiver, and the NSDB writes behind it."""
+    sources, destinations = _sorted_endpoints(change.sources), _sorted_endpoints(change.destinations)
     edit = change.cause.edit
-    may_count = change.kind in WAIVABLE
-    waiver = _waiver(WAIVABLE[change.kind], change, context.check_config, topology) if may_count else None
+    is_problem = change.kind in WAIVABLE
+    waiver = _find_waiver(WAIVABLE[change.kind], change, context.check_config, topology) if is_problem else None
     events = context.window.events_behind(edit, change.cause.question) if context.window else []
     return ConnectionChange(
         kind=change.kind,
         text=f"{'; '.join(_statements(change))}: {edit.text}",
-        sources=list(map(_end, sources)),
-        destinations=[{**_end(end), "services": list(end.services)} for end in destinations],
+        sources=list(map(_endpoint_entry, sources)),
+        destinations=[{**_endpoint_entry(endpoint), "services": list(endpoint.services)} for endpoint in destinations],
         services=list(change.services),
         uniform=change.is_uniform,
         on_some_paths=change.on_some_paths,
@@ -147,22 +178,32 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
         example=change.cause.example,
         command=with_record(change.cause.command, context.record),
         waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
-        accepted=may_count and context.accepts_neutron_changes and edit.by_neutron,
+        accepted=is_problem and context.accepts_neutron_changes and edit.by_neutron,
         events=list(map(change_entry, events)),
     )
 
 
 def _statements(change: diff.Change) -> Iterator[str]:
-    """Each holds for all that it names, unless it says "some"."""
-    for block in change.blocks[:_MAX_BLOCKS] or [Block(change.sources, change.destinations, change.services)]:
-        sources, destinations = (_listed(end.label for end in _sorted(ends)) for ends in (block.sources, block.destinations))
-        yield t(f"connections.{_text_key(change)}", sources=sources, destinations=destinations, services=_listed(block.services))
+    """Yield clauses that state which sources lost or gained which services to which destinations.
+
+    A change that does not apply to every combination is described by its largest blocks, the parts that do. A clause therefore holds for
+    everything that it names, unless it says "some".
+    """
+    blocks = change.blocks[:_MAX_BLOCKS] or [Block(change.sources, change.destinations, change.services)]
+    for block in blocks:
+        sources = _short_list(endpoint.label for endpoint in _sorted_endpoints(block.sources))
+        destinations = _short_list(endpoint.label for endpoint in _sorted_endpoints(block.destinations))
+        yield t(f"connections.{_text_key(change)}", sources=sources, destinations=destinations, services=_short_list(block.services))
     if len(change.blocks) > _MAX_BLOCKS:
         yield t("connections.others")
 
 
 def _text_key(change: diff.Change) -> str:
-    """The entry of connections in en.yml that describes the change."""
+    """Return the key under `connections` in en.yml for the sentence that describes a change.
+
+    The suffix "_paths" means that only some uplinks, routes or pool members are affected, and "_some" that only some combinations of
+    source, destination and service are.
+    """
     if change.kind == "unknown":
         return "unknown"
     verb = "lost" if change.kind == "lost" else "gained"
@@ -171,35 +212,44 @@ def _text_key(change: diff.Change) -> str:
     return verb if change.is_uniform or change.blocks else f"{verb}_some"
 
 
-def _sorted(ends: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:
-    """Networks first, and last the routers and VMs that only answer pings."""
-    return sorted(ends, key=lambda end: (bool(end.id), end.services == ("icmp",), natural(end.label), end.id))
+def _sorted_endpoints(endpoints: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:
+    """Sort endpoints for display: networks (which have no ID) first, and the routers and VMs that only answer pings last."""
+    return sorted(endpoints, key=lambda endpoint: (bool(endpoint.id), endpoint.services == ("icmp",), natural(endpoint.label), endpoint.id))
 
 
-def _end(end: NamedEndpoint) -> ConnectionEnd:
-    return ConnectionEnd(name=end.name, id=end.id, addresses=list(end.addresses.prefixes), excepted=list(end.addresses.excepted))
+def _endpoint_entry(endpoint: NamedEndpoint) -> ConnectionEnd:
+    """Convert a source or destination to its entry in comparison.json."""
+    return ConnectionEnd(name=endpoint.name, id=endpoint.id, addresses=list(endpoint.addresses.prefixes), excepted=list(endpoint.addresses.excepted))
 
 
-def _listed(things: Iterable[object]) -> str:
-    texts = list(dict.fromkeys(map(str, things)))
+def _short_list(items: Iterable[object]) -> str:
+    """Join the first few distinct items with commas, and count any others."""
+    texts = list(dict.fromkeys(map(str, items)))
     more = len(texts) - _MAX_NAMED
     return t("connections.and_more", some=", ".join(texts[:_MAX_NAMED]), n=max(more, 0))
 
 
-def _waiver(check: str, change: diff.Change, check_config: CheckConfig, topology: Topology) -> Waiver | None:
-    """A waiver for the change, or None unless every combination of its VMs and services is waived."""
-    valid = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
-    covering = None
-    for spellings in _subjects(change, topology):
+def _find_waiver(check: str, change: diff.Change, check_config: CheckConfig, topology: Topology) -> Waiver | None:
+    """Return a waiver for a changed connection, or None unless every combination of its VMs and services is waived.
+
+    Waivers match findings, so each combination is wrapped in placeholder findings with the ID `check`. If different waivers apply, the one
+    for the last combination is returned.
+    """
+    unexpired_rules = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
+    matching_rule = None
+    for spellings in _waiver_subjects(change, topology):
         findings = [Finding(check, Subject("connection", name=subject), "fail", "topology", "") for subject in spellings]
-        covering = next((rule for rule in valid if any(map(rule.covers, findings))), None)
-        if covering is None:
+        matching_rule = next((rule for rule in unexpired_rules if any(map(rule.covers, findings))), None)
+        if matching_rule is None:
             return None
-    return covering.waiver if covering else None
+    return matching_rule.waiver if matching_rule else None
 
 
-def _subjects(change: diff.Change, topology: Topology) -> Iterator[list[str]]:
-    """For each VM and service, the spellings that a waiver may use ("db1 tcp/5432"). The VM is the destination, or else the source."""
+def _waiver_subjects(change: diff.Change, topology: Topology) -> Iterator[list[str]]:
+    """Yield, for each VM and service in a change, the alternative names by which a waiver may match it, such as "db1 tcp/5432".
+
+    The VM is the destination, or each source if the destination is a network and so has no ID.
+    """
     for destination in change.destinations:
         vms = [destination] if destination.id else change.sources
         for vm, service in product(vms, destination.services):

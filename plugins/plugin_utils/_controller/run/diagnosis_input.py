@@ -28,13 +28,13 @@ from .facts import HostOverview
 from .firewall_diff import with_differences
 from .vm_names import with_late_names
 
-# In the error log, each entry begins with this, the time and a one-line summary.
+# In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
 _ERROR_HEADER = "==== "
 _UNDECIDED = frozenset({"unknown", "error"})
 
 
 class _AllResults:
-    """The results of all roles as one."""
+    """The combined check results of all roles."""
 
     def __init__(self, results: Collection[CheckResults], check_config: CheckConfig) -> None:
         self._results = results
@@ -52,36 +52,48 @@ class _AllResults:
         self._probing_checks = check_config.details.having("probes_peer")
 
     def unreported_of(self, check: str) -> Iterator[Finding]:
-        """The findings of a check that passed or were skipped, if they matter for the causes."""
+        """Yield a check's passed and skipped findings, or nothing if they do not matter for finding root causes."""
         if check in self._with_unreported_subjects:
             for role_results in self._results:
                 yield from role_results.unreported_of(check)
 
     def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
-        """The passed or skipped findings of other hosts that probed these hosts."""
+        """Yield the passed or skipped findings in which other hosts probed any of these hosts."""
         if not hosts:
             return
         for check in self._probing_checks:
             yield from (finding for finding in self.unreported_of(check) if finding.subject.peer in hosts)
 
     def hosts_that_passed(self, check: str) -> set[str]:
-        """The hosts on which a check passed; "" stands for the fleet. A pair of hosts counts only if it passed in both directions."""
+        """Return the hosts on which a check passed, with "" for a fleet-wide pass.
+
+        A check between two hosts counts only if it passed in both directions.
+        """
         passed = set(chain.from_iterable(role_results.passed_pairs(check) for role_results in self._results))
         return {host for host, peer in passed if not peer or (peer, host) in passed}
 
     def counts_by_layer(self, check_config: CheckConfig) -> dict[tuple[str, str], Mapping[str, int]]:
+        """Return the finding counts as {(layer, check ID): {status: count}}, leaving out checks whose layer is unknown."""
         layer_of = {check.id: check.layer for check in check_config.checks}
         layer_of.update((finding.check, finding.layer) for finding in self.findings)
         return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
 
 
 def latest_vms(record: Record, overview: HostOverview, latest: LatestState) -> list[Vm]:
-    """Return every VM in its last known state."""
+    """Return every VM port in its last known state.
+
+    Entries from the confirmation rounds (`latest`) replace the initial ones in `overview`, and None there removes a port. Names that were
+    looked up later in the run are filled in.
+    """
     by_port = {**{vm.port: vm for vm in overview.vms}, **latest.vms}
     return with_late_names(filter(None, by_port.values()), record)
 
 
-def _suppression(record: Record, check_config: CheckConfig, overview: HostOverview, results: _AllResults) -> Suppression:
+def _build_suppression(record: Record, check_config: CheckConfig, overview: HostOverview, results: _AllResults) -> Suppression:
+    """Build the object that applies waivers and maintenance, together with the impact model that it needs.
+
+    A role that is used alone verifies its hosts, so maintenance does not suppress the findings of the hosts that responded to it.
+    """
     impact = Impact(
         vms=latest_vms(record, overview, results.latest),
         groups=results.latest.groups or overview.groups,
@@ -92,30 +104,40 @@ def _suppression(record: Record, check_config: CheckConfig, overview: HostOvervi
         counts=results.counts,
         is_limited=record.run.is_limited,
     )
-    planned = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
-    guarded = {host for host in planned if record.run.playbook.is_role and overview.hosts[host].responded}
+    in_maintenance = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
+    being_verified = set()
+    if record.run.playbook.is_role:
+        being_verified = {host for host in in_maintenance if overview.hosts[host].responded}
     return Suppression(
-        impact, check_config.waivers, check_config.today, overview.hosts, planned, guarded, check_config.edges.traits.having("effect")
+        impact, check_config.waivers, check_config.today, overview.hosts, in_maintenance, being_verified, check_config.edges.traits.having("effect")
     )
 
 
 def with_suppression(by_role: dict[str, CheckResults], record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
-    """Apply waivers and maintenance to the results themselves, so that reports, comparisons and guards all agree."""
+    """Apply waivers and maintenance to the results in place, and return `by_role`.
+
+    Changing the results themselves ensures that reports, comparisons and standalone roles all agree.
+    """
     if not check_config.waivers and not check_config.maintenance:
         return by_role
     results = _AllResults(by_role.values(), check_config)
     overview = HostOverview.of(record, check_config)
-    suppression = _suppression(record, check_config, overview, results)
+    suppression = _build_suppression(record, check_config, overview, results)
     symptoms_of = causes.symptom_lookup(results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effects)
     by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
-    *_others, last = by_role.values()
-    last.findings.update(by_check)  # the notes about waivers belong to no check
+    *_others, last_results = by_role.values()
+    last_results.findings.update(by_check)  # the notes about waivers belong to no check
     return by_role
 
 
 def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str, CheckResults]) -> DiagnosisInput:
+    """Find the root causes among the roles' check results, and bundle them with everything else that the diagnosis needs.
+
+    Waived findings are analysed separately, so that they cannot explain other failures. A crash while finding causes or comparing hosts is
+    added to `tool_errors` instead of being raised.
+    """
     results = _AllResults(by_role.values(), check_config)
     overview = HostOverview.of(record, check_config)
     hosts = list(overview.hosts.values())
@@ -128,17 +150,17 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
     try:
         roots = causes.find(map(_skipped_if_waived, results.findings), check_config.edges, overview.labels, results.unreported_of, effects)
         waived = causes.find([finding for finding in results.findings if finding.waiver], check_config.edges)
-    except Exception as error:  # then each failure stands for itself
+    except Exception as error:  # without causes, each failure is reported on its own
         roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
         root_causes = with_differences(record, responsive, roots.causes, effects)
-    except Exception as error:  # the causes hold without them
+    except Exception as error:  # the firewall differences are only hints, so the causes remain valid
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
-    suppression = _suppression(record, check_config, overview, results)
+    suppression = _build_suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
     return DiagnosisInput(
@@ -175,7 +197,10 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
 
 
 def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
-    """Return the role of each check that a function needs, leaving out the services that this cloud can do without."""
+    """Return {check ID: role} for the checks that some cloud function depends on.
+
+    Checks of a service that is deployed, but of which this cloud needs no server, are left out.
+    """
     unused_services = {group.kind for group in impact.groups if group.members and group.needed == 0}
     return {
         check.id: check.role for check in check_config.checks if check.definition.report.needed_for and check.role not in unused_services
@@ -187,24 +212,36 @@ def _skipped_if_waived(finding: Finding) -> Finding:
 
 
 def command_line(record: Record) -> dict[str, Any]:
-    """How the run was started, without inventories that came inside the record: an inventory can be a program."""
+    """Return the options that the run was started with, by name, for use in the commands that reports suggest.
+
+    Options that other playbooks would reject are dropped, and a later analysis ("judged_by") may override the record directory. Inventories
+    inside the record are dropped too, because a record is untrusted and an inventory can be a program.
+    """
     record_directory = record.path.resolve()
 
     def is_trusted(inventory: object) -> bool:
+        """Return whether the inventory is a printable path that leads outside the record, after resolving symbolic links."""
         if not isinstance(inventory, str) or not inventory.isprintable():
             return False
         return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
 
-    given = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
+    options = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
     if "record_dir" in record.run.judged_by:
-        given["midonet_record_dir"] = record.run.judged_by["record_dir"]
-    inventories = given.get("inventory")
-    given["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
-    return given
+        options["midonet_record_dir"] = record.run.judged_by["record_dir"]
+    inventories = options.get("inventory")
+    options["inventory"] = list(filter(is_trusted, inventories)) if isinstance(inventories, list) else []
+    return options
 
 
 def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collection[str]], check_config: CheckConfig) -> set[str]:
-    """The checks whose passed and skipped ("quiet") subjects matter for naming causes, given the statuses of each check's findings."""
+    """Return the IDs of the checks whose passed and skipped subjects matter for finding root causes.
+
+    These are the checks that found a problem, the checks that probe other hosts, and any that the cause analysis needs given the checks
+    that could not be evaluated.
+
+    Args:
+        statuses_by_check: The statuses that occur among each check's findings.
+    """
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(UNREPORTED, _UNDECIDED)}
     edges = check_config.edges
@@ -215,7 +252,7 @@ def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collectio
 
 
 def _collection_errors(record: Record) -> list[str]:
-    """The crashes of our own code while hosts were queried."""
+    """Return the one-line summary of each internal error that was logged in the record during collection."""
     if ERROR_LOG not in record.files.names():
         return []
     errors = []
@@ -227,10 +264,10 @@ def _collection_errors(record: Record) -> list[str]:
 
 
 def _not_yet_reported(crashes: Iterable[str], errors: Sequence[str]) -> list[str]:
-    """The crashes ("PLACE: ERROR") whose place is not already in `errors`."""
+    """Return the crashes, each formatted as "PLACE: ERROR", for which no line in `errors` starts with the same place."""
     unreported = []
     for crash in crashes:
-        place, _colon, _what = crash.partition(": ")
+        place, _colon, _message = crash.partition(": ")
         if not any(error.startswith(place) for error in errors):
             unreported.append(crash)
     return unreported

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The causes that a run shows before its diagnosis, and what became of them (docs/tasks/large-fleet.md)."""
+"""Print causes before the diagnosis is ready, and correct them afterwards if necessary (docs/tasks/large-fleet.md)."""
 
 from __future__ import annotations
 
@@ -28,22 +28,28 @@ from .facts import LoadedFacts
 _MAX_AT_ONCE = 5
 
 
-class _Shown(Struct):
+class _ShownCause(Struct):
+    """A cause that has been printed: its title, and the keys of its root findings."""
+
     title: str
     roots: list[FindingKey]
 
 
 class EarlyCauses:
-    """Shows each cause of a run once. say: prints a line."""
+    """A printer for the causes found while a run is still in progress, which shows each cause only once."""
 
     def __init__(self, record: Record, say: Callable[[str], None]) -> None:
+        """Keep track of the shown causes in `record`, and print each line through `say`."""
         self._record = record
         self._say = say
-        # In the record, because Ctrl-C ends Ansible's private directory.
-        self._shown = Cache(record, "shown", list[_Shown], findings_key(record.path.resolve()))
+        # Stored in the record, because Ansible deletes its temporary directory on Ctrl-C.
+        self._shown = Cache(record, "shown", list[_ShownCause], findings_key(record.path.resolve()))
 
     def show_conclusive(self, facts: LoadedFacts, check_config: CheckConfig) -> None:
-        """Show what round 2 cannot change. Only the conclusive checks are evaluated, and those that could explain or confirm them."""
+        """Print the causes that are already certain after collection round 1, whatever round 2 finds.
+
+        Only the checks marked `conclusive` are evaluated, plus the checks that could explain or confirm them.
+        """
         conclusive = check_config.edges.traits.having("conclusive")
         needed = {edge.cause for edge in check_config.edges if edge.effect in conclusive}.union(conclusive)
         for rule in check_config.edges.traits.having("needs_confirmation").values():
@@ -53,16 +59,23 @@ class EarlyCauses:
         )
 
         def is_certain(cause: Cause) -> bool:
+            """Return whether a conclusive check observed the cause directly, and no waiver or maintenance might suppress it."""
             may_be_suppressed = any(map(check_config.may_suppress, cause.findings))
             return not may_be_suppressed and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
         self._show(filter(is_certain, causes.find(findings, check_config.edges, {}).causes), {})
 
     def show_confirmed(self, confirmation: Confirmation, check_config: CheckConfig) -> None:
-        """Show the causes that are not merely suspected, and that no pending check is likely to explain."""
+        """Print the causes whose findings need no further confirmation, and that no pending check is likely to explain.
+
+        While the results are preliminary, the slow checks are still pending, so their possible symptoms are held back. The checks that
+        decode every rule count as pending only if malformed NSDB nodes have already been seen.
+        """
         settled = check_config.without_slow_checks().checks if confirmation.has_broken_nodes else checks_of_trace(check_config.checks)
         pending = {check.id for check in check_config.checks} - {check.id for check in settled}
-        may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending and confirmation.is_preliminary}
+        may_be_symptoms = set()
+        if confirmation.is_preliminary:
+            may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending}
 
         def is_confirmed(root: Finding) -> bool:
             return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
@@ -73,31 +86,48 @@ class EarlyCauses:
             self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 
     def account_for(self, diagnosis: Diagnosis) -> None:
-        """Say of each early cause that the diagnosis does not name, or names only in part, what became of it."""
+        """Print a correction for each early cause whose root findings are not all root findings in the final diagnosis.
+
+        The cause is reported as explained if those findings all turned out to be symptoms, and as withdrawn otherwise. The list of shown
+        causes is then cleared.
+        """
         shown = self._shown.read()
         if not shown:
             return
         roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
         explained_by = {entry_key(symptom): cause["number"] for cause in diagnosis["causes"] for symptom in symptoms_of(cause)}
         for early in shown:
-            numbers = [explained_by.get(root) for root in early.roots if root not in roots]
-            if numbers:
-                outcome = "explained" if all(numbers) else "withdrawn"
+            explaining_causes = [explained_by.get(root) for root in early.roots if root not in roots]
+            if explaining_causes:
+                outcome = "explained" if all(explaining_causes) else "withdrawn"
                 title = early.title if roots.isdisjoint(early.roots) else t("early.part", title=early.title)
-                self._line("revised", t(f"early.{outcome}", title=title, n=numbers[0]))
+                self._print_line("revised", t(f"early.{outcome}", title=title, n=explaining_causes[0]))
         self._shown.write([])
 
-    def _show(self, found: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
-        shown = self._shown.read() or []
-        known = {root for early in shown for root in early.roots}
-        failing = (_Shown(title_and_details(cause, vms)[0], list(map(finding_key, cause.findings))) for cause in found if cause.fails)
-        new = [early for early in failing if not known.issuperset(early.roots)]
-        if not new or not self._shown.write(shown + new[:_MAX_AT_ONCE]):  # what cannot be accounted for later is not shown
-            return
-        for early in new[:_MAX_AT_ONCE]:
-            self._line("found", early.title)
-        if len(new) > _MAX_AT_ONCE:
-            self._line("found", t("early.more", n=len(new) - _MAX_AT_ONCE))
+    def _show(self, candidates: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
+        """Print and remember the first few failing causes that have a root finding not shown before.
 
-    def _line(self, label: str, text: str) -> None:
+        `vms` maps port UUIDs to VMs, so that titles can name them.
+        """
+        shown = self._shown.read() or []
+        shown_roots = {root for early in shown for root in early.roots}
+        new_causes = []
+        for cause in candidates:
+            if not cause.fails:
+                continue
+            title = title_and_details(cause, vms)[0]
+            roots = list(map(finding_key, cause.findings))
+            if not shown_roots.issuperset(roots):
+                new_causes.append(_ShownCause(title, roots))
+        if not new_causes:
+            return
+        if not self._shown.write(shown + new_causes[:_MAX_AT_ONCE]):  # a cause that is not remembered could not be withdrawn later
+            return
+        for early in new_causes[:_MAX_AT_ONCE]:
+            self._print_line("found", early.title)
+        if len(new_causes) > _MAX_AT_ONCE:
+            self._print_line("found", t("early.more", n=len(new_causes) - _MAX_AT_ONCE))
+
+    def _print_line(self, label: str, text: str) -> None:
+        """Print the text on one line, after the label "found" or "revised"."""
         self._say(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A crash of our own code must not look like a finding.
+"""Report user errors and internal errors so that they cannot be mistaken for findings.
 
 `ansible-playbook` exits with 2 both for a failed task (our verdict) and for a plugin that raises, so our plugins must never raise. A result
 with `unreachable: true` gives exit code 4 in ansible-core 2.16 to 2.21, unless the task is run_once or bypasses the host loop.
@@ -22,7 +22,7 @@ ERRORS = "errors.log"
 
 _ENTRY_PREFIX = "==== "
 _MAX_LINE_LENGTH = 300
-_MAX_REFUSAL_LENGTH = 2500  # it may list the servers that share a name
+_MAX_REFUSAL_LENGTH = 2500  # the message may list all VMs that share a name
 _MAX_LOG_BYTES = 16 * 1024 * 1024
 
 
@@ -30,11 +30,11 @@ class UserError(Exception):
     """An invalid option, inventory or file. The message is one line for the user."""
 
 
-def one_line(text: object, longest: int = _MAX_LINE_LENGTH) -> str:
-    """Any text as one readable line, without escape codes."""
+def one_line(text: object, max_length: int = _MAX_LINE_LENGTH) -> str:
+    """Convert a value to a single printable line without escape codes, truncated with "…" to `max_length` characters."""
     line = printable(" ".join(str(text).split()))
-    if len(line) > longest:
-        return line[: longest - 1] + "…"
+    if len(line) > max_length:
+        return line[: max_length - 1] + "…"
     return line
 
 
@@ -55,7 +55,10 @@ def without_secrets(text: str) -> str:
 
 
 def reason_of(error: BaseException) -> str:
-    """What failed and where, in one line: "ValueError: … (checks/evaluate.py line 12)"."""
+    """Summarise an exception in one line without secrets, such as "ValueError: … (checks/evaluate.py line 12)".
+
+    The location is the innermost frame in this collection's code, or else the innermost frame of all.
+    """
     frames = traceback.extract_tb(error.__traceback__)
     own_frames = [frame for frame in frames if "midonet" in frame.filename] or frames
     place = ""
@@ -67,44 +70,54 @@ def reason_of(error: BaseException) -> str:
 
 
 def full_text(error: BaseException) -> str:
-    """The whole traceback, causes included."""
+    """Return an exception's full traceback, including chained exceptions, with secrets removed."""
     return without_secrets("".join(traceback.format_exception(type(error), error, error.__traceback__)))
 
 
-def internal_error_result(message: str, **more: Any) -> dict[str, Any]:
-    """Task result that makes ansible-playbook print `message` and exit with 4."""
-    return {"changed": False, "unreachable": True, "msg": message, **more}
+def internal_error_result(message: str, **extra_keys: Any) -> dict[str, Any]:
+    """Return a task result that makes ansible-playbook print `message` and exit with 4.
+
+    The result is "unreachable" because a failed task would exit with 2, which is reserved for the verdict.
+    """
+    return {"changed": False, "unreachable": True, "msg": message, **extra_keys}
 
 
 def as_failure(result: dict[str, Any]) -> dict[str, Any]:
-    """The result of an error as an ordinary failed task."""
+    """Convert an error result from this module to an ordinary failed task with the same message."""
     return {"failed": True, "changed": False, "msg": result["msg"]}
 
 
 def refused(error: Exception) -> dict[str, Any]:
-    """Task result for a user error."""
+    """Return the task result (exit code 4) for a user error, such as an invalid option, with secrets removed from the message."""
     return internal_error_result(one_line(without_secrets(str(error)), _MAX_REFUSAL_LENGTH), midonet_error="refused")
 
 
 def lacks_packages(line: str) -> dict[str, Any]:
-    """Task result for missing packages. The line quotes no evidence, and redaction might change the paths in its command."""
+    """Return the task result (exit code 4) for missing Python packages, with `line` as its message.
+
+    The message is not redacted: it quotes no evidence, and redaction might change the paths in its installation command.
+    """
     return internal_error_result(line, midonet_error="refused")
 
 
 def crashed(error: BaseException) -> dict[str, Any]:
-    """Task result for an internal error that prevents a report."""
+    """Return the task result (exit code 4) for an exception that prevents a report."""
     return crash_result(reason_of(error))
 
 
 def crash_result(reason: str) -> dict[str, Any]:
-    """Task result that reports an internal error with this reason."""
+    """Return the task result (exit code 4) that reports an internal error with this one-line reason."""
     return internal_error_result(f"{NAME} hit an internal error: {reason}", midonet_error="crashed")
 
 
 def log_internal_error(record: str, where: str, error: BaseException) -> None:
-    """Append a crash to the record for the final verdict. Never raises.
+    """Append an exception and its traceback to the record's error log for the final verdict, ignoring write errors.
 
-    One write per crash: several worker processes append to the same file.
+    Each entry is a single write, because several worker processes append to the same file.
+
+    Args:
+        record: The path of the record's directory.
+        where: A short description of the work that failed.
     """
     try:
         now = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
@@ -119,7 +132,7 @@ def log_internal_error(record: str, where: str, error: BaseException) -> None:
 
 
 def logged_internal_errors(record: str) -> list[str]:
-    """The internal errors of this run, one line each."""
+    """Return a line for each error logged in the record at this path, or an empty list if the log is missing or unreadable."""
     try:
         from ..record.files import Directory  # noqa: PLC0415 (as above)
 

@@ -1,8 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The order in which a run evaluates: the hosts' checks, a look if a host's fault needs one, the promises, and any further looks.
+"""Interleave the evaluation of checks with confirmation rounds, so that causes appear as early as possible.
 
-Verifying the promises of a large cloud takes longer than all else, and most causes do not need it. The order never changes the results.
+A large run evaluates the quick checks, takes a confirmation round if a failure needs one, verifies the intents, and then takes any further
+rounds. Verifying the intents of a large cloud takes longer than everything else, and most causes do not depend on it. The order never
+changes the results.
 """
 
 from __future__ import annotations
@@ -24,49 +26,65 @@ from .intent_verification import Verification, is_large_run
 def evaluate(
     record: Record, available: Collection[str] | None, say: Callable[[str], None] = print, verification: Verification | None = None
 ) -> Iterator[RoundPlan]:
-    """Evaluate all checks, and keep the final findings in the record. Yield each confirmation pass that the caller must add to it.
+    """Evaluate all checks, requesting confirmation rounds as needed, and cache the final findings in the record.
 
-    available     the hosts that may be asked; None if no pass can be taken, as in some replays
-    say           gets a line for each cause that is confirmed before something slow begins
-    verification  of the intents, if it has been started
-    Raises FileError when a file of checks, thresholds or waivers is wrong.
+    In a large run, the quick checks go first, so that their causes can be shown before the slow verification of intents finishes.
+
+    Args:
+        available: The hosts that may be collected from again; None if no round is possible, as in some replays.
+        say: Prints a line for each cause that is confirmed before a slow step begins.
+        verification: The verification of intents, if it has already been started.
+
+    Yields:
+        The plan for each confirmation round. The caller must collect that round into the record before resuming.
+
+    Raises:
+        FileError: A file of checks, thresholds or waivers is invalid.
     """
-    facts, roles, check_config = LoadedFacts(record), roles_of(record), CheckConfig.of(record)
+    facts = LoadedFacts(record)
+    roles = roles_of(record)
+    check_config = CheckConfig.of(record)
 
     def plan_next_round(confirmation: Confirmation) -> RoundPlan | None:
+        """Process the rounds collected so far, and return the plan for the next, or None if none is needed or possible."""
         apply_new_rounds(confirmation, facts, check_config)
         return None if available is None else confirmation.plan_next_round(record, available)
 
-    def show(confirmation: Confirmation) -> None:
+    def show_early_causes(confirmation: Confirmation) -> None:
+        """Print the causes confirmed so far in a run over the whole fleet, concluding first if no further round is possible."""
         if record.run.playbook.collects:
             EarlyCauses(record, say).show_confirmed(
                 confirmation.concluded(record, check_config) if available is None else confirmation, check_config
             )
 
     if is_large_run(record, facts.topology):
-        quick = begin_confirmation(facts, roles, check_config.without_slow_checks())
-        quick = replace(quick, is_preliminary=True, has_broken_nodes=bool(facts.topology.broken))
-        plan = plan_next_round(quick)
-        if plan and _is_urgent(quick, plan):
-            show(quick)
+        preliminary = begin_confirmation(facts, roles, check_config.without_slow_checks())
+        preliminary = replace(preliminary, is_preliminary=True, has_broken_nodes=bool(facts.topology.broken))
+        plan = plan_next_round(preliminary)
+        if plan and _is_urgent(preliminary, plan):
+            show_early_causes(preliminary)
             yield plan
-            apply_new_rounds(quick, facts, check_config)
-        show(quick)
+            apply_new_rounds(preliminary, facts, check_config)
+        show_early_causes(preliminary)
         if verification:
             verification.finish(say)
-        confirmation = quick.completed_by(begin_confirmation(facts, roles, check_config))
+        confirmation = preliminary.completed_by(begin_confirmation(facts, roles, check_config))
     else:
         confirmation = begin_confirmation(facts, roles, check_config)
 
     while plan := plan_next_round(confirmation):
-        show(confirmation)
+        show_early_causes(confirmation)
         if confirmation.rounds_done:
-            gc.collect()  # the topology of the last pass
+            gc.collect()  # free the previous round's topology
         yield plan
-    keep_results(confirmation, record, CheckConfig.of(record))  # the cache key must cover the passes
+    keep_results(confirmation, record, CheckConfig.of(record))  # reloaded, because the cache key must cover the new rounds
 
 
 def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
-    """Tell whether a would-be cause awaits its first pass. That must read the topology, because it also serves the intents."""
+    """Return whether the planned confirmation round should be collected before the intents are verified.
+
+    That is so if a failure is waiting for the first round. The round must also read the topology, because it will later be used to confirm
+    intent violations too.
+    """
     has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open.values() for finding in problem.findings)
     return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology

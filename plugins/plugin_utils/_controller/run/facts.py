@@ -39,52 +39,66 @@ _LABELS = ("kernel", "os_version", "generation")
 
 
 class HostOverview(Struct):
-    """What the diagnosis needs to know about the hosts besides findings. It is kept in the record, so that it needs no facts."""
+    """Everything besides findings that the diagnosis needs to know about the hosts.
+
+    The overview is cached in the record, so that a diagnosis can be made without rebuilding the facts.
+    """
 
     hosts: dict[str, HostSummary]
     crashes: list[str]  # one line for each subsystem whose facts crashed our own code
-    unread: list[str]  # what could not be read of the record
+    unread: list[str]  # one line for each part of the record that could not be read
     vms: list[Vm]
     timeline: list[TimelineRow]  # the outages during a watch
-    providers: dict[Function, list[str] | None]  # the hosts of each function; None if it is not offered
-    changes: list[RecentChange]  # to the topology, in the last hour
+    providers: dict[Function, list[str] | None]  # the hosts that provide each cloud function; None if it is not offered
+    changes: list[RecentChange]  # the last hour's changes to the topology
     groups: list[RedundancyGroup]
-    unknown_hosts: list[str] | None  # as in an Impact
+    unknown_hosts: list[str] | None  # the hosts that may run VMs missing from `vms`; None if any host may
     zones: list[str]  # UUIDs of the tunnel zones
-    changes_source: str  # a sentence, if they come from ZooKeeper's log
-    last_known: str  # a clause, if the VMs and changes come from a reading without a quorum
+    changes_source: str  # a sentence on the period that ZooKeeper's log covers; empty unless the changes come from that log
+    last_known: str  # a caveat if the VMs and changes come from a snapshot taken without a ZooKeeper quorum; otherwise empty
 
     @classmethod
     def of(cls, record: Record, check_config: CheckConfig) -> HostOverview:
-        """The overview that is kept in the record, or a new one if that is outdated or damaged."""
+        """Return the overview cached in the record, rebuilding it from the facts if it is missing, outdated or damaged."""
         return Cache(record, "hosts", cls, check_config.facts_key).get_or_compute(lambda: LoadedFacts(record).overview)
 
     def save(self, record: Record, check_config: CheckConfig) -> None:
+        """Cache the overview in the record, if that is writable."""
         Cache(record, "hosts", HostOverview, check_config.facts_key).write(self)
 
     @property
     def labels(self) -> dict[str, dict[str, str]]:
+        """Each host's labels, such as "role", "rack" and "kernel", by host name."""
         return {name: host.labels for name, host in self.hosts.items()}
 
     @property
     def roles(self) -> dict[str, str]:
+        """Each host's groups joined with "+", such as "api+zookeeper", by host name."""
         return {name: host.labels["role"] for name, host in self.hosts.items()}
 
 
 class LoadedFacts:
-    """The facts of a record's hosts. What cannot be built is left out and noted in `errors`."""
+    """The host facts, fleet facts and topology of a record, each built on first use.
+
+    Attributes:
+        errors: One line for each part that could not be built and was left out.
+        renewed: After a confirmation round, the names of the hosts whose facts it refreshed.
+        replaced: The facts of those hosts before that round.
+        evaluations: The checks evaluated so far, by ID, so that a second pass evaluates only the remaining ones.
+    """
 
     def __init__(self, record: Record, is_confirmation: bool = False) -> None:
         self.errors: list[str] = []
-        self.renewed: set[str] = set()  # after a look, the hosts that answered it
-        self.replaced: list[fleet.Host] = []  # their facts before it
-        self.evaluations: dict[str, Evaluation] = {}  # by check, so that a second review evaluates only the remaining ones
+        self.renewed: set[str] = set()
+        self.replaced: list[fleet.Host] = []
+        self.evaluations: dict[str, Evaluation] = {}
         self.record = record
         self._is_confirmation = is_confirmation
         self._first_record = record
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:
+        """The hosts with their facts, corrected where a server looks down only because our own probe failed."""
         return probe_failures.correct(self._hosts_as_collected, lambda: self.topology)
 
     @cached_property
@@ -93,13 +107,17 @@ class LoadedFacts:
 
     @cached_property
     def topology(self) -> Topology:
+        """The virtual topology. A confirmation round that has no change history inherits it from the initial collection."""
         topology = topology_of(self.record)
-        if self._is_confirmation and topology.history is None:  # a client learns nothing of the past
+        if self._is_confirmation and topology.history is None:  # a ZooKeeper client cannot read the transaction log
             topology.history = topology_of(self._first_record).history
         return topology
 
     def after(self, round_record: Record) -> LoadedFacts:
-        """The facts as of a second look. A host that did not list all its links in that look keeps its earlier facts."""
+        """Return new facts that combine these with the output of a confirmation round.
+
+        A host keeps its earlier facts unless the round returned a complete list of its network links.
+        """
         later = LoadedFacts(round_record, is_confirmation=True)
         renewed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
         later._first_record = self._first_record
@@ -109,77 +127,91 @@ class LoadedFacts:
         return later
 
     def indexed(self) -> Fleet:
+        """Build a new index of the hosts and the topology, for lookups across the fleet."""
         return index_hosts(self.hosts, self.topology)
 
     @property
     def of_hosts(self) -> list[Any]:
+        """Each host's facts, in the form that checks are evaluated on."""
         return [host.facts for host in self.hosts]
 
     @cached_property
     def of_fleet(self) -> fleet.FleetFacts:
+        """The fleet facts, which combine the hosts' facts and the topology."""
         verifier = partial(verified, self.record, self._first_record)
         is_limited = bool(self._first_record.run.left_out)
         return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
 
     @cached_property
     def overview(self) -> HostOverview:
+        """The summary of hosts, VMs, redundancy and recent changes that the diagnosis needs.
+
+        A part whose builder crashes is left empty. After any such error, `unknown_hosts` is None: any host may run unlisted VMs.
+        """
         record = self.record
         infos = {host.name: host.info for host in self.hosts}
         processes = {host.name: host.processes for host in self.hosts}
         hosts = {name: _describe_host(record, name, infos.get(name, {}), processes.get(name, ())) for name in record.hosts()}
         indexed = cache(self.indexed)
         idle = set(record.run.nova.idle).intersection(record.hosts())
-        unknown_hosts = self._guarded("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
-        vms = self._guarded("listing the VMs", lambda: self._last_known_vms(idle) or all_vms(indexed(), idle))
-        groups = self._guarded("counting the servers", lambda: list(redundancy_groups(indexed())))
+        unknown_hosts = self._try_build("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
+        vms = self._try_build("listing the VMs", lambda: self._last_known_vms(idle) or all_vms(indexed(), idle))
+        groups = self._try_build("counting the servers", lambda: list(redundancy_groups(indexed())))
         return HostOverview(
             hosts=hosts,
             crashes=list(self._crashes()),
             unread=record.problems,
             vms=vms or [],
-            timeline=self._guarded("the timeline", self._timeline) or [],
-            providers=self._guarded("finding the hosts of each function", lambda: providers(indexed())) or {},
-            changes=self._guarded("listing the changes", self._changes) or [],
+            timeline=self._try_build("the timeline", self._timeline) or [],
+            providers=self._try_build("finding the hosts of each function", lambda: providers(indexed())) or {},
+            changes=self._try_build("listing the changes", self._changes) or [],
             groups=groups or [],
             unknown_hosts=None if self.errors else unknown_hosts,
             zones=sorted(self.topology.zones),
-            changes_source=_about_log("past.source", self.topology.last_known or self.topology),
-            last_known=_about_log("past.last_known", self.topology.last_known),
+            changes_source=_describe_log_period("past.source", self.topology.last_known or self.topology),
+            last_known=_describe_log_period("past.last_known", self.topology.last_known),
         )
 
-    def _guarded(self, doing: str, build: Callable[[], T]) -> T | None:
+    def _try_build(self, activity: str, build: Callable[[], T]) -> T | None:
+        """Return the result of `build()`, or None after adding its exception to `errors`, prefixed with `activity`."""
         try:
             return build()
-        except Exception as error:  # the causes hold without it
-            self.errors.append(f"{doing}: {crash_text(error)}")
+        except Exception as error:  # the causes remain valid without this part
+            self.errors.append(f"{activity}: {crash_text(error)}")
             return None
 
     def _changes(self) -> list[RecentChange]:
+        """Return the recent topology changes, from the last known snapshot if ZooKeeper had no quorum."""
         return list(map(change_entry, recent_changes(self.topology.last_known or self.topology)))
 
     def _last_known_vms(self, idle_hosts: set[str]) -> list[Vm]:
-        """The VMs of a reading without a quorum. It tells whom a cause hurts, but proves of none that it works."""
+        """Return the VMs of a snapshot taken without a ZooKeeper quorum, or an empty list if there is no such snapshot.
+
+        The snapshot may be stale. It shows which VMs a cause affects but cannot prove that any works, so "plugged" becomes "unproven".
+        """
         if self.topology.last_known is None:
             return []
         vms = all_vms(index_hosts(self.hosts, self.topology.last_known), idle_hosts)
         return [replace(vm, attachment="unproven") if vm.attachment == "plugged" else vm for vm in vms]
 
     def _timeline(self) -> list[TimelineRow]:
+        """Return the outages seen during a watch, or an empty list if no host was watched."""
         was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)
         return timeline.rows(fleet.watched(self.hosts, self.topology)) if was_watched else []
 
     def _crashes(self) -> Iterator[str]:
+        """Yield a line for each crash of our own code while it built a host's facts or parsed the topology."""
         for host in self.hosts:
-            for subsystem, about in host.about.items():
-                if about["crash"]:
-                    yield f"facts of {host.name}, {subsystem}: {about['crash']}"
-        for name, about in self.topology.origin.readers.items():
-            if about["crash"]:
-                yield f"facts of {name}, topology: {about['crash']}"
+            for subsystem, status in host.about.items():
+                if status["crash"]:
+                    yield f"facts of {host.name}, {subsystem}: {status['crash']}"
+        for name, status in self.topology.origin.readers.items():
+            if status["crash"]:
+                yield f"facts of {name}, topology: {status['crash']}"
 
 
-def _about_log(key: str, topology: Topology | None) -> str:
-    """A text about the span of a topology's history; empty if it has none."""
+def _describe_log_period(key: str, topology: Topology | None) -> str:
+    """Fill in the catalogue text `key` with the host and period of a topology's ZooKeeper history, or return "" if it has none."""
     if topology is None or topology.history is None:
         return ""
     since, until = (f"{as_datetime(time_ms):%F %T} UTC" for time_ms in (topology.history.since_ms, topology.history.until_ms))
@@ -187,7 +219,13 @@ def _about_log(key: str, topology: Topology | None) -> str:
 
 
 def _describe_host(record: Record, name: str, info: Mapping[str, Any], processes: Iterable[Mapping[str, Any]]) -> HostSummary:
-    """A host's entry in the overview. info: its own facts about itself, or empty if they could not be built."""
+    """Summarise a host's groups, collection status, labels and containerised services for the overview.
+
+    Args:
+        info: The host's general facts, in which "answer" is the collection state. If they could not be built, this is empty, and the groups
+            and state are read from the record instead.
+        processes: The host's processes. "entered_by" is set for a process that runs in a container.
+    """
     if info.get("answer"):
         groups = sorted([*info["groups"], *info["without_agent"]])
         state = info["answer"]
