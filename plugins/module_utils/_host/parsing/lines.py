@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Split a tool's output into lines, without terminal control codes."""
+"""Split a tool's output into lines without terminal control codes, and build the result of a line-based parser."""
 
 from __future__ import annotations
 
@@ -14,17 +14,20 @@ from .parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed, Unpa
 T = TypeVar("T")
 
 # Colours and cursor movements (CSI), and window titles (OSC). mm-dpctl 5.x colours errors even without a terminal, and interactive
-# midonet-cli toggles bracketed paste around each answer.
+# midonet-cli toggles bracketed paste around each response.
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
 _MAX_QUOTE_LENGTH = 300
 MAX_ERROR_LENGTH = 300
-_MAX_FOREIGN_LINES = 20
+_MAX_FOREIGN_LINES = 20  # lines to report as unparsed when the whole text is rejected
 
 
 class Line(NamedTuple):
-    """A line's number (from 1), its text without the newline, and whether it had a newline.
+    """One line of a tool's output.
 
-    An unterminated last line may be truncated, so don't trust a number at its end.
+    Attributes:
+        number: The line number, counted from 1.
+        text: The line without its newline.
+        terminated: The line ended with a newline. A last line without one may be truncated, so don't trust a number at its end.
     """
 
     number: int
@@ -33,12 +36,15 @@ class Line(NamedTuple):
 
 
 def strip_ansi(text: str) -> str:
-    """The text without ANSI codes."""
+    """Remove ANSI escape codes, such as colours and cursor movements, from a text."""
     return _ANSI.sub("", text) if "\x1b" in text else text
 
 
 def lines(text: str) -> list[Line]:
-    """Split at line feeds only (a kernel's port name may hold a form feed), without carriage returns and ANSI codes."""
+    """Split a text into numbered lines, removing ANSI codes and trailing carriage returns.
+
+    Unlike str.splitlines(), this splits at line feeds only, because the kernel allows a form feed in a port name.
+    """
     pieces = strip_ansi(text).split("\n")
     if "\r" in text:
         pieces = [piece.rstrip("\r") for piece in pieces]
@@ -51,7 +57,7 @@ def lines(text: str) -> list[Line]:
 
 
 def nonblank(text: str) -> Iterator[tuple[Line, str]]:
-    """Each line that is not blank, together with its stripped text."""
+    """Yield (line, stripped text) for each line that is not blank."""
     for line in lines(text):
         stripped = line.text.strip()
         if stripped:
@@ -59,19 +65,29 @@ def nonblank(text: str) -> Iterator[tuple[Line, str]]:
 
 
 def unparsed_line(line: Line, column: int | None = None) -> UnparsedLine:
-    """An unparsed line. The column defaults to its first non-blank character."""
+    """Build the report for a line that a parser did not understand.
+
+    Args:
+        column: Where parsing failed, counted from 1. Defaults to the first non-blank character.
+    """
     if column is None:
         column = len(line.text) - len(line.text.lstrip()) + 1
     return UnparsedLine(line.number, column, line.text[:_MAX_QUOTE_LENGTH])
 
 
 def first_unparsed(text: str, limit: int = 1) -> list[UnparsedLine]:
-    """The first non-blank lines, marked as unparsed."""
+    """Return the first `limit` non-blank lines as unparsed lines, to show a sample of a text that was not understood."""
     return [unparsed_line(line) for line, _stripped in islice(nonblank(text), limit)]
 
 
 class Scan:
-    """One pass over a tool's output. It collects what goes wrong on the way, and builds the parser's result."""
+    """A parser's helper that collects the problems found in one text and then builds the parser's result.
+
+    Attributes:
+        unparsed: The lines that were not understood.
+        error: The first error message that the tool printed, or None.
+        truncated: The text ends in the middle of a line or record.
+    """
 
     def __init__(self, text: str) -> None:
         self.text = text
@@ -80,9 +96,10 @@ class Scan:
         self.truncated = False
 
     def complete_lines(self, reject_truncated: bool = True) -> Iterator[tuple[Line, str]]:
-        """Each non-blank line that ends with a newline, together with its stripped text.
+        """Yield (line, stripped text) for each non-blank line that ends with a newline.
 
-        An unterminated last line marks the text as truncated. It also counts as unread, unless reject_truncated is False.
+        A last line without a newline is skipped and marks the text as truncated. It is also recorded as unparsed, unless `reject_truncated`
+        is False.
         """
         for line in lines(self.text):
             stripped = line.text.strip()
@@ -96,30 +113,41 @@ class Scan:
                 self.reject(line)
 
     def reject(self, line: Line, column: int | None = None) -> None:
-        """Count a line as unread."""
+        """Record a line as unparsed, optionally with the column (counted from 1) at which parsing failed."""
         self.unparsed.append(unparsed_line(line, column))
 
     def reject_all(self) -> None:
-        """Count the text as unread from its start, because it turned out not to be this tool's."""
+        """Replace the unparsed lines with the text's first lines, because the text is not the expected output at all."""
         self.unparsed = first_unparsed(self.text, _MAX_FOREIGN_LINES)
 
     def note_error(self, message: str) -> None:
-        """Keep the tool's first error message."""
+        """Record an error message that the tool printed, unless an earlier one is already recorded."""
         if self.error is None:
             self.error = message[:MAX_ERROR_LENGTH]
 
     def result(self, data: T, understood: bool, incomplete: bool = False) -> Parsed[T]:
-        """The parser's result. `incomplete` says that something is missing which the tool always prints."""
+        """Build the parser's result from the parsed data and the problems recorded so far.
+
+        Args:
+            understood: The parser recognised something other than an error message.
+            incomplete: A part that the tool always prints is missing, so the result is at best partial.
+        """
         return outcome(self.text, data, understood, self.unparsed, self.error, self.truncated or incomplete)
 
     def table_result(self, rows: list[T], has_heading: bool) -> Parsed[list[T]]:
-        """The result for a table. A heading with nothing below it is a valid empty table."""
+        """Build the result of a table parser. A heading with nothing below it is a valid, empty table."""
         is_empty_table = has_heading and not self.unparsed
         return self.result(rows, understood=bool(rows) or is_empty_table)
 
 
 def each_line(text: str, read: Callable[[str], T | None]) -> Parsed[list[T]]:
-    """Parse one record per line. `read` gets the stripped line and returns None to reject it. An unterminated line is rejected too."""
+    """Parse a text that has one record on each line.
+
+    Blank lines are skipped. A last line without a newline may be truncated, so it is rejected.
+
+    Args:
+        read: Converts a stripped line to a record, or returns None to reject the line.
+    """
     scan = Scan(text)
     records = []
     for line, stripped in scan.complete_lines():
@@ -132,29 +160,35 @@ def each_line(text: str, read: Callable[[str], T | None]) -> Parsed[list[T]]:
 
 
 def list_outcome(text: str, records: list[T], unparsed: list[UnparsedLine]) -> Parsed[list[T]]:
-    """The result for a JSON list. An empty list is valid if nothing was left unread."""
+    """Build the result of parsing a JSON list. An empty list is valid as long as no text was left unparsed."""
     return outcome(text, records, understood=bool(records) or not unparsed, unparsed=unparsed)
 
 
 def outcome(
     text: str, data: T, understood: bool, unparsed: list[UnparsedLine], error: str | None = None, truncated: bool = False
 ) -> Parsed[T]:
-    """Build a parser's result and determine its state.
+    """Build a parser's result and determine its state: ok, partial, empty, tool_error or not_understood.
 
-    understood  something other than an error message was understood
-    error       the tool's own message
-    truncated   the text ends inside a record, which data therefore does not hold
+    Args:
+        text: The parser's whole input.
+        understood: The parser recognised something other than an error message.
+        error: An error message that the tool printed, if the parser found one.
+        truncated: The text ends in the middle of a record, which is therefore missing from `data`.
     """
     if not understood:
-        return _failure(text, data, unparsed, error)
+        return _failed_outcome(text, data, unparsed, error)
     if _is_blank(text):
         return Parsed(EMPTY, data, unparsed, error)
     is_partial = unparsed or truncated or error is not None
     return Parsed(PARTIAL if is_partial else OK, data, unparsed, error)
 
 
-def _failure(text: str, data: T, unparsed: list[UnparsedLine], error: str | None) -> Parsed[T]:
-    """The result for a text of which nothing was understood. If it is a common error message, its lines do not count as unread."""
+def _failed_outcome(text: str, data: T, unparsed: list[UnparsedLine], error: str | None) -> Parsed[T]:
+    """Build the result for a text in which the parser recognised nothing: empty, tool_error or not_understood.
+
+    If the parser found no error message, or only the heading of a Python traceback, the text is searched for a common one, such as "command
+    not found". The lines of such an error do not count as unparsed.
+    """
     if error in (None, TRACEBACK):
         error = error_message(strip_ansi(text)) or error
         if error:

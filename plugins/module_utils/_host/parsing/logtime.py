@@ -1,13 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Convert the timestamps of logs, which rarely name their time zone.
+"""Convert log timestamps, which rarely name their time zone, to seconds since the epoch.
 
-The collector prints the host's clock, and before each log its last write:
+The collector prints the host's clock first. Before each log, it prints the file's modification time and the time of day of the file's last
+entry:
 
     1795353042 2026-11-22 22:10:42 +0900
     ### modified 1795353030, last entry 13:10:30
 
-This log is in UTC on a host in JST. A logger's pattern, a Java option or a container can each set a zone of its own.
+Comparing the two shows that this log is in UTC, although the host is in JST. A logger's pattern, a Java option or a container can each set
+a zone of its own.
 """
 
 from __future__ import annotations
@@ -20,17 +22,17 @@ from typing import NamedTuple
 from .lines import Line, lines
 from .numbers import utc_offset_s
 
-_NOW = re.compile(r"([0-9]{6,12}) [0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2} ([+-])([0-9]{2})([0-9]{2})")
-_NUMERIC = re.compile(r"([0-9]{4})[-./]([0-9]{2})[-./]([0-9]{2})[ T]([0-9]{2}):([0-9]{2}):([0-9]{2})(?:[.,]([0-9]{1,6}))?")
-_SPELLED = re.compile(r"[A-Z][a-z]{2} ([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}):([0-9]{2}):([0-9]{2})(?: [A-Z]{3,5})? ([0-9]{4})")
+_HOST_CLOCK = re.compile(r"([0-9]{6,12}) [0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2} ([+-])([0-9]{2})([0-9]{2})")
+_NUMERIC_DATE = re.compile(r"([0-9]{4})[-./]([0-9]{2})[-./]([0-9]{2})[ T]([0-9]{2}):([0-9]{2}):([0-9]{2})(?:[.,]([0-9]{1,6}))?")
+_CTIME_DATE = re.compile(r"[A-Z][a-z]{2} ([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}):([0-9]{2}):([0-9]{2})(?: [A-Z]{3,5})? ([0-9]{4})")
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _EPOCH = datetime(1970, 1, 1)
-# Without a year, as syslog writes, or without a day, as on a console.
-_SHORT = re.compile(r"(?:([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) )?([0-9]{2}:[0-9]{2}:[0-9]{2})")
+# A timestamp without a year (syslog) or without any date (console output).
+_PARTIAL_DATE = re.compile(r"(?:([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) )?([0-9]{2}:[0-9]{2}:[0-9]{2})")
 _DAY_S = 86400
 _HOUR_S = 3600
 LAST_WRITE = re.compile(r"### modified ([0-9]{1,12}), last entry ([0-9]{1,2}):([0-9]{2}):([0-9]{2})(?: ([AP]M))?")
-# A time of day cannot tell UTC-11 from UTC+13, so the less populous zones at the date line are left out.
+# A time of day cannot distinguish UTC-11 from UTC+13, so the less populous zones at the date line are left out.
 _UTC_OFFSETS_S = [int(hours * _HOUR_S) for hours in (*range(-10, 14), -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 9.5, 10.5)]
 _WRITE_DELAY_S = 10  # between an entry's timestamp and the modification of its file
 _COLLECTION_TIME_S = 60  # the clock is read before the log, so an entry can appear to be this far in the future
@@ -44,8 +46,8 @@ class HostTime(NamedTuple):
 
 
 def now(line: str) -> HostTime | None:
-    """Read the line that `date '+%s %Y-%m-%d %H:%M:%S %z'` printed; None for any other line."""
-    match = _NOW.fullmatch(line.strip())
+    """Parse the host's clock from the output of `date '+%s %Y-%m-%d %H:%M:%S %z'`, or return None for any other line."""
+    match = _HOST_CLOCK.fullmatch(line.strip())
     if match is None:
         return None
     epoch, sign, hours, minutes = match.groups()
@@ -53,7 +55,7 @@ def now(line: str) -> HostTime | None:
 
 
 def split_clock(text: str) -> tuple[HostTime | None, list[Line]]:
-    """Return the host's clock if the text starts with it, and the other lines."""
+    """Split a command's output into the host's clock on its first line (None if absent) and the remaining lines."""
     all_lines = lines(text)
     clock = now(all_lines[0].text) if all_lines else None
     if clock is None:
@@ -62,7 +64,11 @@ def split_clock(text: str) -> tuple[HostTime | None, list[Line]]:
 
 
 def split_log_clock(text: str) -> tuple[HostTime | None, list[Line]]:
-    """Split the output for a single log into the clock in that log's time zone, and the log's lines."""
+    """Split the collected output of a single log into a clock and the log's own lines.
+
+    The clock has the log's UTC offset if the "### modified ..." header reveals it, and otherwise the host's. It is None if the output does
+    not start with the host's clock.
+    """
     clock, body = split_clock(text)
     last_write = LAST_WRITE.fullmatch(body[0].text) if body else None
     if last_write is None:
@@ -71,12 +77,23 @@ def split_log_clock(text: str) -> tuple[HostTime | None, list[Line]]:
 
 
 def measure_zone(last_write: re.Match[str], clock: HostTime | None) -> HostTime | None:
-    """Return the clock in a log's time zone, from a match of LAST_WRITE. Return None if the file was modified after its last entry."""
+    """Find a log's time zone by comparing its last entry's time of day with the file's modification time.
+
+    Args:
+        last_write: A match of LAST_WRITE, such as "### modified 1795353030, last entry 13:10:30".
+        clock: The host's clock. Its zone is tried first.
+
+    Returns:
+        The host's current time with the log's UTC offset. None if the clock is unknown or no zone makes the two times agree, as when the
+        file was modified after its last entry.
+    """
     if clock is None:
         return None
     modified_s, hour, minute, second = map(int, last_write.groups()[:4])
-    if last_write[5]:
-        hour = hour_of_day(hour, last_write[5])
+    am_or_pm = last_write[5]
+    if am_or_pm:
+        hour = hour_of_day(hour, am_or_pm)
+    # The entry has no date, so this difference is only meaningful modulo one day.
     ahead_s = hour * _HOUR_S + minute * 60 + second - modified_s
     for offset_s in (clock.utc_offset_s, *_UTC_OFFSETS_S):
         error_s = (ahead_s - offset_s) % _DAY_S
@@ -86,27 +103,31 @@ def measure_zone(last_write: re.Match[str], clock: HostTime | None) -> HostTime 
 
 
 def estimate_utc_offset_s(newest_s: float, modified_s: int | None, clock: HostTime, has_utc_layout: bool) -> int:
-    """Estimate the zone of a log that could not be measured: the host's, unless UTC fits better or an entry would be in the future.
+    """Estimate a log's UTC offset in seconds when measure_zone() could not determine it.
+
+    A zone in which the newest entry matches the file's modification time wins. Otherwise UTC is assumed if the layout suggests it or the
+    host's zone puts the entry in the future, provided that UTC does not put it there. The fallback is the host's zone.
 
     Args:
-        newest_s: The newest collected entry, read in the host's zone. The file may have later ones of a lower level.
-        modified_s: The file's modification time, if known.
+        newest_s: The epoch time of the newest collected entry, assuming the host's zone. The file may have later entries of a lower level.
+        modified_s: The file's modification time in epoch seconds, if known.
         clock: The host's clock.
-        has_utc_layout: Whether the log has a layout that is shipped with UTC.
+        has_utc_layout: The log's line format is one that its program ships configured for UTC.
     """
-    printed_s = newest_s + clock.utc_offset_s
-    is_impossible = is_in_future(newest_s, clock)
-    candidates = _UTC_OFFSETS_S if is_impossible else [0]
+    newest_as_utc_s = newest_s + clock.utc_offset_s
+    host_zone_is_wrong = is_in_future(newest_s, clock)
+    # Zones other than UTC are only considered if the host's zone is certainly wrong.
+    candidates = _UTC_OFFSETS_S if host_zone_is_wrong else [0]
     for offset_s in (clock.utc_offset_s, *candidates):
-        if modified_s is not None and abs(printed_s - offset_s - modified_s) <= _WRITE_DELAY_S:
+        if modified_s is not None and abs(newest_as_utc_s - offset_s - modified_s) <= _WRITE_DELAY_S:
             return offset_s
-    if (is_impossible or has_utc_layout) and not is_in_future(printed_s, clock):
+    if (host_zone_is_wrong or has_utc_layout) and not is_in_future(newest_as_utc_s, clock):
         return 0
     return clock.utc_offset_s
 
 
 def is_in_future(time_s: float | None, clock: HostTime | None) -> bool:
-    """Tell whether a time is later than the reading of the log."""
+    """Return whether a log entry's epoch time is later than the log's collection; False if either time is unknown."""
     return time_s is not None and clock is not None and time_s > clock.epoch_s + _COLLECTION_TIME_S
 
 
@@ -116,39 +137,53 @@ def hour_of_day(hour: int, am_or_pm: str) -> int:
 
 
 def month_number(name: str) -> int:
-    """1 for "Jan"; raises ValueError for an unknown name."""
+    """Convert a month's abbreviation to its number, such as "Jan" to 1. Raise ValueError for an unknown name."""
     return MONTHS.index(name) + 1
 
 
 @lru_cache(maxsize=256)
 def local(text: str, clock: HostTime | None) -> float | None:
-    """Seconds since the epoch of a local time without a zone, at the start of a text; None without a clock or a time."""
+    """Convert the local timestamp at the start of a text to epoch seconds, using the clock's UTC offset.
+
+    Both "2026-11-22 22:10:42,123" and "Sun Nov 22 22:10:42 2026" are accepted. The result is None if the clock is unknown or the text does
+    not start with a valid timestamp.
+    """
     if clock is None:
         return None
     try:
-        moment, fraction = _leading_timestamp(text)
+        moment, fraction = _parse_leading_timestamp(text)
     except ValueError:
         return None
     return (moment - _EPOCH).total_seconds() - clock.utc_offset_s + fraction
 
 
-def _leading_timestamp(text: str) -> tuple[datetime, float]:
-    """The time at the start of a text, and its fraction of a second. Raises ValueError if there is none."""
-    numeric = _NUMERIC.match(text)
+def _parse_leading_timestamp(text: str) -> tuple[datetime, float]:
+    """Parse the timestamp at the start of a text into a naive datetime and a fraction of a second.
+
+    The formats are "2026-11-22 22:10:42,123", also with "." or "/" in the date, and "Sun Nov 22 22:10:42 2026".
+
+    Raises:
+        ValueError: The text does not start with a valid timestamp.
+    """
+    numeric = _NUMERIC_DATE.match(text)
     if numeric:
         decimals = numeric.group(7) or "0"
         return datetime.fromisoformat(f"{text[:4]}-{text[5:7]}-{text[8:19]}"), float("0." + decimals)
-    spelled = _SPELLED.match(text)
-    if spelled is None:
+    ctime = _CTIME_DATE.match(text)
+    if ctime is None:
         raise ValueError("not a timestamp")
-    month, *numbers = spelled.groups()
+    month, *numbers = ctime.groups()
     day, hour, minute, second, year = map(int, numbers)
     return datetime(year, month_number(month), day, hour, minute, second), 0.0
 
 
 def latest(text: str, clock: HostTime | None, ahead_s: int = _HOUR_S) -> float | None:
-    """Epoch seconds for a leading timestamp without a year or day: its last occurrence that is at most `ahead_s` in the future."""
-    match = _SHORT.match(text)
+    """Convert a leading timestamp that lacks the year ("Nov 22 22:10:42") or the date ("22:10:42") to epoch seconds.
+
+    The missing part is taken from the host's clock. If that puts the time more than `ahead_s` seconds in the future, the previous year or
+    day is used. The result is None if the clock is unknown or the timestamp is invalid.
+    """
+    match = _PARTIAL_DATE.match(text)
     if clock is None or match is None:
         return None
     month, day, time_of_day = match.groups()

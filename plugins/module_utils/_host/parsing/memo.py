@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Most lines, and most configuration files, are the same on every host of a fleet: read them once."""
+"""Cache parser results, because most lines and most configuration files are the same on every host of a fleet."""
 
 from __future__ import annotations
 
@@ -9,27 +9,32 @@ from typing import Callable, Dict, TypeVar
 
 T = TypeVar("T")
 
-_MAX_CHARACTERS = 200_000  # of the texts that one function remembers
+_MAX_CHARACTERS = 200_000  # total length of the cached inputs of one function
 
 
 class _Memo(Dict[str, T]):
+    """A dict from input text to parser result that calls the parser for a missing key."""
+
     def __init__(self, read: Callable[[str], T]) -> None:
         super().__init__()
-        self._read, self._characters = read, 0
+        self._read = read
+        self._characters = 0
 
     def __missing__(self, text: str) -> T:
+        """Parse a text and cache the result, first evicting the older half of the entries if the cache is full."""
         if self._characters > _MAX_CHARACTERS:
-            for old in list(self)[: len(self) // 2 + 1]:
-                self._characters -= len(old)
-                del self[old]
+            for old_text in list(self)[: len(self) // 2 + 1]:
+                self._characters -= len(old_text)
+                del self[old_text]
         self._characters += len(text)
-        found = self[text] = self._read(text)
-        return found
+        result = self[text] = self._read(text)
+        return result
 
 
 def memoised(read: Callable[[str], T]) -> Callable[[str], T]:
-    """Cache the results of a pure function of one text. Callers share them, and must not change them.
+    """Decorate a pure function of one string so that its results are cached.
 
-    Unlike functools.lru_cache it is bounded by the length of the texts, which comes from untrusted hosts.
+    Callers share the results and must not change them. Unlike functools.lru_cache, the cache is limited by the total length of the inputs,
+    because they come from untrusted hosts and can be of any size.
     """
     return update_wrapper(partial(_Memo(read).__getitem__), read)

@@ -17,7 +17,7 @@ NOT_UNDERSTOOD = "not_understood"
 
 
 def blank(record: type[T]) -> T:
-    """A record with None in every field."""
+    """Create an instance of a TypedDict class with None in every field."""
     return cast(T, dict.fromkeys(record.__annotations__))
 
 
@@ -32,14 +32,15 @@ class UnparsedLine:
 
 @dataclass
 class Parsed(Generic[T]):
-    """The outcome of reading one text.
+    """The result of parsing one text.
 
-    state    ok              every line was understood
-             partial         data holds what was understood, unread what was not (or the text ends early)
-             empty           the text holds nothing but white space
-             tool_error      the tool printed an error instead of its output; error quotes it
-             not_understood  nothing could be read
-    data     always present: the empty value of its type when nothing was read
+    Attributes:
+        state: "ok" if every line was understood; "partial" if some lines were not, the text ends early or it also contains an error
+            message; "empty" if it is only whitespace; "tool_error" if the tool printed an error instead of its output; "not_understood" if
+            nothing could be parsed.
+        data: The parsed data. If nothing was parsed, this is the empty value of its type.
+        unparsed: The lines that were not understood.
+        error: The tool's error message, or None.
     """
 
     state: str

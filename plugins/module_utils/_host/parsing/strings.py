@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Quoted values and lists, as configuration files write them, and the bytes behind a text."""
+"""String helpers: parse the quoted values and lists of configuration files, and convert output back to bytes."""
 
 from __future__ import annotations
 
@@ -12,12 +12,16 @@ def unquote(value: str, quotes: str = "\"'") -> str:
 
 
 def split_commas(text: str) -> list[str]:
-    """The non-empty elements of a comma-separated list, without the white space around them."""
+    """Split a comma-separated list, stripping each element and dropping empty ones."""
     return list(filter(None, map(str.strip, text.split(","))))
 
 
 def sent_bytes(text: str, errors: str) -> bytes:
-    """The bytes that the host sent. errors: how to encode a text with a surrogate that stands for no byte."""
+    """Convert decoded output back to the bytes that the host sent, including any that were not valid UTF-8.
+
+    Args:
+        errors: The codec error handler to fall back on if the text has a surrogate that does not represent such a byte.
+    """
     try:
         return text.encode("utf-8", "surrogateescape")
     except UnicodeEncodeError:

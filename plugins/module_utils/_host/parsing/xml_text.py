@@ -20,7 +20,15 @@ _ENTITIES = (("&lt;", "<"), ("&gt;", ">"), ("&quot;", '"'), ("&apos;", "'"), ("&
 
 
 class Tag(NamedTuple):
-    """One tag: its name, whether it closes an element or itself, its attributes, the text up to the next tag."""
+    """One XML tag.
+
+    Attributes:
+        closes: It is a closing tag, such as </root>.
+        self_closing: It ends in "/>".
+        attributes: The unescaped attribute values by name.
+        text: The stripped, unescaped text up to the next tag, limited to 4096 characters.
+        line: The line on which the tag starts, counted from 1.
+    """
 
     name: str
     closes: bool
@@ -31,7 +39,7 @@ class Tag(NamedTuple):
 
 
 def tags(text: str) -> Iterator[Tag]:
-    """Every tag outside of comments."""
+    """Yield the opening and closing tags of an XML text in order, skipping comments. Nesting is not checked."""
     text = _without_comments(without_codes(text).replace("\r", ""))
     line = 1
     previous_start = 0
@@ -46,13 +54,14 @@ def tags(text: str) -> Iterator[Tag]:
             name=match["name"],
             closes=closes,
             self_closing=match["rest"].endswith("/"),
-            attributes={} if closes else _attributes(match["rest"]),
+            attributes={} if closes else _parse_attributes(match["rest"]),
             text=_unescape(text[match.end() : next_tag].strip()[:4096]),
             line=line,
         )
 
 
-def _attributes(text: str) -> dict[str, str]:
+def _parse_attributes(text: str) -> dict[str, str]:
+    """Parse the `name="value"` pairs inside a tag into a dict. Values may be in single or double quotes."""
     return {name: _unescape(double_quoted or single_quoted) for name, double_quoted, single_quoted in _ATTRIBUTE.findall(text)}
 
 
@@ -62,6 +71,7 @@ def _without_comments(text: str) -> str:
 
 
 def _unescape(text: str) -> str:
+    """Replace XML's five predefined entities, such as "&lt;", with their characters."""
     for entity, char in _ENTITIES:
         text = text.replace(entity, char)
     return text
