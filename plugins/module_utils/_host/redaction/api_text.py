@@ -16,8 +16,8 @@ from . import free_text
 from .allowlists import HIDDEN
 from .pseudonyms import MARK, Pseudonymiser
 
-# In lower case, without separators: each client spells them differently.
-_FIELDS = frozenset(
+# The fields whose text is kept. They are in lower case and without separators, because each client spells them differently.
+_ALLOWED_FIELDS = frozenset(
     """
     action agenttype alive availability binary bindinghostid deviceowner devicetype direction endpoint ethertype fixedipaddresses fixedips
     flowaction fragmentpolicy host id interfacename ipprotocol jumpchainname name portrange porttype project protocol providernetworktype
@@ -29,9 +29,9 @@ _FIELDS = frozenset(
 )
 _UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 _ADDRESS = r"/?(?:\d+\.\d+\.\d+\.\d+|[0-9a-fA-F]{0,4}:[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]*(?:%[\w.-]+)?)(?:/\d+)?"
-_HARMLESS = re.compile(rf"|[A-Z_]*{_UUID}[A-Z_]*|{_ADDRESS}")
+_ID_OR_ADDRESS = re.compile(rf"|[A-Z_]*{_UUID}[A-Z_]*|{_ADDRESS}")
 _SECRET_ENDING = r"(?:pin|otp|(?<!tunnel)(?<!gre)key|token|secret|pass\w*|pwd?|psk)"
-# Each follows its opening quote.
+# Object members and list elements that cannot be secret. Each pattern starts after the opening quote.
 _PLAIN_MEMBER = rf'\w+":(?:[tfn\[{{]|(?<=[iI]d":)"{_UUID}"|\d\d?,)'
 _ADDRESS_MEMBER = rf'(?=\w+":"{_ADDRESS}")(?!\w*(?i:{_SECRET_ENDING})")\w+":"[^"]*"'
 _PLAIN_ELEMENT = rf'(?:{_UUID}|{_ADDRESS})"(?=[,\]])'
@@ -40,72 +40,85 @@ _VALUE = re.compile(
     rf'(?P<skipped>(?:[^"]*"(?:{_PLAIN_MEMBER}|{_ADDRESS_MEMBER}|{_PLAIN_ELEMENT})){{0,100}}[^"]*)'
     r'(?P<member>"(?P<key>[^"\\]*(?:\\.[^"\\]*)*)" ?: ?)?(?P<value>"[^"\\]*(?:\\.?[^"\\]*)*"?|-?\d[\d.eE+-]*)?'
 )
-_CODE = re.compile(f"{_SECRET_ENDING}$")
+_SECRET_FIELD = re.compile(f"{_SECRET_ENDING}$")
 # An MTU, or a list of addresses and networks.
 _PLAIN_DHCP_OPTION = re.compile(rf"\d{{1,4}}|{_ADDRESS}(?:, ?{_ADDRESS})*")
 _MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")
 _JSON = re.compile(r'[\s\[\]{},]*(?:"|(?:-?\d+|true|false|null)?,?$)')
-_FRAME = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
+_SAFE_PROTOCOL_LINE = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
 _HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
 _LONG_LIST = re.compile(r'(\[(?<![^\n]\[)\{".{2000,})')  # at the start of a line; "^" would be tried at every character
-# People keep notes in names.
+# People sometimes note credentials in the name of an object.
 _NOTE = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
 
 
-def responses(text: str, secrets: Pseudonymiser) -> str:
-    """HTTP responses or bare JSON, under "### PATH" lines, with the same lines and structure."""
+def responses(text: str, pseudonymiser: Pseudonymiser) -> str:
+    """Redact API responses, preserving their line count and JSON structure.
+
+    JSON values are masked according to their keys. HTTP status lines and a few harmless headers stay, other headers lose their values, and
+    any remaining text is redacted like a log.
+
+    Args:
+        text: HTTP responses or bare JSON, each below a "### PATH" line.
+    """
 
     @lru_cache(maxsize=4096)
     def mask_value(key: str, literal: str) -> str:
+        """Redact a JSON string or number, given as its source text, according to its key."""
         if literal.startswith('"'):
-            return _mask_string(_field(key), literal, secrets)
-        return _mask_number(_field(key), literal)
+            return _mask_string(_normalise_key(key), literal, pseudonymiser)
+        return _mask_number(_normalise_key(key), literal)
 
     def mask_member(match: re.Match[str]) -> str:
-        skipped, before, key, value = match.groups("")
+        """Redact the JSON value at the end of a match, keeping its key and the harmless text that the pattern skipped."""
+        skipped, key_and_colon, key, value = match.groups("")
         if not value:
             return match[0]
-        return skipped + before + mask_value(key, value)
+        return skipped + key_and_colon + mask_value(key, value)
 
     def mask_line(line: str) -> str:
+        """Redact one line as JSON, as an HTTP header or, failing that, as a log message."""
         if _JSON.match(line):
             return _VALUE.sub(mask_member, line)
-        if _FRAME.fullmatch(line):
+        if _SAFE_PROTOCOL_LINE.fullmatch(line):
             return line
-        if line.endswith("\r"):
+        if line.endswith("\r"):  # HTTP headers end in CRLF
             line = _HEADER.sub(rf"\1{HIDDEN}", line)
         return free_text.log(line)
 
     parts = []
     for position, part in enumerate(_LONG_LIST.split(text)):
         # Long lists skip the slow search for keywords. The values that they keep are searched one by one.
-        is_long_list = position % 2 == 1
-        searched = part if is_long_list else secrets.scrub_text(part)
-        parts.append("\n".join(map(mask_line, searched.split("\n"))))
+        is_long_list = position % 2 == 1  # split() puts the matches at odd positions
+        scrubbed = part if is_long_list else pseudonymiser.scrub_text(part)
+        parts.append("\n".join(map(mask_line, scrubbed.split("\n"))))
     return "".join(parts)
 
 
 def _mask_notes(name: str) -> str:
-    """An object's name, in which anything after a word like "password" is treated like a comment."""
+    """Mask credentials that someone noted in an object's name: after a word like "password", only basic words are kept."""
     return _NOTE.sub(lambda match: match[1] + free_text.comment(match[2]), name)
 
 
 @lru_cache(maxsize=1024)
-def _field(key: str) -> str:
-    """A JSON key as _FIELDS spells it."""
+def _normalise_key(key: str) -> str:
+    """Convert a JSON key to lower case without separators, such as "binding:host_id" to "bindinghostid"."""
     return re.sub(r"[ _:-]", "", key.lower())
 
 
 def _mask_number(field: str, literal: str) -> str:
-    """A JSON number, unless its field suggests a PIN or key. Short codes, such as an HTTP status, stay."""
+    """Mask a JSON number if its field name suggests a PIN, key or code. Short codes, such as an HTTP status, stay."""
     is_long_code = field.endswith("code") and len(literal) > 3
-    if is_long_code or _CODE.search(field):
+    if is_long_code or _SECRET_FIELD.search(field):
         return f'"{HIDDEN}"'
     return literal
 
 
-def _mask_string(field: str, literal: str, secrets: Pseudonymiser) -> str:
-    """A JSON string with its quotes, masked according to its field. It may be cut off."""
+def _mask_string(field: str, literal: str, pseudonymiser: Pseudonymiser) -> str:
+    """Redact a JSON string literal, including its quotes, according to the name of its field.
+
+    A literal that cannot be decoded is masked entirely. A truncated one stays without its closing quote.
+    """
     try:
         text = _decode_string(literal)
     except ValueError:
@@ -113,12 +126,12 @@ def _mask_string(field: str, literal: str, secrets: Pseudonymiser) -> str:
         return f'"{HIDDEN}"' if is_closed else f'"{HIDDEN}'
     if _is_harmless(field, text):
         return literal
-    clean = _mask_text(field, text, secrets)
+    clean = _mask_text(field, text, pseudonymiser)
     return literal if clean == text else json.dumps(clean)
 
 
 def _decode_string(literal: str) -> str:
-    """The text of a JSON string. Raises ValueError if it is malformed."""
+    """Decode a JSON string literal, skipping the JSON parser if it has no escapes. Raise ValueError if it is malformed."""
     if "\\" not in literal and literal.count('"') >= 2:
         return literal[1:-1]
     text: str = json.loads(literal, strict=False)
@@ -126,22 +139,27 @@ def _decode_string(literal: str) -> str:
 
 
 def _is_harmless(field: str, text: str) -> bool:
-    """Whether a text is empty, an ID or address in a field that is not for secrets, or already redacted."""
+    """Return whether a JSON string is empty, is an ID or address outside a secret field, or is already redacted."""
     if not text:
         return True
-    if _HARMLESS.fullmatch(text) and not _CODE.search(field):
+    if _ID_OR_ADDRESS.fullmatch(text) and not _SECRET_FIELD.search(field):
         return True
     return text.startswith(MARK) and free_text.comment(text) == text
 
 
-def _mask_text(field: str, text: str, secrets: Pseudonymiser) -> str:
+def _mask_text(field: str, text: str, pseudonymiser: Pseudonymiser) -> str:
+    """Redact the decoded text of a JSON field, given the field's name in lower case without separators.
+
+    Allowed fields, BGP status and messages are filtered for secrets. A DHCP option stays if it is an MTU or a list of addresses. Any other
+    text is masked entirely.
+    """
     # A malformed ID is a finding, so it stays.
-    if field in _FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
-        return _mask_notes(secrets.scrub_text(text))
+    if field in _ALLOWED_FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
+        return _mask_notes(pseudonymiser.scrub_text(text))
     if field in ("optvalue", "value") and _PLAIN_DHCP_OPTION.fullmatch(text):
         return text
     if field == "bgpstatus":
-        return free_text.sessions(secrets.scrub_text(text))
+        return free_text.sessions(pseudonymiser.scrub_text(text))
     if field in ("message", "statusmessage"):
-        return free_text.log(secrets.scrub_text(text, prose=True))
+        return free_text.log(pseudonymiser.scrub_text(text, prose=True))
     return HIDDEN

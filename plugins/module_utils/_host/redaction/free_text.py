@@ -1,10 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Keep only known words of free text, because no pattern can tell a password from any other word.
+"""Redact free text by keeping only known words, because no pattern can distinguish a password from any other word.
 
-A word is known if the programs use it in their own messages (vocabulary.py), if the host's other output shows it anyway, or if it has the
-form of a number, address, path or class, or if it is the name that a message is about. Comments and lines about logging in keep far
-fewer words. All others become ***. Lines and punctuation stay.
+A word is kept if programs use it in their own messages (vocabulary.py), if the host's other output shows it anyway, if it has the form of a
+number, address, path or class, or if it is the name that a message is about. Comments and lines about logging in keep only a much shorter
+list, the basic words. All other words become ***. Line breaks and punctuation stay.
 """
 
 from __future__ import annotations
@@ -25,12 +25,17 @@ _ENDING = re.compile(r"(?<=...)(?:e[sd]|ing|ly|e|(?<!s)s)$")
 
 
 def stem(word: str) -> str:
-    """A word as the vocabulary lists it: in lower case, without its English ending."""
+    """Reduce a word to the form that the vocabulary lists: lower case, without its English ending ("Retries" to "retry")."""
     return _ENDING.sub("", _INFLECTED_Y.sub("y", word.lower()))
 
 
 class Context(NamedTuple):
-    """Tests whether the host's other output has a word in clear text, or as a secret."""
+    """Lookups in the host's other output that help to decide whether a word is safe.
+
+    Attributes:
+        is_name: Returns whether the other output shows the word in clear text, so that masking it would hide nothing.
+        is_secret: Returns whether the word was replaced as a secret elsewhere in the host's output.
+    """
 
     is_name: Callable[[str], bool] = lambda _word: False
     is_secret: Callable[[str], bool] = lambda _word: False
@@ -45,7 +50,7 @@ _STEMS = _BASIC.union(WORDS.split())
 _KERNEL_STEMS = _STEMS.union(KERNEL.split())
 # Facts and fixes depend on these, so they stay in any line.
 _KEPT = {*signatures.PHRASES, "Keystone", "Neutron", "clouds.yaml", "HaProxy", "HAProxy", "NetworkTopologyStrategy"}
-# Each has a word that could be a password on its own.
+# Phrases that only stay as a whole, because each contains a word that could be a password.
 _IDIOMS = {"* GOODBYE /", "keystone login creds", "Eden Space", "Survivor Space"}
 _PHRASES = "|".join(map(re.escape, sorted(_KEPT | _IDIOMS, key=len, reverse=True)))
 _KEEPER_ERROR = (
@@ -63,11 +68,12 @@ _LOGIN = re.compile(
 # Lines that may quote a key or their input: a long number or a compound of known words may be the secret.
 _SENSITIVE = re.compile(r"auth|\b(?:key|user|username|input)\b|digest|md5|crypt|unlock", re.IGNORECASE)
 # Time, level, thread and logger of a log record; a whole stack frame or file name; the host's clock.
-_HEAD = re.compile(
+_LOG_PREFIX = re.compile(
     r"### .*|\s+at [\w$.<>/@-]+\([\w .:$-]*\)(?: ~?\[\S*\])?|[\d /:.]{19,30} \w+: \[\w{5}-\w{5}\]|\w{3} \d+, [\d :]+ [AP]M \S+ \S+$"
     r"| ?(?:\d\S+ [\d:.,]+ (?:\S+ (?:- )?)?)?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE) +(?:\[[^?]{0,300}?\] \S+|\S+ - )?"
     r"|(?:\[wdog\] )?[\d/.-]{10} [\d:.]+|\[ *\d+\.\d+\]"
 )
+# Only the groups "path" and "word" can be masked. The other alternatives match text that is always kept.
 _TOKEN = re.compile(
     rf"\*\*\*REDACTED(?:\([\w=,]+\))?\*\*\*|\\u[0-9a-fA-F]{{4}}|\\.|&\w{{2,4}};|(?:{_KEEPER_ERROR}|{_PHRASES}|{errors.REASONS})(?:(?<!\w)|(?!\w))"
     r"|(?<![\w/])(?P<path>/(?:var|etc|usr|opt|srv|mnt|data\d?|run|tmp|proc|sys|dev|lib|bin|root|home|midonet|midonet-api)(?!\w)[\w./-]*)"
@@ -76,7 +82,7 @@ _TOKEN = re.compile(
     r"|\d{1,3}(?:\.\d{1,3}){3}(?::\d{1,5})?\b|[0-9a-f]{1,4}(?:::?[0-9a-f]{1,4}){2,7}\b|-X(?:m[sxn]|ss)\d+\w{0,2}|-XX:[+-]?\w+"
     r"|(?P<word>\w(?:(?:[\w.$!#%^+~?-]|@(?!\d+\.|[0-9a-f]{6,8}\b)|&(?!\w+;)|\*(?!\*))*\w)?)"
 )
-_PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
+_WORD_PART = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[^\W\dA-Z_]+")
 _CONSTANT_OR_SETTING = re.compile(r"[A-Z_]+|[a-z_.]+")
 # Forms that are safe anywhere: tiny words, small numbers, dates, versions, devices, hosts named for their role, and classes.
 _HARMLESS = re.compile(
@@ -102,15 +108,20 @@ _PASSPHRASE = re.compile(
     r"(?!\w+(?:[eo]r|ion|ed|Thread|Sta[gt]e|Config|Service|Factory|Node|Loss|Code|Net|Box|Log|Port|Id)$)(?:[A-Z][a-z]+){2,}"
 )
 # Where messages quote a value: 'value', user:value (but not 'name_of_setting').
-_VALUE = re.compile(r"""(?<=['"])[^\W_]+['"](?!:)|(?<=[a-z]:)[A-Za-z]""")
+_QUOTED_VALUE = re.compile(r"""(?<=['"])[^\W_]+['"](?!:)|(?<=[a-z]:)[A-Za-z]""")
 _QUERY = re.compile(r"(?<=[\w/]\?)\w+=[^\s\"']+")
 # Digits after letters in a file name, unless it is a number in hexadecimal or ends in a version (tomcat7, lib64).
-_ODD_FILE = re.compile(r"^[0-9a-f]{20,}$|(?<![^\W_])(?![0-9a-f]+(?![^\W_]))[^\W_]*?[A-Za-z](?:\d{3}|\d+[A-Za-z]+\d|\d[A-Z])")
-_BEFORE_ADDRESS = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or service|Temporary failure|unknown error)")
+_RANDOM_FILE_NAME = re.compile(r"^[0-9a-f]{20,}$|(?<![^\W_])(?![0-9a-f]+(?![^\W_]))[^\W_]*?[A-Za-z](?:\d{3}|\d+[A-Za-z]+\d|\d[A-Z])")
+_AFTER_HOST_NAME = re.compile(r":\d{2,5}\b|/\d+\.\d|/<unresolved>|: (?:Name or service|Temporary failure|unknown error)")
 
 
 class _Slot(NamedTuple):
-    """The place in a program's fixed message where it names an option, a setting or a place: the text before it, and its form."""
+    """A position at which a program's fixed message inserts a harmless name, such as an option, a setting or a data centre.
+
+    Attributes:
+        before: A regular expression for the text just before the name.
+        form: A regular expression for the name itself.
+    """
 
     before: str
     form: str
@@ -119,7 +130,7 @@ class _Slot(NamedTuple):
 _SETTING = r"[a-z][a-z0-9]*(?:[._][a-z0-9]+)+"
 _LABEL = r"[A-Za-z][\w.-]{0,47}"
 _SLOTS = (
-    # Java. What follows "=" is a value, and another word.
+    # Java options. A value after "=" is a separate word, so it is not kept by these.
     _Slot(r"VM option '[+-]?", r"[A-Z]\w+[A-Z]\w*"),
     _Slot(r"Unrecognized option: -", r"X[a-z]+"),
     _Slot(r'exec of "|container without ', "vtysh|netstat|setpriv"),  # tools that the collector runs
@@ -168,7 +179,7 @@ _REMARK = re.compile(
 )
 _REMARK_WORDS = ("comment", "prefix", "esc", "alias", "remark", "/* ")
 # A peer's shutdown message explains the outage, so it keeps as many words as a log.
-_FROM_PEER = re.compile(r'("lastShutdownDescription":|^ +(?:Message|Shutdown message): )(.*)', re.MULTILINE)
+_PEER_SHUTDOWN_MESSAGE = re.compile(r'("lastShutdownDescription":|^ +(?:Message|Shutdown message): )(.*)', re.MULTILINE)
 # All options of iptables, except those that take an address, number, keyword or the name of a set; text matches in `iptables -L`.
 _RULE_OPTION = re.compile(
     r"( --comment | --(?!(?:tos?\b|set|(?:hash|conn)?limit|physdev|ct|tcp|queue|zone|ttl|reject|log-level|algo|from|pol|dir|prob|mode)"
@@ -177,75 +188,94 @@ _RULE_OPTION = re.compile(
 )
 _SAVED_RULE = re.compile(r"(?:\[\d+:\d+\] )?-A ")
 # Statements of a routing daemon that take only names, addresses and numbers.
-_ROUTING = re.compile(
+_SAFE_ROUTING_STATEMENT = re.compile(
     r"### \S+|\w+=(?:yes|no)|(?:Building|Current) configuration.*|(?!.* (?:description|remark|message) ) *(?:no )?"
     r"(?:frr|hostname|log|debug|service|line|router|bgp|address-family|network|redistribute|timers|maximum-paths|aggregate-address|vrf"
     r"|interface|route-map|match|set|access-list|(?:ip|ipv6) (?:route|address|forwarding|prefix-list|as-path|nht)"
     r"|neighbor \S+ (?:activate|shutdown|timers|interface|passive|port|bfd|weight|capability|(?!\S*(?:auth|key|pas))\w+-[\w-]+))(?: .*)?"
 )
 _STATEMENT = re.compile(r"[ \t]*(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]*[ \t]|exit\S*|end$)?")
-# What start scripts, the JVM and loggers print around a tool's own output, whose lines have a number or a label.
-_CHATTER = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))")
+# Lines that start scripts, the JVM and loggers mix into a tool's output. The tool's own lines all have a number or a label.
+_STRAY_MESSAGE = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))")
 _DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')
 
 
 def log(text: str, context: Context = _NO_CONTEXT) -> str:
-    """Mask the unknown words of a log or error message."""
-    return "\n".join(_mask_message(line, context, _is_program_subject) for line in text.split("\n"))
+    """Replace the unknown words of a log or error message with ***.
+
+    Args:
+        context: Lookups in the host's other output. Names that it shows anyway are kept.
+    """
+    return "\n".join(_mask_message(line, context, _is_program_identifier) for line in text.split("\n"))
 
 
-def _mask_message(line: str, context: Context, is_subject: _TokenTest) -> str:
-    """Mask a log line's unknown words. Names that `is_subject` accepts, such as functions, stay unless the line may quote a secret."""
-    head = _HEAD.match(line)
-    start = head.end() if head else 0
+def _mask_message(line: str, context: Context, is_identifier: _TokenTest) -> str:
+    """Mask the unknown words and URL queries of one log line, keeping its prefix (time, level, logger or driver).
+
+    Args:
+        is_identifier: Recognises further words to keep, such as function names. It is not used on a line that may quote a secret.
+    """
+    prefix = _LOG_PREFIX.match(line)
+    start = prefix.end() if prefix else 0
     if line.startswith("[") and (driver := _DRIVER.match(line, start)):
         start = driver.end()
     message = _QUERY.sub(HIDDEN, line[start:])
-    is_known = _vocabulary_for(line, start)
-    is_sensitive_line = is_known is not _is_compound
+    is_known = _choose_word_test(line, start)
+    is_sensitive_line = is_known is not _is_known_compound  # only ordinary lines get the most lenient test
     if is_sensitive_line:
-        return line[:start] + _keep_only(is_known, message, context)
-    return line[:start] + _keep_only(is_known, message, context, is_subject)
+        return line[:start] + _mask_unknown_words(is_known, message, context)
+    return line[:start] + _mask_unknown_words(is_known, message, context, is_identifier)
 
 
-def _vocabulary_for(line: str, start: int) -> Callable[[str], bool]:
-    """The test for the words that a message may keep. The likelier a password is, the stricter the test."""
+def _choose_word_test(line: str, start: int) -> Callable[[str], bool]:
+    """Choose the function that decides which words of a log line are kept, given the offset at which its message starts.
+
+    The likelier a password is, the stricter the test: strictest for lines about logging in, then for lines that mention keys or users.
+    """
     if _LOGIN.search(line, start):
-        return _is_basic
+        return _is_basic_word
     if _SENSITIVE.search(line, start):
-        return _is_word
-    return _is_compound
+        return _is_known_word
+    return _is_known_compound
 
 
 def comment(text: str) -> str:
-    """Mask all but the basic words of a text that a person wrote."""
-    return _keep_only(_is_basic, text)
+    """Mask a text that a person wrote, such as a comment, keeping only basic words and harmless forms such as addresses."""
+    return _mask_unknown_words(_is_basic_word, text)
 
 
 def remarks(text: str) -> str:
-    """Mask all but the basic words in the comments and descriptions of a tool's output."""
+    """Redact the comments, descriptions and aliases in a tool's output, in which people may have noted secrets.
+
+    They keep only the basic words (vocabulary.BASIC). The rest of the output is unchanged.
+    """
     if not any(word in text for word in _REMARK_WORDS):
         return text
     return _REMARK.sub(lambda match: match["key"] + comment(match["text"]), text)
 
 
 def firewall(text: str) -> str:
-    """Firewall rules without free text."""
+    """Redact the free text in iptables or nftables rules: comments, log prefixes and string matches."""
     # A saved rule is read option by option, so that nothing within quotes can start a comment.
     lines = (line if _SAVED_RULE.match(line) else remarks(line) for line in text.split("\n"))
     return _RULE_OPTION.sub(lambda match: match[1] + comment(match[2]), "\n".join(lines))
 
 
 def sessions(text: str) -> str:
-    """`show ip bgp neighbors` without free text."""
-    return _FROM_PEER.sub(lambda match: match[1] + log(match[2]), remarks(text))
+    """Redact the free text in the output of `show ip bgp neighbors`: peer descriptions and shutdown messages."""
+    return _PEER_SHUTDOWN_MESSAGE.sub(lambda match: match[1] + log(match[2]), remarks(text))
 
 
 def routing(text: str) -> str:
-    """A routing daemon's configuration. Statements that are not about BGP or routes keep their keyword and basic words."""
+    """Redact the configuration of Quagga or FRR.
+
+    Statements about BGP and routes take only names, addresses and numbers, so they stay. Other statements keep their keyword and basic
+    words.
+    """
 
     def mask_line(line: str) -> str:
-        if _ROUTING.fullmatch(line):
+        """Keep a safe routing statement, redact other statements and comments strictly, and treat the rest as log messages."""
+        if _SAFE_ROUTING_STATEMENT.fullmatch(line):
             return line
         keyword = _STATEMENT.match(line)
         if keyword and keyword[0]:
@@ -258,165 +288,207 @@ def routing(text: str) -> str:
 
 
 def kernel(text: str, context: Context) -> str:
-    """Mask unknown words in the kernel's log. Known messages have a fixed form, so only their file names are checked."""
+    """Mask the unknown words in the kernel's log.
+
+    A message that kernel_log.py recognises has a fixed form, so only the file names in it are checked.
+    """
 
     def mask_line(line: str) -> str:
+        """Redact one line as a recognised kernel message, as another timestamped kernel message, or as ordinary log text."""
         if kernel_log.signature(line[:4096]):
             return denials(line)
         if _KERNEL_TIME.match(line):
-            return _mask_message(line, context, _is_kernel_subject)
+            return _mask_message(line, context, _is_kernel_identifier)
         return log(line, context)
 
     return "\n".join(map(mask_line, text.split("\n")))
 
 
 def denials(text: str) -> str:
-    """Mask the file names in SELinux and AppArmor events that look like secrets."""
+    """Mask file names that look like secrets in SELinux and AppArmor events."""
     return _DENIED_FILE.sub(lambda match: match[1] + _mask_path(match[2], _NO_CONTEXT), text)
 
 
 def tool(text: str, context: Context) -> str:
-    """Redact the messages that a tool mixes into its tables like a log. The tables stay unchanged."""
+    """Redact the log and error messages that a Java tool, such as nodetool, mixes into its output. Its tables stay unchanged."""
 
     def mask_line(line: str) -> str:
-        is_message = _CHATTER.search(line) or _LOGIN.search(line) or errors.error_message(line)
+        is_message = _STRAY_MESSAGE.search(line) or _LOGIN.search(line) or errors.error_message(line)
         return log(line, context) if is_message else line
 
     return "\n".join(map(mask_line, text.split("\n")))
 
 
-def _keep_only(is_known: Callable[[str], bool], text: str, context: Context = _NO_CONTEXT, is_subject: _TokenTest | None = None) -> str:
-    """Mask the unknown words of a text, and the odd names in its paths."""
+def _mask_unknown_words(is_known: Callable[[str], bool], text: str, context: Context = _NO_CONTEXT, is_identifier: _TokenTest | None = None) -> str:
+    """Mask the unknown words of a text, and the random-looking components of its paths.
+
+    Args:
+        is_known: Returns whether a word is in the vocabulary that applies to this text.
+        context: Lookups in the host's other output.
+        is_identifier: Recognises further words to keep, such as function names, unless they may be secrets.
+    """
 
     def mask_token(token: re.Match[str]) -> str:
+        """Redact a matched path or word. Other tokens, such as IP addresses and fixed phrases, are always kept."""
         if token["path"]:
             return _mask_path(token[0], context)
-        if token["word"] is None or _may_stay(token, is_known, context):
+        if token["word"] is None or _is_safe_word(token, is_known, context):
             return token[0]
-        if is_subject and not _may_be_secret(token, context) and is_subject(token):
+        if is_identifier and not _may_be_secret(token, context) and is_identifier(token):
             return token[0]
         return HIDDEN
 
     return _TOKEN.sub(mask_token, text)
 
 
-def _may_stay(token: re.Match[str], is_known: Callable[[str], bool], context: Context) -> bool:
-    """Whether a word is safe where it stands."""
+def _is_safe_word(token: re.Match[str], is_known: Callable[[str], bool], context: Context) -> bool:
+    """Return whether a matched word can be left unmasked, given the text around it.
+
+    A word is safe if it is in the vocabulary, is the key of a value, is used as a host name, is the name that a fixed message inserts, or
+    is visible in the host's other output.
+
+    Args:
+        is_known: The vocabulary test chosen for this line. Lines that may quote a secret have a stricter one.
+        context: Lookups in the host's other output.
+    """
     word = token["word"]
     text = token.string
     if len(word) > _MAX_WORD_LENGTH:
         return False
-    is_sensitive_line = is_known is not _is_compound
+    is_sensitive_line = is_known is not _is_known_compound  # only ordinary lines get the most lenient test
     if is_sensitive_line and context.is_secret(word):
         return False
-    if _VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word):
-        is_known = _is_basic
-    if is_known(word) or _is_key(token) or _BEFORE_ADDRESS.match(text, token.end()):
+    if _QUOTED_VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word):
+        # A quoted value, or a word like LetMeIn, may well be a password.
+        is_known = _is_basic_word
+    if is_known(word) or _is_key(token) or _AFTER_HOST_NAME.match(text, token.end()):
         return True
-    if _fills_slot(token):
+    if _is_name_in_fixed_message(token):
         return not context.is_secret(word)
     # Keep a name that the host's other output shows anyway. Ordinary words and numbers don't count: they occur there by chance.
-    return not _is_word(word) and context.is_name(word)
+    return not _is_known_word(word) and context.is_name(word)
 
 
 def _may_be_secret(token: re.Match[str], context: Context) -> bool:
-    """Whether a word stands in the place of a value, or is a secret in the host's other output."""
+    """Return whether a matched word could be a secret even if it looks like an identifier.
+
+    That applies to a word that is very long, is in the position of a value (as after "=" or a quote), is echoed by a shell error, or was
+    replaced as a secret in the host's other output.
+    """
     word = token["word"]
     if len(word) > _MAX_WORD_LENGTH:
         return True
-    is_value = _BEFORE_VALUE.search(_lead(token)) or _SHELL_ERROR.match(token.string, token.end())
+    is_value = _BEFORE_VALUE.search(_text_before(token)) or _SHELL_ERROR.match(token.string, token.end())
     return bool(is_value) or context.is_secret(word)
 
 
-def _is_program_subject(token: re.Match[str]) -> bool:
-    """Whether a word names a function, a garbage collector or a class."""
+def _is_program_identifier(token: re.Match[str]) -> bool:
+    """Return whether a matched word in a log names a function (followed by "()"), a JVM garbage collector or a class."""
     word = token["word"]
     if _is_function(word):
         return token.string.startswith("()", token.end())
     if _GARBAGE_COLLECTOR.match(token.string, token.start()):
         return word.isalpha()
-    return bool(_CLASS.fullmatch(word)) and _is_compound(word)
+    return bool(_CLASS.fullmatch(word)) and _is_known_compound(word)
 
 
-def _is_kernel_subject(token: re.Match[str]) -> bool:
-    """Whether a word of the kernel's log names a driver, a device or a function, or is one of the kernel's own terms."""
+def _is_kernel_identifier(token: re.Match[str]) -> bool:
+    """Return whether a matched word in the kernel's log is a driver, a device, a function or a kernel term, and so can be kept."""
     word = token["word"]
-    is_first_word = token.start() == 1
+    is_first_word = token.start() == 1  # the message starts with the space after the timestamp
     if is_first_word and _KERNEL_SOURCE.match(token.string):
         return True
     if frame := _KERNEL_FRAME.match(token.string, token.start()):
         return _is_function(frame["function"]) or _is_kernel_term(frame["function"])
     if _KERNEL_DEVICE.fullmatch(word):
         return True
-    return _is_kernel_term(word) or _is_kernel_function(token) or _is_program_subject(token)
+    return _is_kernel_term(word) or _is_kernel_function(token) or _is_program_identifier(token)
 
 
 def _is_kernel_term(word: str) -> bool:
-    """Whether a word is in the kernel's vocabulary, or is a constant or setting made of its words."""
+    """Return whether a word is in the kernel's vocabulary, or is a constant or setting made only of such words."""
     if _CONSTANT_OR_SETTING.fullmatch(word):
-        return all(stem(part) in _KERNEL_STEMS for part in _PART.findall(word))
+        return all(stem(part) in _KERNEL_STEMS for part in _WORD_PART.findall(word))
     return stem(word) in _KERNEL_STEMS
 
 
 def _is_kernel_function(token: re.Match[str]) -> bool:
-    """Whether a word is a function that reports or fails. It must start a clause."""
-    starts_clause = token.start() == 1 or _lead(token).endswith(": ")
+    """Return whether a matched word is the function that a kernel message is from or about.
+
+    The word must start a clause, as in "alloc_pages: ...", "alloc_pages failed" or "eth0: alloc_pages returned -12".
+    """
+    is_first_word = token.start() == 1  # the message starts with the space after the timestamp
+    starts_clause = is_first_word or _text_before(token).endswith(": ")
     is_reporting = starts_clause and token.string.startswith(_AFTER_FUNCTION, token.end())
     return is_reporting and _is_function(token["word"])
 
 
 def _is_function(word: str) -> bool:
-    """Whether a word has the form of a function's name and contains a known word."""
+    """Return whether a word looks like a function name: snake_case or camelCase, with at least one part in the vocabulary."""
     if not _FUNCTION.fullmatch(word):
         return False
-    return any(stem(part) in _KERNEL_STEMS for part in _PART.findall(word))
+    return any(stem(part) in _KERNEL_STEMS for part in _WORD_PART.findall(word))
 
 
-def _lead(token: re.Match[str]) -> str:
-    """The text just before a word."""
+def _text_before(token: re.Match[str]) -> str:
+    """Return up to 300 characters of the text before a match."""
     return token.string[max(0, token.start() - _MAX_LEAD_LENGTH) : token.start()]
 
 
-def _fills_slot(token: re.Match[str]) -> bool:
-    """Whether a word is the name that a fixed message is about."""
-    lead = _lead(token)
-    return any(form.fullmatch(token["word"]) and before.search(lead) for before, form in _SLOT_PATTERNS)
+def _is_name_in_fixed_message(token: re.Match[str]) -> bool:
+    """Return whether a matched word is a harmless name that a program's fixed message inserts, as in "for keyspace NAME"."""
+    preceding_text = _text_before(token)
+    return any(form.fullmatch(token["word"]) and before.search(preceding_text) for before, form in _SLOT_PATTERNS)
 
 
 def _is_key(token: re.Match[str]) -> bool:
-    """Whether a word names the value that follows it. "==" is the padding of base64."""
+    """Return whether a matched word is made of known words and labels a value, as in `timeout=5` or `"timeout": 5`.
+
+    A word before "==" does not count, because that is the padding of base64.
+    """
     text = token.string
     has_value = text.startswith(("=", "(", "{", '":'), token.end()) and not text.startswith("==", token.end())
-    return has_value and _is_compound(token["word"])
+    return has_value and _is_known_compound(token["word"])
 
 
 def _mask_path(path: str, context: Context) -> str:
+    """Mask the components of a file path that look like passwords or tokens."""
     def is_ordinary(name: str) -> bool:
+        """Return whether a path component is made of known words, does not look random, or appears in the host's other output."""
         if len(name) > _MAX_WORD_LENGTH:
             return False
-        return _is_compound(name) or not _ODD_FILE.search(name) or context.is_name(name)
+        return _is_known_compound(name) or not _RANDOM_FILE_NAME.search(name) or context.is_name(name)
 
     return "/".join(name if is_ordinary(name.rstrip(".")) else HIDDEN for name in path.split("/"))
 
 
 @lru_cache(maxsize=8192)
-def _is_basic(word: str) -> bool:
-    """Whether a word may stay even where a password is likely."""
+def _is_basic_word(word: str) -> bool:
+    """Return whether a word is safe even where a password is likely: it is on the short basic list or has a harmless form.
+
+    This is the strictest of the three word tests. Harmless forms include small numbers, dates, versions and Java classes.
+    """
     return stem(word) in _BASIC or bool(_HARMLESS.fullmatch(word))
 
 
 @lru_cache(maxsize=8192)
-def _is_word(word: str) -> bool:
-    """Whether a word is in the vocabulary, is a technical value, or is a constant or setting made of known words."""
-    if _is_basic(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS or word in _ERROR_NAMES:
+def _is_known_word(word: str) -> bool:
+    """Return whether a word is in the vocabulary, is a technical value such as "512MB", or is a constant or setting of known words."""
+    if _is_basic_word(word) or _TECHNICAL.fullmatch(word) or stem(word) in _STEMS or word in _ERROR_NAMES:
         return True
-    return bool(_CONSTANT_OR_SETTING.fullmatch(word)) and all(stem(part) in _STEMS for part in _PART.findall(word))
+    return bool(_CONSTANT_OR_SETTING.fullmatch(word)) and all(stem(part) in _STEMS for part in _WORD_PART.findall(word))
 
 
 @lru_cache(maxsize=8192)
-def _is_compound(word: str) -> bool:
-    """Whether a word is known, is an ID, or joins known words with at most two short unknown ones."""
-    if _is_word(word) or _IDENTIFIER.fullmatch(word):
+def _is_known_compound(word: str) -> bool:
+    """Return whether a word is known, is an ID, or is a compound of known words such as "sessionTimeoutMs".
+
+    This is the most lenient of the three word tests. A compound may have two unknown parts of up to three letters each. Parts of one or two
+    letters always count as unknown.
+    """
+    if _is_known_word(word) or _IDENTIFIER.fullmatch(word):
         return True
-    unknown = [part for part in _PART.findall(word) if len(part) < 3 or stem(part) not in _STEMS]
-    return bool(_COMPOUND.fullmatch(word)) and len(unknown) <= 2 and all(len(part) <= 3 for part in unknown)
+    if not _COMPOUND.fullmatch(word):
+        return False
+    unknown_parts = [part for part in _WORD_PART.findall(word) if len(part) < 3 or stem(part) not in _STEMS]
+    return len(unknown_parts) <= 2 and all(len(part) <= 3 for part in unknown_parts)

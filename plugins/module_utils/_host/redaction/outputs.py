@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Redact a host's outputs, each by the filters of the kind that its command declares. docs/internals/redaction.md describes the layers.
+"""Redact a host's command output, with the filters for the kind of output that each command declares.
 
-The line count never changes.
+The line count never changes. docs/internals/redaction.md describes the layers of filters.
 """
 
 from __future__ import annotations
@@ -22,19 +22,20 @@ from . import allowlists, api_text, free_text, pseudonyms
 
 TOO_MUCH = "left out: its secrets could not be removed within the host's deadline"
 
-_HUGE = 200_000  # characters; no log is this long
+_HUGE_LENGTH = 200_000  # characters; no log is this long
 _PSEUDONYM = re.compile(re.escape(pseudonyms.MARK) + r"\(len=\d+,sha8=\w+\)\*\*\*")
 _NAME = re.compile(r"\w[\w.-]*")
 
 _LOGS: tuple[Redaction, ...] = ("log", "kernel_log")
 
-# The last filter of each kind of output but "api". These kinds contain messages, which may keep names that the host shows elsewhere.
+# Each kind of output except "api" has its final filter in one of the next two tables.
+# These kinds contain messages, which may keep names that the host's other output shows.
 _MESSAGE_FILTERS: Mapping[Redaction, Callable[[str, free_text.Context], str]] = {
     "java_tool": free_text.tool,
     "kernel_log": free_text.kernel,
     "log": free_text.log,
 }
-# These have free text only in known places.
+# These kinds have free text only in known places.
 _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {
     "bgp_sessions": free_text.sessions,
     "config": free_text.remarks,
@@ -50,8 +51,11 @@ _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {
 
 
 @contextlib.contextmanager
-def _time_limit(seconds: float) -> Iterator[None]:
-    """Raise TimeoutError after this much processor time, even within a regular expression. Leaves SIGALRM to a task's own timeout."""
+def _cpu_time_limit(seconds: float) -> Iterator[None]:
+    """Raise TimeoutError in the `with` block once it has used this much CPU time, even inside a regular expression.
+
+    The timer uses SIGPROF, because Ansible's task timeout needs SIGALRM. Outside the main thread, no timer is set.
+    """
 
     def expire(*_arguments: object) -> None:
         raise TimeoutError
@@ -61,56 +65,69 @@ def _time_limit(seconds: float) -> Iterator[None]:
     if threading.current_thread() is not threading.main_thread():  # only the main thread gets signals
         yield
         return
-    previous = signal.signal(signal.SIGPROF, expire)
+    previous_handler = signal.signal(signal.SIGPROF, expire)
     try:
-        signal.setitimer(signal.ITIMER_PROF, seconds, 0.1)  # repeated: a finalizer may swallow the exception
+        signal.setitimer(signal.ITIMER_PROF, seconds, 0.1)  # repeated: a finaliser may swallow the exception
         yield
     finally:
         signal.setitimer(signal.ITIMER_PROF, 0)
-        signal.signal(signal.SIGPROF, previous)
+        signal.signal(signal.SIGPROF, previous_handler)
 
 
 class Pseudonymiser(pseudonyms.Pseudonymiser):
-    """Removes secrets from command outputs."""
+    """A pseudonymiser that applies all redaction filters to whole command results."""
 
     def scrub_all(self, outputs: Iterable[Output], commands: Iterable[Command], deadline_s: float) -> list[Output]:
-        """Scrub the outputs within deadline_s of CPU time, keeping their order. Unfinished ones become empty and "not_run".
+        """Redact all of one host's command results, and return them in their original order.
 
-        The shortest go first, so that one huge output cannot starve the others. Logs and errors follow the ordinary outputs, whose
-        names they may keep.
+        Short outputs are processed first, so that one huge output cannot starve the others. Logs and outputs with errors come after
+        ordinary outputs, because their messages may keep names that those show.
+
+        Args:
+            commands: The definitions of the commands, which declare how each output is redacted.
+            deadline_s: The CPU time allowed for all outputs together. An output that is not finished in time is replaced with an empty one
+                in the state "not_run".
         """
-        by_id = {command.id: command for command in commands}
-        end = time.process_time() + deadline_s
+        commands_by_id = {command.id: command for command in commands}
+        cpu_deadline = time.process_time() + deadline_s
         outputs = list(outputs)
-        ranks = [_scrub_rank(output, by_id[output.command_id]) for output in outputs]
-        clean = {}
-        others: list[str] = []
+        ranks = [_scrub_rank(output, commands_by_id[output.command_id]) for output in outputs]
+        scrubbed = {}
+        other_outputs: list[str] = []
         for position in sorted(range(len(outputs)), key=ranks.__getitem__):
             output = outputs[position]
-            command = by_id[output.command_id]
+            command = commands_by_id[output.command_id]
             try:
-                with _time_limit(end - time.process_time()):
-                    clean[position] = self.scrub(output, command, others)
+                with _cpu_time_limit(cpu_deadline - time.process_time()):
+                    scrubbed[position] = self.scrub(output, command, other_outputs)
                     # Include secrets that the host found in settings that are now masked.
-                    others += _PSEUDONYM.findall(output.stdout)
+                    other_outputs += _PSEUDONYM.findall(output.stdout)
                     if command.redact not in _LOGS:
-                        others.append(clean[position].stdout[:_HUGE])
+                        other_outputs.append(scrubbed[position].stdout[:_HUGE_LENGTH])
             except TimeoutError:
-                clean[position] = Output(output.command_id, output.round, "not_run", reason=TOO_MUCH)
-        return [clean[position] for position in range(len(outputs))]
+                scrubbed[position] = Output(output.command_id, output.round, "not_run", reason=TOO_MUCH)
+        return [scrubbed[position] for position in range(len(outputs))]
 
-    def scrub(self, output: Output, command: Command, others: Sequence[str] = ()) -> Output:
-        """Scrub one output. `others` are the host's outputs that are already clean."""
+    def scrub(self, output: Output, command: Command, other_outputs: Sequence[str] = ()) -> Output:
+        """Return a copy of one command's result with its stdout, stderr and failure reason redacted.
+
+        Args:
+            other_outputs: The host's other output, already redacted. Messages may keep the names that it shows.
+        """
         stderr = self.scrub_text(output.stderr, prose=True)
         reason = self.scrub_text(output.reason, prose=True)
-        context = self._context(others, stderr)
+        context = self._build_context(other_outputs, stderr)
         if output.state == "failed":  # the reason quotes standard error
             reason = free_text.log(reason, context)
-        stdout = self._scrub_stdout(output.stdout, command, others)
+        stdout = self._scrub_stdout(output.stdout, command, other_outputs)
         return replace(output, stdout=stdout, stderr=free_text.log(stderr, context), reason=reason)
 
-    def _scrub_stdout(self, text: str, command: Command, others: Sequence[str]) -> str:
-        """Apply the allowlist of the command's kind, then search for secrets, then filter free text."""
+    def _scrub_stdout(self, text: str, command: Command, other_outputs: Sequence[str]) -> str:
+        """Redact a command's standard output according to the kind of output that the command declares.
+
+        There are three steps: apply the kind's allowlist if it has one, replace recognisable secrets, and filter free text. API responses
+        have a filter of their own.
+        """
         kind = command.redact
         if kind == "api":
             return api_text.responses(text, self)
@@ -120,34 +137,38 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
             text = allowlists.arguments(text, command.arguments or ())
         text = self.scrub_text(text, prose=bool(command.scrub) or kind in _LOGS)
         if kind in _MESSAGE_FILTERS:
-            return _MESSAGE_FILTERS[kind](text, self._context(others, text))
+            return _MESSAGE_FILTERS[kind](text, self._build_context(other_outputs, text))
         return _TEXT_FILTERS[kind](text)
 
-    def _context(self, others: Sequence[str], text: str) -> free_text.Context:
-        """What the host's other outputs reveal about the words of a text. They are only searched if a word needs it."""
+    def _build_context(self, other_outputs: Sequence[str], text: str) -> free_text.Context:
+        """Build the lookups for whether a word of `text` is a visible name or a known secret in the host's redacted output.
+
+        A word is a known secret if its pseudonym occurs in `text` or in the other outputs. They are only indexed on the first lookup.
+        """
 
         @lru_cache(maxsize=None)
-        def secrets() -> set[str]:
-            return {pseudonym for output in (*others, text) for pseudonym in _PSEUDONYM.findall(output)}
+        def used_pseudonyms() -> set[str]:
+            return {pseudonym for output in (*other_outputs, text) for pseudonym in _PSEUDONYM.findall(output)}
 
         @lru_cache(maxsize=None)
-        def names() -> set[str]:
-            whole_names = set(_NAME.findall("\n".join(others)))
+        def visible_names() -> set[str]:
+            """Return every word in the other outputs, plus the components of dotted names."""
+            whole_names = set(_NAME.findall("\n".join(other_outputs)))
             return whole_names | {part for name in whole_names for part in name.split(".")}
 
         def is_secret(word: str) -> bool:
-            return self.pseudonym(word) in secrets()
+            return self.pseudonym(word) in used_pseudonyms()
 
         def is_name(word: str) -> bool:
-            return word in names() and not is_secret(word)
+            return word in visible_names() and not is_secret(word)
 
         return free_text.Context(is_name, is_secret)
 
 
 def _scrub_rank(output: Output, command: Command) -> int:
-    """The sort key for scrubbing: ordinary outputs by length, then those with errors, then logs, then huge ones."""
+    """Return the sort key for the order of redaction: ordinary outputs by length, outputs with errors, logs, then huge outputs."""
     if command.redact in _LOGS:
-        return _HUGE
+        return _HUGE_LENGTH
     if output.stderr:
-        return max(len(output.stdout), _HUGE - 1)
+        return max(len(output.stdout), _HUGE_LENGTH - 1)
     return len(output.stdout)

@@ -19,7 +19,7 @@ from ..parsing.strings import sent_bytes
 
 MARK = "***REDACTED"
 
-# MidoNet's default Quagga password. It is public, and worth knowing about.
+# MidoNet's default Quagga password. It is public, so it gets a recognisable pseudonym.
 DEFAULT_PASSWORD = "zebra_password"
 
 # Keywords that mark a key's value as secret. "pass" must stand alone, so that "bypass" and "passive" don't match.
@@ -45,7 +45,7 @@ _PATTERN = re.compile(
     # <add key="password" value="x"/>
     rf"|\b(?:key|name)[ \t]*=[ \t]*[\"'][^\"'\n]{{0,60}}(?:{_WORDS})[^\"'\n]{{0,60}}[\"'][^<>\n]{{0,80}}?"
     r"\bvalue[ \t]*=[ \t]*[\"'](?P<attribute>[^\"'\n]+)"
-    # routers: neighbor 10.0.0.1 password x; username x secret 5 y; a line of a setting and its value, "bindpw x"
+    # routers: neighbor 10.0.0.1 password x; username x secret 5 y; a setting and its value alone on a line, "bindpw x"
     r"|^[ \t]*(?:neighbor|username|enable|tacacs\S*|radius\S*|aaa\S*|crypto|isis|ppp|area)[ \t][^\n]{0,100}?"
     r"\b(?:password|secret|key)[ \t]+(?:\d[ \t]+)?(?P<peer>[^\s].*?)(?:[ \t]+address[ \t]+\S+)?[ \t\r]*$"
     rf"|^[ \t]*[\w.-]{{0,40}}(?:{_WORDS})[ \t]+(?:\d[ \t]+)?(?P<line>(?![=:])\S+)[ \t\r]*$"
@@ -54,7 +54,7 @@ _PATTERN = re.compile(
     r"|\b(?:authentication-key|key-string)[ \t]+(?:\d[ \t]+)?(?P<keystring>\S+)"
     r"|\b(?:snmp-server[ \t]+community|r[ow]community6?)[ \t]+(?P<snmp>\S+)"
     r"|^[ \t]*com2sec6?[ \t]+(?:-Cn[ \t]+\S+[ \t]+)?\S+[ \t]+\S+[ \t]+(?P<com2sec>\S+)"
-    # what ss prints for TCP-MD5
+    # TCP-MD5 keys in the output of ss
     r"|\bmd5keys:(?P<md5keys>\S+)"
     # ZooKeeper's super user, in zoo.cfg and among the arguments of its process
     r"|\bsuperDigest[ \t]*[=:][ \t]*(?P<digest>[^\s\"'<]+)"
@@ -154,8 +154,8 @@ _NUMBER = re.compile(r"[+-]?\d+(?:\.\d+)?%?|0x[0-9a-f]+", re.IGNORECASE)
 _BGP_COMMUNITY = re.compile(
     r"\d+:\d+(?::\d+)?|internet|local-as|no-export|no-advertise|none|additive|both|extended|standard", re.IGNORECASE
 )
-_OWN_LINE = re.compile(r"[ \t#;]*[\"']?[\w.-]*")
-_REST = re.compile(r"[^\r\n]*")
+_KEY_AT_LINE_START = re.compile(r"[ \t#;]*[\"']?[\w.-]*")
+_REST_OF_LINE = re.compile(r"[^\r\n]*")
 
 
 # The pattern only runs on lines that contain one of these. A literal search is about a hundred times faster,
@@ -175,9 +175,9 @@ _TRIGGERS = (
     *("pin=", "pin:"),
 )
 # How far to look for the ends of a line, in characters.
-_LONG = 5_000
+_MAX_LINE_SEARCH = 5_000
 # Triggers whose secret can be on a later line, and how many characters to look ahead.
-_FAR = (("private key", 20_000), ("name>", 2_000), ("key>", 2_000), (": |", 2_000), (": >", 2_000))
+_MULTILINE_TRIGGERS = (("private key", 20_000), ("name>", 2_000), ("key>", 2_000), (": |", 2_000), (": >", 2_000))
 
 
 # A random string: mixed case, at least two digits, and no run long enough to be a word.
@@ -185,11 +185,11 @@ _RANDOM = re.compile(
     r"(?<![A-Za-z0-9])(?!0x)(?=[A-Za-z]{0,9}[0-9][A-Za-z0-9]*?[A-Za-z][A-Za-z0-9]*?[0-9])(?=[A-Z0-9]*[a-z])(?=[a-z0-9]*[A-Z])"
     r"(?![A-Za-z0-9]*(?:[a-z]{4}|[A-Z]{5}|[0-9]{5}))[A-Za-z0-9]{8,}"
 )
-_RUN = re.compile(r"[a-z]+|[A-Z]+|[0-9]+")
+_CHARACTER_CLASS_RUN = re.compile(r"[a-z]+|[A-Z]+|[0-9]+")
 
 
 class _Replacement(NamedTuple):
-    """The span of a secret, and the text that replaces it; None for a false match."""
+    """The start and end offsets of a secret, and the text that replaces it. The text is None for a false match."""
 
     start: int
     end: int
@@ -197,109 +197,138 @@ class _Replacement(NamedTuple):
 
 
 def _looks_random(word: str) -> bool:
-    """Whether a word switches between lower case, upper case and digits more often than names do."""
-    switches = len(_RUN.findall(word)) - 1
+    """Return whether a word switches between lower case, upper case and digits more often than ordinary names do."""
+    switches = len(_CHARACTER_CLASS_RUN.findall(word)) - 1
     return switches >= 0.6 * len(word)
 
 
-def _regions(text: str) -> list[tuple[int, int]]:
-    """The sorted, non-overlapping spans of the lines that contain a trigger."""
-    if len(text) < 3:
+def _candidate_spans(text: str) -> list[tuple[int, int]]:
+    """Return the sorted, non-overlapping (start, end) spans of a text that may contain a secret.
+
+    The slow patterns only run on these spans. Each covers a line with a trigger word, such as "pass", and any following lines that may hold
+    the value.
+    """
+    if len(text) < 3:  # shorter than any trigger
         return []
     # U+0130 is the only character that lower() lengthens, which would shift the offsets.
     lowered = text.replace("\u0130", "i").lower()
     merged: list[tuple[int, int]] = []
     for start, end in sorted(_triggered_lines(lowered)):
-        reach = _reach(lowered, start, end)
+        search_end = _find_search_end(lowered, start, end)
         if merged:
             previous_start, previous_end = merged[-1]
             if start <= previous_end:
-                merged[-1] = (previous_start, max(reach, previous_end))
+                merged[-1] = (previous_start, max(search_end, previous_end))
                 continue
-        merged.append((start, reach))
+        merged.append((start, search_end))
     return merged
 
 
 def _triggered_lines(lowered: str) -> Iterator[tuple[int, int]]:
-    """The spans of the lines that contain a trigger, or a URL with credentials."""
-    for trigger in [trigger for trigger in _TRIGGERS if trigger in lowered]:  # in a name, "in" is much quicker than find()
-        place = lowered.find(trigger)
-        while place >= 0:
-            start, end = _line_around(lowered, place)
+    """Yield the (start, end) span of each line that has a trigger word, such as "pass", or a URL followed by "@".
+
+    The text must be in lower case. The spans are unordered, and a line is repeated for each different trigger in it.
+    """
+    for trigger in [trigger for trigger in _TRIGGERS if trigger in lowered]:  # on a short text, "in" is much quicker than find()
+        offset = lowered.find(trigger)
+        while offset >= 0:
+            start, end = _line_around(lowered, offset)
             yield start, end
-            place = lowered.find(trigger, end)
-    place = lowered.find("://")
-    while place >= 0:
-        start, end = _line_around(lowered, place)
-        if lowered.find("@", place, end) >= 0:
+            offset = lowered.find(trigger, end)
+    offset = lowered.find("://")
+    while offset >= 0:
+        start, end = _line_around(lowered, offset)
+        if lowered.find("@", offset, end) >= 0:
             yield start, end
-        place = lowered.find("://", end)
+        offset = lowered.find("://", end)
 
 
-def _reach(lowered: str, start: int, end: int) -> int:
-    """The offset up to which to search for a secret whose keyword is in the line lowered[start:end]. It may be on a later line."""
-    reach = end
+def _find_search_end(lowered: str, start: int, end: int) -> int:
+    """Return the offset up to which to search for a secret whose keyword is in the line lowered[start:end].
+
+    The value may be on the next line if this line ends in a separator. Private keys, XML values and YAML blocks can extend further.
+    """
+    search_end = end
     value_may_follow = lowered[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "="))
     if value_may_follow:
-        reach = _line_end(lowered, min(end + 1, len(lowered)))
-    for trigger, distance in _FAR:
+        search_end = _line_end(lowered, min(end + 1, len(lowered)))
+    for trigger, distance in _MULTILINE_TRIGGERS:
         if lowered.find(trigger, start, end) >= 0:
-            reach = max(reach, _line_end(lowered, min(end + distance, len(lowered))))
-    return reach
+            search_end = max(search_end, _line_end(lowered, min(end + distance, len(lowered))))
+    return search_end
 
 
-def _line_around(text: str, place: int) -> tuple[int, int]:
-    """The span of the line at this offset, or of a window around the offset if the line is very long."""
-    start = text.rfind("\n", max(0, place - _LONG), place) + 1
-    if not start and place > _LONG:
-        start = place - _LONG // 10
-    end = text.find("\n", place, place + _LONG)
+def _line_around(text: str, offset: int) -> tuple[int, int]:
+    """Return the (start, end) span of the line at an offset, or of a window around the offset if the line is very long."""
+    start = text.rfind("\n", max(0, offset - _MAX_LINE_SEARCH), offset) + 1
+    if not start and offset > _MAX_LINE_SEARCH:
+        start = offset - _MAX_LINE_SEARCH // 10
+    end = text.find("\n", offset, offset + _MAX_LINE_SEARCH)
     if end < 0:
-        end = min(place + _LONG, len(text))
+        end = min(offset + _MAX_LINE_SEARCH, len(text))
     return start, end
 
 
-def _line_end(text: str, place: int) -> int:
-    end = text.find("\n", place)
+def _line_end(text: str, offset: int) -> int:
+    end = text.find("\n", offset)
     return len(text) if end < 0 else end
 
 
-def _is_non_secret(word: str, tail: str, value: str) -> bool:
-    """Whether a value is harmless despite its key, which ends in the lower-case keyword `word` followed by `tail`."""
-    if MARK in value or _NON_SECRET_TAIL.match(tail) or _NON_SECRET_VALUE.fullmatch(value):
+def _is_non_secret(keyword: str, key_suffix: str, value: str) -> bool:
+    """Return whether a value is harmless although its key contains a keyword such as "password" or "token".
+
+    Examples are a value that is already redacted, `password_file=/x`, `password=null`, a count such as `num_tokens=256`, a numeric cookie
+    and a BGP community.
+
+    Args:
+        keyword: The keyword found in the key, in lower case.
+        key_suffix: The rest of the key after the keyword, such as "_file".
+    """
+    if MARK in value or _NON_SECRET_TAIL.match(key_suffix) or _NON_SECRET_VALUE.fullmatch(value):
         return True
-    is_plural = tail.startswith(("s", "S"))
-    if _NUMBER.fullmatch(value) and (is_plural or word in ("cookie", "community")):
+    is_plural = key_suffix.startswith(("s", "S"))
+    if _NUMBER.fullmatch(value) and (is_plural or keyword in ("cookie", "community")):
         return True
-    return word == "community" and _BGP_COMMUNITY.fullmatch(value) is not None
+    return keyword == "community" and _BGP_COMMUNITY.fullmatch(value) is not None
 
 
 def _is_secret_member(key: str, value: str) -> bool:
-    """Whether the key of a JSON member marks its value as secret."""
+    """Return whether the key of a JSON member marks its value as a secret.
+
+    A key that merely ends in "key" only counts if the value looks like one: a long mix of letters and digits.
+    """
     keyword = _SECRET_KEY.search(key)
     if keyword and not _is_non_secret(keyword["word"].lower(), keyword["tail"], value):
         return True
     return key.lower().endswith("key") and _PATTERN.fullmatch(f"key={value}") is not None
 
 
-def _is_false_match(kind: str, value: str) -> bool:
-    """Whether the value that this group of a pattern matched is empty, already replaced or harmless."""
+def _is_false_match(group_name: str, value: str) -> bool:
+    """Return whether a suspected secret is in fact blank, already redacted or harmless.
+
+    Args:
+        group_name: The pattern's group that captured the value. "snmp" may capture a BGP community instead of an SNMP one, and "option"
+            (`--password x`) a placeholder such as "none".
+    """
     if not value.strip() or MARK in value:
         return True
-    if kind == "snmp":
+    if group_name == "snmp":
         return _BGP_COMMUNITY.fullmatch(value) is not None
-    if kind == "option":
+    if group_name == "option":
         return _NON_SECRET_VALUE.fullmatch(value) is not None
     return False
 
 
 def _is_json(line: str) -> bool:
-    """Whether a line consists of JSON tokens, and does not leave a value to the next line."""
+    """Return whether a line consists only of JSON tokens and does not end with a key whose value is on the next line."""
     return _JSON_REST.fullmatch(_JSON_TOKEN.sub("", line)) is not None and not line.endswith(":")
 
 
 def _split_quotes(value: str) -> tuple[str, str, str]:
-    """A value's opening quote with any prefix (u', b"), its content and its closing quote. The quotes may be empty."""
+    """Split a value into (opening quote, content, closing quote).
+
+    The opening quote includes any Python prefix, as in u'x'. Both quotes are "" for an unquoted value.
+    """
     for quote in ('\\"', '"', "'"):
         if value.endswith(quote) and len(value) >= 2 * len(quote):
             content_start = value.index(quote) + len(quote)
@@ -308,16 +337,19 @@ def _split_quotes(value: str) -> tuple[str, str, str]:
 
 
 def _before_keyword(assignment: re.Match[str]) -> str:
-    """The text between the start of the line and the keyword of an assignment."""
+    """Return the text from the start of the line to the matched keyword, such as "db_" in "db_password=x"."""
     text = assignment.string
-    earliest = max(0, assignment.start() - _LONG)
+    earliest = max(0, assignment.start() - _MAX_LINE_SEARCH)
     line_start = text.rfind("\n", earliest, assignment.start()) + 1
     return text[max(line_start, earliest) : assignment.start()]
 
 
 def _rest_of_line(assignment: re.Match[str]) -> str:
-    """The value of an assignment up to the end of the line, or of the quotes that surround the assignment."""
-    rest = _REST.match(assignment.string, assignment.start("value"))
+    """Return the value of a matched "key = value", extended to the end of its line.
+
+    If a quote precedes the key, as in `-H "Authorization: Basic x"`, the value ends at the closing quote instead.
+    """
+    rest = _REST_OF_LINE.match(assignment.string, assignment.start("value"))
     value = rest[0] if rest else assignment["value"]
     before = _before_keyword(assignment)
     for quote in "\"'":
@@ -327,22 +359,28 @@ def _rest_of_line(assignment: re.Match[str]) -> str:
 
 
 class Pseudonymiser:
-    """Replaces secrets in text. Equal values give equal replacements under one key; the line structure stays."""
+    """A filter that replaces the secrets in a text with pseudonyms, preserving its lines.
+
+    Under one key, equal secrets get equal pseudonyms.
+
+    Attributes:
+        host_key: 64 hexadecimal digits that are derived from the key but do not reveal it. The collector uses them to compute the same
+            pseudonyms on hosts.
+    """
 
     def __init__(self, key: bytes) -> None:
-        """key: any secret bytes.
-
-        The collector gets host_key instead: 64 hexadecimal digits that do not reveal the key.
-        """
+        """Set up the keyed hash from `key`, which can be any secret bytes."""
         self.host_key = hmac.new(key, b"midonet.diagnostics pseudonyms", hashlib.sha256).hexdigest()
         self._keyed = hashlib.sha256(self.host_key.encode("ascii"))
 
     def scrub_text(self, text: str, prose: bool = False) -> str:
-        """Replace the secrets in a text, in linear time.
+        """Replace the secrets in a text with pseudonyms, in linear time.
 
-        prose: the text is a log, error or configuration, so random-looking strings count as secrets. Elsewhere they may be names.
+        Args:
+            prose: The text is a log, an error message or a configuration file. Broader patterns then apply, and random-looking strings
+                count as secrets. In other output, such strings may be names.
         """
-        regions = _regions(text)
+        regions = _candidate_spans(text)
         if any(_PATTERN.search(text, start, end) for start, end in regions):
             text = self._scrub_by_structure(text)
         if not prose:
@@ -353,59 +391,73 @@ class Pseudonymiser:
         return _RANDOM.sub(self._replace_if_random, text)
 
     def _scrub_by_structure(self, text: str) -> str:
-        """Scrub structured lines value by value, and the text between them as it is."""
+        """Replace the secrets in a text without breaking the syntax of its JSON, firewall rules and midonet-cli rows.
+
+        Such lines are scrubbed value by value. The text between them is scrubbed as plain text.
+        """
         parts: list[str] = []
-        place = 0
+        copied_up_to = 0
         for line in _STRUCTURED.finditer(text):
-            clean = self._scrub_structured(line)
+            clean = self._scrub_structured_line(line)
             if clean is not None:
-                parts += (self._scrub_plain(text[place : line.start()]), clean)
-                place = line.end()
-        parts.append(self._scrub_plain(text[place:]))
+                parts += (self._scrub_plain(text[copied_up_to : line.start()]), clean)
+                copied_up_to = line.end()
+        parts.append(self._scrub_plain(text[copied_up_to:]))
         return "".join(parts)
 
-    def _scrub_structured(self, line: re.Match[str]) -> str | None:
-        """Scrub a firewall rule, a row of midonet-cli or a line of JSON. None if the line only looked like JSON."""
+    def _scrub_structured_line(self, line: re.Match[str]) -> str | None:
+        """Replace the secrets in one structured line, value by value, or return None if the line only looked like JSON.
+
+        The matched group shows the kind of line: "rule" for iptables-save and nftables, "listed" for `iptables -L`, "head" for a row of
+        midonet-cli, and otherwise JSON.
+        """
         if line["rule"]:
             return _RULE_WORD.sub(self._scrub_token, line[0])
         if line["listed"]:
             return "".join(map(self._scrub_plain, line.group("listed", "comment", "options")))
         if line["head"]:
             return line["head"] + self._scrub_plain(line["name"]) + line["rest"]
-        if not _regions(line[0]):
+        if not _candidate_spans(line[0]):  # no keyword that hints at a secret
             return line[0]
         if _is_json(line[0]):
             return self._scrub_json(line[0])
         return None
 
     def _scrub_json(self, line: str) -> str:
-        """Scrub a line of JSON. Values of secret keys are replaced, and other values are searched."""
-        keys = ["", ""]  # the current key of each open object
-        searched: dict[tuple[str, str], str] = {}
+        """Replace the secrets in a line of JSON: the whole value of a secret key, and secrets embedded in other values."""
+        keys = ["", ""]  # the current key of each open object, padded so that there is always an outer key
+        cache: dict[tuple[str, str], str] = {}
 
         def scrub_value(token: re.Match[str]) -> str:
+            """Redact a JSON value according to its key, or to the enclosing object's key if its own is generic."""
             outer_key, key = keys[-2:]
             if outer_key and key in ("id", "value", "key", "data"):  # "token": {"id": "x"}
                 key = outer_key
-            if (key, token[0]) not in searched:
-                searched[key, token[0]] = self._scrub_token(token, key)
-            return searched[key, token[0]]
+            if (key, token[0]) not in cache:
+                cache[key, token[0]] = self._scrub_token(token, key)
+            return cache[key, token[0]]
 
         def visit(token: re.Match[str]) -> str:
+            """Return a JSON token's replacement: values are redacted, while keys and braces only update the stack of keys."""
             if token["colon"]:
                 keys[-1] = token["string"]
             elif token[0] == "{":
                 keys.append("")
-            elif token[0] != "}":
+            elif token[0] == "}":
+                if len(keys) > 2:
+                    keys.pop()
+            else:
                 return scrub_value(token)
-            elif len(keys) > 2:
-                keys.pop()
             return token[0]
 
         return _JSON_TOKEN.sub(visit, line)
 
     def _scrub_token(self, token: re.Match[str], key: str = "") -> str:
-        """A string in double quotes, or a bare word, without secrets."""
+        """Replace the secrets in one double-quoted string or bare word from JSON or a firewall rule.
+
+        Args:
+            key: The value's JSON key, if any. A key such as "password" makes the whole value a secret.
+        """
         is_quoted = token["string"] is not None
         value = token["string"] if is_quoted else token[0]
         if _is_secret_member(key, value):
@@ -422,28 +474,32 @@ class Pseudonymiser:
         return json.dumps(clean)[:-1] + token["end"]
 
     def _scrub_plain(self, text: str, pattern: re.Pattern[str] = _PATTERN) -> str:
-        """Replace every secret that the pattern finds."""
+        """Replace every secret that the pattern finds with its pseudonym, ignoring the structure of the text."""
         parts: list[str] = []
-        place = 0
-        for start, end in _regions(text):
+        copied_up_to = 0
+        for start, end in _candidate_spans(text):
             match = pattern.search(text, start, end)
             while match is not None:
                 replacement = self._replacement(match)
                 if replacement.text is None:  # a harmless value may contain another match
                     resume = max(match.start() + 1, replacement.start)
                 else:
-                    parts += (text[place : replacement.start], replacement.text)
-                    place = replacement.end
-                    resume = place
+                    parts += (text[copied_up_to : replacement.start], replacement.text)
+                    copied_up_to = replacement.end
+                    resume = copied_up_to
                 match = pattern.search(text, resume, end)
-        parts.append(text[place:])
+        parts.append(text[copied_up_to:])
         return "".join(parts)
 
     def _replace_if_random(self, match: re.Match[str]) -> str:
         return self.pseudonym(match[0]) if _looks_random(match[0]) else match[0]
 
     def pseudonym(self, value: str) -> str:
-        """The value's replacement: its length in bytes, and the first 32 bits of SHA-256 over host_key and the value."""
+        """Return the replacement for a secret, such as ***REDACTED(len=12,sha8=1a2b3c4d)***.
+
+        It shows the secret's length in bytes, and the first 32 bits of SHA-256 over `host_key` and the secret. MidoNet's default Quagga
+        password is public, so it is labelled "default" instead.
+        """
         if value == DEFAULT_PASSWORD:
             return f"{MARK}(default)***"
         data = sent_bytes(value, "surrogatepass")
@@ -452,20 +508,29 @@ class Pseudonymiser:
         return f"{MARK}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
 
     def _replacement(self, match: re.Match[str]) -> _Replacement:
-        """The replacement for the last named group of a match."""
-        kind = match.lastgroup or ""
-        if kind == "value":
-            return self._assignment_replacement(match)
-        start, end = match.span(kind)
-        return _Replacement(start, end, self._replace_value(kind, match[kind]))
+        """Return the span and the replacement text for a matched secret.
 
-    def _replace_value(self, kind: str, value: str) -> str | None:
-        """The text that replaces a value, or None for a false match. `kind` is the name of the pattern's group that captured it."""
-        if kind == "pem":
+        The secret is the last named group that matched. The group "value" belongs to the generic "key = value" pattern, which needs further
+        checks.
+        """
+        group_name = match.lastgroup or ""
+        if group_name == "value":
+            return self._assignment_replacement(match)
+        start, end = match.span(group_name)
+        return _Replacement(start, end, self._replace_value(group_name, match[group_name]))
+
+    def _replace_value(self, group_name: str, value: str) -> str | None:
+        """Return the text that replaces a suspected secret, or None if it is a false match.
+
+        Args:
+            group_name: The pattern's group that captured the value, such as "pem" for a private key or "md5keys" for the TCP-MD5 keys that
+                `ss` prints.
+        """
+        if group_name == "pem":
             return self._replace_lines(value)
-        if _is_false_match(kind, value):
+        if _is_false_match(group_name, value):
             return None
-        if kind == "md5keys":  # ADDRESS=KEY,ADDRESS=KEY
+        if group_name == "md5keys":  # ADDRESS=KEY,ADDRESS=KEY
             return re.sub(r"=([^,=]+)", lambda key: f"={self.pseudonym(key[1])}", value)
         is_quoted = len(value) > 1 and value.startswith('"') and value.endswith('"')
         if is_quoted:
@@ -483,13 +548,17 @@ class Pseudonymiser:
         return "\n".join(lines)
 
     def _replace_once(self, value: str) -> str:
-        """The pseudonym of a value, unless it is empty or a pseudonym already."""
+        """Return the pseudonym of a value, or the value itself if it is empty or already a pseudonym."""
         if not value or value.startswith(MARK):
             return value
         return self.pseudonym(value)
 
     def _assignment_replacement(self, match: re.Match[str]) -> _Replacement:
-        """The replacement for the value of "key = value", where false matches are common."""
+        """Return the span and the replacement text for the value in a match such as "password = x".
+
+        The text is None for a harmless value, which is common here. Quotes are preserved. An unquoted value extends to the end of the line
+        if the key starts the line or is an Authorization header.
+        """
         start, end = match.span("value")
         keyword = match["word"].lower()
         opening, secret, closing = _split_quotes(match["value"])
@@ -498,9 +567,9 @@ class Pseudonymiser:
         if closing:
             return _Replacement(start, end, opening + self.pseudonym(secret) + closing)
         key_quote = match["close"]
-        if key_quote:  # JSON stays JSON
+        if key_quote:  # the key is quoted, so quote the pseudonym too, to keep JSON valid
             return _Replacement(start, end, key_quote + self.pseudonym(secret) + key_quote)
-        if keyword == "authorization" or _OWN_LINE.fullmatch(_before_keyword(match)):
+        if keyword == "authorization" or _KEY_AT_LINE_START.fullmatch(_before_keyword(match)):
             # Passwords and headers may contain spaces.
             secret = _rest_of_line(match)
         return _Replacement(start, start + len(secret), self.pseudonym(secret))

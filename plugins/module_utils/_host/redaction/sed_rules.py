@@ -17,17 +17,18 @@ OPEN, CLOSE = "\x1e", "\x1f"
 # Basic regular expressions only, without \| and without the flag I: the host may have any sed.
 _BLANK = "[[:blank:]]"
 # The second group of a match, marked as a secret.
-_SECOND = rf"{OPEN}\2{CLOSE}"
+_MARK_GROUP_2 = rf"{OPEN}\2{CLOSE}"
 # Skips the remaining rules once a line has matched.
 _DONE = "\nt"
 _SPACES = "[[:space:]]*"
 _NAME = "[A-Za-z0-9_.-]*"
 _EQUALS = rf"[\"']\{{0,1\}}{_BLANK}*+\{{0,1\}}[=:]{_BLANK}*"
 # Temporary marks, because sed has no shortest match: a secret's keyword, the start and end of its value, and the end of a parameter.
-_KEYWORD, _START, _END, _LIMIT = "\x11", "\x12", "\x13", "\x14"
+_KEYWORD, _START, _END, _PARAM_END = "\x11", "\x12", "\x13", "\x14"
 
 
 def _any_case(word: str) -> str:
+    """Convert a lower-case word to a case-insensitive pattern, such as "pw" to "[Pp][Ww]". Not every sed has the I flag."""
     return "".join(f"[{char.upper()}{char}]" if char.isalpha() else char for char in word)
 
 
@@ -37,25 +38,33 @@ _EXACT_KEYS = ("token", "pass", "tasks_db_connection", "superdigest")
 _SECRET_NAMES = (*(_any_case(key) + _NAME for key in _KEYS), *map(_any_case, _EXACT_KEYS))
 
 
-def _assignments() -> str:
-    """Rules for "key = value" and "key: value" lines. The secret is the rest of the line."""
-    lines = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_SECOND}/{_DONE}" for name in _SECRET_NAMES]
-    return "\n".join([*lines, _URLS])
+def _assignment_rules() -> str:
+    """Build the sed program that marks secrets in "key = value" and "key: value" lines, and passwords in URLs.
+
+    If the key contains a keyword such as "passw", the whole rest of the line is the secret.
+    """
+    rules = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_MARK_GROUP_2}/{_DONE}" for name in _SECRET_NAMES]
+    return "\n".join([*rules, _URLS])
 
 
-def _settings() -> str:
-    """Rules for configuration files, in which a setting may share its line with others, or span several."""
+def _config_file_rules() -> str:
+    """Build the sed program that marks secrets in configuration files, where a setting may share a line or span several.
+
+    The program first inserts the temporary marker _START after each secret key. It then wraps the value that follows in OPEN and CLOSE, for
+    the collector to replace.
+    """
     return "\n".join(
         [
-            *_continued_values(),
+            *_continuation_rules(),
             # Tags are left to the rules for XML.
             f"/^{_BLANK}*</b settled",
             *(f"s/{name}{_EQUALS}/&{_START}/g" for name in _SECRET_NAMES),
             # Java's properties need no "=".
             rf"/{_START}/!s/^{_BLANK}*{_NAME}{_any_case('password')}{_BLANK}\{{1,\}}/&{_START}/",
+            # Save the line in the hold space, in case its secret continues on the next one.
             f"/^[^#]*{_START}/h",
-            # The first setting of a line takes all of it.
-            rf"s/^\([[:blank:]#;\"'-]*{_NAME}[[:blank:]\"'+=:]*\){_START}\(.*\)/\1{_SECOND}/",
+            # If a secret setting starts the line, its value is the whole rest of the line.
+            rf"s/^\([[:blank:]#;\"'-]*{_NAME}[[:blank:]\"'+=:]*\){_START}\(.*\)/\1{_MARK_GROUP_2}/",
             *(rf"s/{_START}\({value}\)/{OPEN}\1{CLOSE}/g" for value in _INLINE_VALUES),
             f"s/{_START}//g",
             _URLS,
@@ -68,36 +77,43 @@ _IN_QUOTES = r'[^"\\]*\(\\.[^"\\]*\)*'
 _INLINE_VALUES = ('""".*', rf'"{_IN_QUOTES}"', "'.*'", r"\[.*]", "[\"'].*", "[^,}]*")
 
 
-def _continued_values() -> list[str]:
-    """Rules that mark the continuation lines of a secret. Each pattern sees its earlier lines (sed's hold space) plus the current one."""
-    line = r"\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$"
-    deeper = rf"\n\1{_BLANK}\{{1,\}}"
+def _continuation_rules() -> list[str]:
+    """Build the sed commands that mark the continuation lines of a multi-line secret.
+
+    sed's hold space has the secret's earlier lines, with the marker _START before the value. Each pattern is matched against those lines
+    plus the current one.
+    """
+    last_line = r"\n[[:blank:]]*[^[:cntrl:]]*[[:space:]]*$"
+    deeper_indent = rf"\n\1{_BLANK}\{{1,\}}"
     indented = rf"^\({_BLANK}*\)[^[:blank:]].*"
     no_setting = rf"[^=:[:cntrl:]]*=*{_SPACES}$"
-    continues = {
-        "after a backslash": rf"\\[[:cntrl:]]\{{0,1\}}{line}",
-        "in double quotes": rf'{_START}"{_IN_QUOTES}{line}',
-        "in single quotes": rf"{_START}'[^']*{line}",
-        "in triple quotes": rf'{_START}"""\("\{{0,2\}}[^"]\)*{line}',
-        "in a block of YAML": rf"{indented}{_START}[|>].*{deeper}[^[:cntrl:]]*{_SPACES}$",
-        "indented": rf"{indented}{deeper}[^]}}[:space:]][^{{=:[:cntrl:]]*=*{_SPACES}$",
+    continuations = {
+        "after a backslash": rf"\\[[:cntrl:]]\{{0,1\}}{last_line}",
+        "in double quotes": rf'{_START}"{_IN_QUOTES}{last_line}',
+        "in single quotes": rf"{_START}'[^']*{last_line}",
+        "in triple quotes": rf'{_START}"""\("\{{0,2\}}[^"]\)*{last_line}',
+        "in a block of YAML": rf"{indented}{_START}[|>].*{deeper_indent}[^[:cntrl:]]*{_SPACES}$",
+        "indented": rf"{indented}{deeper_indent}[^]}}[:space:]][^{{=:[:cntrl:]]*=*{_SPACES}$",
         "below its name": rf"{_START}{_SPACES}\n[\"'[:alnum:]][^{{=:[:cntrl:]]*{_SPACES}$",
         "in a list": rf"{_START}{_SPACES}\n\(.*\n\)\{{0,1\}}{_BLANK}*- {no_setting}",
         "empty": rf"\n{_SPACES}$",
     }
     return [
+        # Swap in the secret's earlier lines and, if there are any, append the current line.
         "x",
         "/./!b fresh",
         "G",
         # A password may begin with a quote that nothing closes, which must not hide the next setting or file.
         r"/\n### /b ended",
         rf"/\n[A-Za-z4]{_NAME} *= *[^=\"'[:space:]][^\"']*$/b ended",
-        *(f"/{pattern}/b continued" for pattern in continues.values()),
+        *(f"/{pattern}/b continued" for pattern in continuations.values()),
         "b ended",
+        # The secret continues: swap the current line back in, mark all of it, and skip the remaining rules.
         ":continued",
         "x",
         rf"s/[^[:space:]].*/{OPEN}&{CLOSE}/",
         "b",
+        # The secret has ended: forget it, and swap the current line back in.
         ":ended",
         "s/.*//",
         ":fresh",
@@ -106,14 +122,14 @@ def _continued_values() -> list[str]:
 
 
 # user:password@ in a URL.
-_URLS = rf"s#\(://[^/:@[:space:]]*:\)\([^@/[:space:]]*\)@#\1{_SECOND}@#g"
+_URLS = rf"s#\(://[^/:@[:space:]]*:\)\([^@/[:space:]]*\)@#\1{_MARK_GROUP_2}@#g"
 
 # Quagga prefixes a hashed password with "8".
-_TO_END = rf"\(8{_BLANK}\{{1,\}}\)\{{0,1\}}\([^[:blank:]].*\)$"
+_PASSWORD_TO_END = rf"\(8{_BLANK}\{{1,\}}\)\{{0,1\}}\([^[:blank:]].*\)$"
 
 
-def _routing_passwords() -> str:
-    """Rules for the configuration of Quagga and FRR."""
+def _routing_password_rules() -> str:
+    """Build the sed program that marks passwords, keys and SNMP communities in the configuration of Quagga and FRR."""
     keywords = (
         "^[[:blank:]!#]*password",
         rf"^{_BLANK}*enable{_BLANK}\{{1,\}}password",
@@ -122,35 +138,40 @@ def _routing_passwords() -> str:
         "authentication-key",
         "key-string",
     )
-    lines = [rf"s/\({keyword}{_BLANK}\{{1,\}}\){_TO_END}/\1\2{OPEN}\3{CLOSE}/{_DONE}" for keyword in keywords]
-    lines.append(rf"s/\(snmp-server community{_BLANK}\{{1,\}}\)\([^[:space:]]*\)/\1{_SECOND}/")
-    return "\n".join(lines)
+    rules = [rf"s/\({keyword}{_BLANK}\{{1,\}}\){_PASSWORD_TO_END}/\1\2{OPEN}\3{CLOSE}/{_DONE}" for keyword in keywords]
+    rules.append(rf"s/\(snmp-server community{_BLANK}\{{1,\}}\)\([^[:space:]]*\)/\1{_MARK_GROUP_2}/")
+    return "\n".join(rules)
 
 
-def _arguments() -> str:
-    """Rules for "key=value" and "--key value" on a command line."""
-    lines = [
-        rf"s/\({_any_case(key)}[A-Za-z0-9_.-]*=\)\([^[:space:]]*\)/\1{_SECOND}/g"
+def _argument_rules() -> str:
+    """Build the sed program that marks secrets on a command line: in "key=value", in "--key value" and in URLs."""
+    rules = [
+        rf"s/\({_any_case(key)}[A-Za-z0-9_.-]*=\)\([^[:space:]]*\)/\1{_MARK_GROUP_2}/g"
         for key in ("passw", "passphrase", "secret", "psk", "credential", "superdigest")
     ]
-    lines.append(rf"s/\({_any_case('token')}=\)\([^[:space:]]*\)/\1{_SECOND}/g")
-    lines += [
-        rf"s/\(--[A-Za-z0-9-]*{_any_case(key)}[A-Za-z0-9-]*{_BLANK}\{{1,\}}\)\([^-[:space:]][^[:space:]]*\)/\1{_SECOND}/g"
+    rules.append(rf"s/\({_any_case('token')}=\)\([^[:space:]]*\)/\1{_MARK_GROUP_2}/g")
+    rules += [
+        rf"s/\(--[A-Za-z0-9-]*{_any_case(key)}[A-Za-z0-9-]*{_BLANK}\{{1,\}}\)\([^-[:space:]][^[:space:]]*\)/\1{_MARK_GROUP_2}/g"
         for key in ("passw", "passphrase", "secret", "token")
     ]
-    return "\n".join([*lines, _URLS])
+    return "\n".join([*rules, _URLS])
 
 
-def _xml() -> str:
-    """Rules for secret parameters, elements and attributes. Lines mean nothing in XML, so the rest of the file is read first."""
+def _xml_rules() -> str:
+    """Build the sed program that marks the values of secret parameters, elements and attributes in XML.
+
+    An XML value can span lines, so the program first reads the rest of the file. It then tags keywords such as "passw" with _KEYWORD, and
+    puts _START and _END around their values. Finally, it marks each line of a value as a separate secret, which preserves the line count,
+    and removes those temporary markers.
+    """
     name = f"[A-Za-z0-9_.:-]*{_KEYWORD}[A-Za-z0-9_.{_KEYWORD}-]*"
     read_file = [f"/^{_BLANK}*<[?!A-Za-z]/!b", ":read", r"/\n### \//!{", "$!{", "N", "b read", "}", "}"]
     find_keywords = [f"s/{_any_case(key)}/&{_KEYWORD}/g" for key in ("passw", "passphrase", "token", "secret", "credential")]
     find_parameters = [
-        rf"s/<\/[a-z]*-param/{_LIMIT}&/g",
+        rf"s/<\/[a-z]*-param/{_PARAM_END}&/g",
         rf"s/<\/param-value/{_END}&/g",
         ":parameter",
-        rf"s/\(<param-name[^\/]*{_KEYWORD}[^{_LIMIT}]*<param-value[^>\/]*>\)\([^{_START}]\)/\1{_START}\2/",
+        rf"s/\(<param-name[^\/]*{_KEYWORD}[^{_PARAM_END}]*<param-value[^>\/]*>\)\([^{_START}]\)/\1{_START}\2/",
         "t parameter",
     ]
     find_elements = [rf"s/<\/{name}/{_END}&/g", rf"s/\(<{name}[^>\/]*>\)\([^{_END}]*{_END}<\/{name}\)/\1{_START}\2/g"]
@@ -160,9 +181,9 @@ def _xml() -> str:
         for quote in "\"'"
     ]
     mark_each_line = [
-        f"s/[{_KEYWORD}{_LIMIT}]//g",
+        f"s/[{_KEYWORD}{_PARAM_END}]//g",
         ":mark",
-        rf"s/{_START}\({_SPACES}\)\([^[:cntrl:] ][^[:cntrl:]]*\)/\1{_SECOND}{_START}/g",
+        rf"s/{_START}\({_SPACES}\)\([^[:cntrl:] ][^[:cntrl:]]*\)/\1{_MARK_GROUP_2}{_START}/g",
         "t mark",
         f"s/[{_START}{_END}]//g",
     ]
@@ -171,9 +192,9 @@ def _xml() -> str:
 
 # The sed program for each name in a command's "scrub" list. xml_secrets ends the program, so it comes last in a list.
 HOST_RULES: Mapping[str, str] = {
-    "quagga_secrets": _routing_passwords(),
-    "ini_secrets": _assignments(),
-    "config_secrets": _settings(),
-    "xml_secrets": _xml(),
-    "process_arguments": _arguments(),
+    "quagga_secrets": _routing_password_rules(),
+    "ini_secrets": _assignment_rules(),
+    "config_secrets": _config_file_rules(),
+    "xml_secrets": _xml_rules(),
+    "process_arguments": _argument_rules(),
 }

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Stems of the words that logs may keep. Extend it with tools/add_words.py.
 
-From the messages of MidoNet, ZooKeeper, Curator, Cassandra, Tomcat, FRR, Java and the C library. Popular passwords are left out unless
-important messages use them.
+They come from the messages of MidoNet, ZooKeeper, Curator, Cassandra, Tomcat, FRR, Java and the C library. Popular passwords are left out
+unless important messages use them.
 """
 
 from __future__ import annotations
@@ -64,6 +64,7 @@ untest unwinder unwritten updelay uphy usecas usercopy vaddr vcpu vdevic vdisk v
 vmalloc vmc vmlinux vmsa vpci vsec wak wakealarm wast wild win wobb workspac writeback wwid xffffffff xfrm xgic xilinx xmit yuck
 """
 
+# The stems that stay in ordinary log lines.
 WORDS = """
 abbreviat ability abl abnormal abort about abov abrupt absenc absens absent absolut abstract absurd accept acceptabl acceptor access
 accessibl accessor accidental accommodat accompany accord according account accumulat accurat ace acess achiev ack ackepoch acknowledg
