@@ -20,6 +20,8 @@ ConnectResult = Literal["open", "refused", "timeout", "unreachable", "unresolved
 
 
 class Connection(TypedDict):
+    """The result of one TCP connection attempt from the host to a server."""
+
     server: Annotated[str, "The server as address:port."]
     address: Annotated[str, "Its address or name."]
     port: Annotated[int, "Its TCP port."]
@@ -30,7 +32,7 @@ class Connection(TypedDict):
     ]
 
 
-# Why a TCP exchange got no answer; silent means connected, but no reply.
+# Why a TCP exchange got no response. "silent" means that it connected, but nothing came back.
 NoResponse = Literal["refused", "timeout", "silent"]
 NO_RESPONSE_CLAUSES = {
     "refused": "the local connection was refused",
@@ -51,7 +53,10 @@ _TIMED_OUT = re.compile(r"[Tt]imed out|TIMEOUT")
 
 
 def read_processes(evidence: Evidence) -> list[Process] | None:
-    """The relevant processes, or None if unavailable. The list may be incomplete if the kernel hides some."""
+    """Return the host's collected processes, or None if they could not be listed.
+
+    If the kernel hides other users' processes (hidepid), the list is marked as truncated, so that a missing process proves nothing.
+    """
     # The exit code comes from the end of the pipeline. No output on either stream means no such process.
     processes = evidence.read_optional(PROCESSES, parse_ps, accept=(0, 1))
     if not processes and evidence.error_line(PROCESSES):
@@ -63,7 +68,7 @@ def read_processes(evidence: Evidence) -> list[Process] | None:
 
 
 def hides_processes(evidence: Evidence, command_id: str) -> bool:
-    """Whether the kernel hid processes from this command. Notes a gap if so."""
+    """Return whether a command warned that /proc is mounted with hidepid, and if so, mark the facts as incomplete."""
     warning = _HIDEPID_WARNING.search(evidence.stderr(command_id))
     if warning is None:
         return False
@@ -72,7 +77,11 @@ def hides_processes(evidence: Evidence, command_id: str) -> bool:
 
 
 def is_running(evidence: Evidence, program: str) -> bool | None:
-    """Whether a process of this program exists; None if that is unknown."""
+    """Return whether a program is running on the host, or None if that is unknown.
+
+    Args:
+        program: A name that identify_program() returns, such as "zookeeper".
+    """
     processes = read_processes(evidence)
     if processes is None:
         return None
@@ -83,9 +92,10 @@ def is_running(evidence: Evidence, program: str) -> bool | None:
 
 
 def no_response_reason(evidence: Evidence, command_id: str) -> NoResponse | None:
-    """Why a TCP exchange got no answer.
+    """Return why a command's TCP request got no response: "refused", "timeout" or "silent" (connected, but no reply).
 
-    None when there was an answer, or when it is not known (nothing was collected, or the host has no tool for TCP).
+    The result is None if there was a response, or if the reason is unknown, as when the command was not collected or the host has no tool
+    for TCP connections.
     """
     output = evidence.output(command_id)
     if output is None or output.state not in FINISHED or evidence.stdout(command_id).strip():
@@ -95,14 +105,17 @@ def no_response_reason(evidence: Evidence, command_id: str) -> NoResponse | None
         return "refused"
     if _TIMED_OUT.search(errors):
         return "timeout"
-    # `say` exits silently with 0 or 1 if it connected but got no reply.
+    # The collector's TCP client, `say`, exits silently with 0 or 1 if it connected but got no reply.
     if not errors.strip() and output.exit_code in (0, 1):
         return "silent"
     return None
 
 
 def describe_no_response(no_response: NoResponse | None, running: bool | None) -> str | None:
-    """Return why a probe failed, as a clause. Return None if it did not, or if the server is stopped."""
+    """Return a clause for messages that says why a request to a local service got no response.
+
+    The result is None if no failure is known, or if the service is not running, which is explanation enough.
+    """
     if no_response is None or running is False:
         return None
     return NO_RESPONSE_CLAUSES[no_response]
@@ -111,7 +124,15 @@ def describe_no_response(no_response: NoResponse | None, running: bool | None) -
 def refusal_is_conclusive(
     evidence: Evidence, command_id: str, running: bool | None, configured_port: int | None, default_ports: tuple[int, ...]
 ) -> bool:
-    """Whether a refused connection proves that the service is not listening. Notes a gap if it may listen on another address."""
+    """Return whether a refused local connection proves that the service is not listening.
+
+    The service might instead listen on an address or port that was not tried. In that case, the facts are marked as incomplete.
+
+    Args:
+        command_id: The command whose connection was refused.
+        running: Whether the service's process exists; None if unknown.
+        configured_port: The port in the service's configuration; None if unknown.
+    """
     listeners = _tcp_listeners(evidence)
     for listener in listeners or ():
         if listener["port"] in (configured_port, *default_ports):
@@ -129,11 +150,12 @@ def refusal_is_conclusive(
 
 
 def _may_be_java(socket: listening.Socket) -> bool:
+    """Return whether a listening socket belongs to a Java process or to an unknown one."""
     return not socket["owners"] or any(owner["name"] in (None, "java") for owner in socket["owners"])
 
 
 def _tcp_listeners(evidence: Evidence) -> list[listening.Socket] | None:
-    """Listening TCP sockets in the host's own namespace; None if unknown."""
+    """Return the listening TCP sockets in the host's own network namespace, or None if they are unknown."""
     if not evidence.was_collected(_SOCKETS):
         return None
     try:
@@ -147,7 +169,10 @@ def _tcp_listeners(evidence: Evidence) -> list[listening.Socket] | None:
 
 
 def read_connections(evidence: Evidence, command_id: str) -> list[Connection] | None:
-    """The result of connecting to each server, or None without a second round."""
+    """Return the results of a command's TCP connection tests, one for each server.
+
+    The tests run in the second collection round. The result is None if they did not run or their output is unusable.
+    """
     if not evidence.was_collected(command_id, round_number=2):
         return None
     return evidence.read_optional(command_id, parse_connect, round_number=2, accept=None, empty_is_known=False)
@@ -155,15 +180,16 @@ def read_connections(evidence: Evidence, command_id: str) -> list[Connection] | 
 
 @memoised
 def parse_connect(text: str) -> Parsed[list[Connection]]:
-    """Read the lines of the collector's own `connect` function.
+    """Parse the output of the collector's `connect` function, which prints one line for each TCP connection attempt.
 
-    connect 10.20.0.12 2181 open
-    connect 10.20.0.13 2181 refused Connection refused
+    Example:
+        connect 10.20.0.12 2181 open
+        connect 10.20.0.13 2181 refused Connection refused
     """
     scan = Scan(text)
     attempts: list[Connection] = []
     for line, stripped in nonblank(text):
-        attempt = _connection(stripped)
+        attempt = _parse_connect_line(stripped)
         if attempt:
             attempts.append(attempt)
         elif line.terminated:
@@ -173,7 +199,8 @@ def parse_connect(text: str) -> Parsed[list[Connection]]:
     return scan.result(attempts, understood=bool(attempts))
 
 
-def _connection(line: str) -> Connection | None:
+def _parse_connect_line(line: str) -> Connection | None:
+    """Parse a line such as "connect 10.20.0.12 2181 open", or return None if its form or its result is not recognised."""
     match = _CONNECT_LINE.fullmatch(line)
     if match is None or match[3] not in get_args(ConnectResult):
         return None
@@ -182,13 +209,16 @@ def _connection(line: str) -> Connection | None:
 
 
 def server_list(setting: object, default_port: int) -> list[str] | None:
-    """The servers that a setting names, as address:port; None if it is not set."""
+    """Parse a setting that lists servers into "address:port" strings, or return None if it is unset or not a string."""
     if not isinstance(setting, str):
         return None
     return midolman_conf.servers(setting, default_port)
 
 
 def max_heap_bytes(environment: Mapping[str, str]) -> int | None:
-    """The heap size among the variables of a JVM's start script; None if it is not set or is not a size."""
+    """Return MAX_HEAP_SIZE from the variables of a JVM's start script, in bytes.
+
+    The result is None if the variable is unset or is not a size such as "2048M".
+    """
     size = _JAVA_SIZE.fullmatch(environment.get("MAX_HEAP_SIZE", "").strip())
     return int(size[1]) * _SIZE_UNITS[size[2].lower()] if size else None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""logback.xml of the agent, the cluster and the API: the level of the root logger.
+"""Parse the root logger's level from the logback.xml of the agent, the cluster or the API.
 
 <configuration scan="true">
     <appender name="LOG-FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
@@ -24,9 +24,9 @@ from ..parsing.xml_text import tags
 
 
 class Logback(TypedDict):
-    """Levels in capitals."""
+    """The settings that are read from logback.xml."""
 
-    root_level: str | None  # None: the file has no root (its level is then DEBUG, as logback's default)
+    root_level: str | None  # in upper case; None if the file sets none, in which case logback uses DEBUG
 
 
 _MAX_DEPTH = 200
@@ -34,7 +34,10 @@ _MAX_DEPTH = 200
 
 @memoised
 def parse(text: str) -> Parsed[Logback]:
-    """Parse the file, skipping comments. It counts as truncated without </configuration>."""
+    """Find the root logger's level in a logback.xml, skipping comments.
+
+    The level is either <root level="INFO"> or a <level value="INFO"/> inside <root>. A file without </configuration> counts as truncated.
+    """
     config = Logback(root_level=None)
     understood = False
     complete = False
@@ -56,7 +59,7 @@ def parse(text: str) -> Parsed[Logback]:
 
 
 def _close_element(open_elements: list[str], name: str) -> None:
-    """Close the innermost element of this name, and any that were left open inside it."""
+    """Pop the innermost element of this name off the stack, along with any left open inside it. Ignore a name that is not open."""
     if name in open_elements:
         while open_elements.pop() != name:
             pass

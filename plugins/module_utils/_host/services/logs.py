@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Records of every log that a MidoNet cloud writes: level, time, logger, message, stack.
+"""Parse any log of a MidoNet cloud into records with a level, time, logger, message and stack trace.
 
     1795353042 2026-11-22 22:10:42 +0900
     ### /var/log/zookeeper/zookeeper.log
@@ -28,7 +28,7 @@ from .messages import innermost_exception
 
 
 class Record(TypedDict):
-    """One record; level is trace, debug, info, warn, error or fatal (None: the log has none, as bgpd's)."""
+    """One log entry. Its level is trace, debug, info, warn, error or fatal, or None in a log without levels, such as bgpd's."""
 
     file: str | None
     time_s: float | None  # seconds since the epoch; None when the host's clock is not known
@@ -36,23 +36,21 @@ class Record(TypedDict):
     thread: str | None
     logger: str | None
     message: str
-    signature: str | None
-    benign: bool
-    stack: list[str]  # the first lines of it, and its last "Caused by" if that comes later
+    signature: str | None  # the ID of a known message
+    benign: bool  # the message is known to be harmless
+    stack: list[str]  # the first lines of the stack trace, and its last "Caused by" if that comes later
 
 
 class Log(TypedDict):
-    """`now_s` is the host's clock when the log was read, and `files` lists the file headers.
+    """The records of all log files that one command printed."""
 
-    since_s: for partly read files, the time from which the records are complete (None if not reported).
-    zone_from: what shows a file's time zone. Without its last write, it is read in the host's zone, which log_times.py corrects.
-    """
-
-    now_s: int | None
-    utc_offset_s: int  # of the host
-    max_age_s: int | None  # midonet_log_age_s
-    files: list[str]
-    since_s: dict[str, float | None]
+    now_s: int | None  # the host's clock when the logs were collected, in epoch seconds
+    utc_offset_s: int  # the host's local time minus UTC
+    max_age_s: int | None  # the option midonet_log_age_s: older records are ignored
+    files: list[str]  # the paths in the file headers
+    since_s: dict[str, float | None]  # for each partly read file, the time from which its records are complete; None if not reported
+    # The evidence for each file's time zone. "last_write" means that the zone was measured, "layout" that the line format suggests UTC.
+    # Unless the zone was measured, times are parsed in the host's zone, and log_times.py corrects them.
     zone_from: dict[str, Literal["last_write", "layout"]]
     records: list[Record]
 
@@ -71,7 +69,7 @@ _LAYOUTS = tuple(
         # ZooKeeper: 2015-07-23 10:12:13,123 [myid:1] - WARN  [thread:Class@12] - message; 3.3 and 3.4 without [myid]
         rf"(?P<time>{_DATE}) (?:\[myid:[^\]\n]{{0,20}}\] )?- {_LEVEL} {{1,2}}"
         r"\[(?P<thread>[^\n]{0,300}?):(?P<logger>[\w.$]{1,200}@[0-9]{1,6})\] - (?P<message>.*)",
-        # ZooKeeper with logback (3.8 and newer): … [myid:1] - INFO  [main:o.a.z.s.Class@12] - message is the one above; without the class:
+        # ZooKeeper without the class. With logback (3.8 and newer), "[main:o.a.z.s.Class@12] - message" matches the layout above.
         rf"(?P<time>{_DATE}) (?:\[myid:[^\]\n]{{0,20}}\] )?- {_LEVEL} {{1,2}}{_THREAD} - (?P<message>.*)",
         # Cassandra: INFO  [main] 2015-07-23 10:12:13,123 CassandraDaemon.java:199 - message (2.x: Class.java (line 199) message)
         rf"{_LEVEL} {{1,2}}{_THREAD} (?P<time>{_DATE})"
@@ -95,15 +93,15 @@ _OLD_TOMCAT = re.compile(
     r"(?P<time>[A-Z][a-z]{2} [0-9]{1,2}, [0-9]{4} [0-9]{1,2}:[0-9]{2}:[0-9]{2} [AP]M) (?P<logger>\S{1,300}(?: \S{1,200})?)"
 )
 _OLD_TOMCAT_MESSAGE = re.compile(rf"{_LEVEL}: (?P<message>.*)")
-_LOG4J_OWN = re.compile(r"log4j:(?P<level>WARN|ERROR) (?P<message>.*)")
+_LOG4J_INTERNAL = re.compile(r"log4j:(?P<level>WARN|ERROR) (?P<message>.*)")
 # In any other layout, a record begins with a time or a level and has a level near its start. The collector uses the same rule.
-_BEGINS = re.compile(r" ?\[?(?:[0-9]{2}|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|[A-Z][a-z]{2} [ 0-9][0-9] [0-9]{2}:)")
+_RECORD_START = re.compile(r" ?\[?(?:[0-9]{2}|INFO |WARN |ERROR|FATAL|DEBUG|TRACE|[A-Z][a-z]{2} [ 0-9][0-9] [0-9]{2}:)")
 _HAS_LEVEL = re.compile(r"(?:^|(?<=[ :\[|]))(?P<level>TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|SEVERE)(?=[\] :|])")
 _HAS_TIME = re.compile(
     rf"(?P<time>{_DATE})|(?P<short>(?:[A-Z][a-z]{{2}} [ 0-9][0-9] )?[0-9]{{2}}:[0-9]{{2}}:[0-9]{{2}})(?:[.,][0-9]{{1,6}})?"
 )
-_HEAD = 90
-_USUAL = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
+_MAX_PREFIX_LENGTH = 90
+_COMMON_TIMESTAMP = re.compile(r"[0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}[.,][0-9]{3} ")
 _FILE = re.compile(rf"### (/\S{{1,400}})(?: from (?:(?P<since>{_DATE})|\?))?")
 _MAX_AGE = re.compile(r"### last ([0-9]{1,9}) seconds")
 # Cassandra's pattern with a "T" in the date also sets the zone to UTC.
@@ -112,29 +110,39 @@ _LEVELS = {"WARNING": "warn", "SEVERE": "error", "FINE": "debug", "CONFIG": "inf
 _OLD_TOMCAT_TIME = re.compile(r"([A-Z][a-z]{2}) ([0-9]{1,2}), ([0-9]{4}) ([0-9]{1,2}):([0-9:]{5}) ([AP]M)")
 _MAX_MESSAGE_LENGTH = 500
 _MAX_STACK_LINE_LENGTH = 300
-_STACK_KEPT = 5
+_MAX_STACK_LINES = 5
 
 
-def _of_roles(*roles: str) -> tuple[signatures.Signature, ...]:
-    """The known messages of these roles. Those of the OS and the JVM come first: they are more specific than a service's wrapper text."""
-    return sum((signatures.SIGNATURES[role] for role in ("underlay", *roles)), ())
+def _known_messages_of_roles(*roles: str) -> tuple[signatures.Signature, ...]:
+    """Return the known log messages that these roles define, in the order in which they are tried.
+
+    The messages of the OS and the JVM (role "underlay") always come first, because they are more specific than the text that a service
+    wraps around them.
+    """
+    known_messages: list[signatures.Signature] = []
+    for role in ("underlay", *roles):
+        known_messages.extend(signatures.SIGNATURES[role])
+    return tuple(known_messages)
 
 
-# By a word in the log's path. The first match wins.
+# The known messages for a log, by a word in its path. The first match wins.
 _CATALOGUES = {
-    "zookeeper": _of_roles("zookeeper"),
-    "cassandra": _of_roles("cassandra"),
-    "bgpd": _of_roles("bgp"),
-    "quagga": _of_roles("bgp"),
-    "frr": _of_roles("bgp"),
-    "midolman": _of_roles("agent"),
+    "zookeeper": _known_messages_of_roles("zookeeper"),
+    "cassandra": _known_messages_of_roles("cassandra"),
+    "bgpd": _known_messages_of_roles("bgp"),
+    "quagga": _known_messages_of_roles("bgp"),
+    "frr": _known_messages_of_roles("bgp"),
+    "midolman": _known_messages_of_roles("agent"),
 }
-_DEFAULT_CATALOGUE = _of_roles("api", "agent", "zookeeper", "cassandra")
+_DEFAULT_CATALOGUE = _known_messages_of_roles("api", "agent", "zookeeper", "cassandra")
 
 
 @memoised
 def parse(text: str) -> Parsed[Log]:
-    """Parse one or more logs in order. A truncated last line is reported as unread, but kept if it reaches the message."""
+    """Parse the host's clock and one or more logs into records, and identify the known messages among them.
+
+    A truncated last line is reported as unparsed, but its record is kept if the line gets as far as the message.
+    """
     scan = Scan(text)
     clock, body = logtime.split_clock(text)
     reader = _Reader(clock)
@@ -146,12 +154,12 @@ def parse(text: str) -> Parsed[Log]:
         scan.reject_all()  # even the clock's line is truncated
     log = reader.log
     for record in log["records"]:
-        record["signature"], record["benign"] = _meaning(record["file"] or "", record["message"], *record["stack"])
+        record["signature"], record["benign"] = _match_known_message(record["file"] or "", record["message"], *record["stack"])
     return scan.result(log, understood=bool(clock or log["files"] or log["records"]))
 
 
 class _Reader:
-    """Reads file headers, records and their continuation lines."""
+    """A line-by-line parser that adds file headers, records and their continuation lines to `log`."""
 
     def __init__(self, clock: logtime.HostTime | None) -> None:
         self.log = Log(
@@ -167,16 +175,17 @@ class _Reader:
         self._clock = clock  # in the zone of the current file
         self._next_clock: logtime.HostTime | None = None  # in the measured zone of the next file
         self._file: str | None = None
-        self._record: Record | None = None  # the one that the next line may belong to
+        self._record: Record | None = None  # the record that the next line may continue
 
     def read(self, line: Line) -> bool:
-        """Read a line. Returns False if it neither starts nor continues anything."""
+        """Parse a line as a header, a new record or a continuation of the last record, and return whether it was any of these."""
         text = line.text
         if text.startswith("#") and self._read_header(text):
             return True
-        record = _record(text, self._file, self._clock)
+        record = _parse_record(text, self._file, self._clock)
         if record is not None and logtime.is_in_future(record["time_s"], self._clock):
-            record = _record(text, self._file, self._host_clock)  # it is from before the logger was given its zone
+            # The record must have been written before the logger was given its own time zone.
+            record = _parse_record(text, self._file, self._host_clock)
         if record is not None:
             self.log["records"].append(record)
             self._record = record
@@ -190,7 +199,10 @@ class _Reader:
         return True
 
     def _read_header(self, line: str) -> bool:
-        """Read a line that the collector has added. Return False for any other."""
+        """Parse a "### ..." line that the collector added, and return False for any other line.
+
+        Such a line gives the next file's last write (which reveals its time zone), the age limit for records, or the next file's path.
+        """
         if last_write := logtime.LAST_WRITE.fullmatch(line):
             self._next_clock = logtime.measure_zone(last_write, self._host_clock)
         elif max_age := _MAX_AGE.fullmatch(line):
@@ -202,6 +214,10 @@ class _Reader:
         return True
 
     def _start_file(self, header: re.Match[str]) -> None:
+        """Start a new log file at a "### PATH" header, switching to the file's time zone if the preceding header revealed it.
+
+        If only the end of the file was collected, the header is "### PATH from TIME", with "?" for an unknown time.
+        """
         path, since = header.groups("")
         if self._next_clock:
             self.log["zone_from"][path] = "last_write"
@@ -214,23 +230,34 @@ class _Reader:
             self.log["since_s"][path] = logtime.local(since, self._clock)
 
 
-def _record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
-    """The record that a line starts, if any."""
-    timestamp = _USUAL.match(line)
+def _parse_record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
+    """Parse the first line of a log record, or return None if the line does not start one.
+
+    If the line begins with the most common form of timestamp, the rest of it is parsed through a cache.
+    """
+    timestamp = _COMMON_TIMESTAMP.match(line)
     if timestamp:
-        undated = _undated(line[timestamp.end() :])
+        undated = _parse_after_timestamp(line[timestamp.end() :])
         if undated:
             return {**undated, "file": file, "time_s": logtime.local(timestamp[0], clock), "stack": []}
-    return _any_record(line, file, clock)
+    return _parse_any_layout(line, file, clock)
 
 
 @memoised
-def _undated(rest: str) -> Record | None:
-    """Parse a line without its timestamp, so that the result can be cached: a service in trouble repeats its messages."""
-    return _any_record("2000-01-01 00:00:00.000 " + rest, None, None)
+def _parse_after_timestamp(rest: str) -> Record | None:
+    """Parse the part of a log line after its timestamp into a record without a time, or return None if it is not one.
+
+    A failing service repeats its messages, so leaving out the timestamp makes the result worth caching. A dummy timestamp lets the usual
+    patterns match.
+    """
+    return _parse_any_layout("2000-01-01 00:00:00.000 " + rest, None, None)
 
 
-def _any_record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
+def _parse_any_layout(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
+    """Parse the first line of a log record in any layout, or return None if the line does not start a record.
+
+    The fields `signature`, `benign` and `stack` depend on the following lines, and are filled in later.
+    """
     if line.startswith((" INFO [", " WARN [")):  # Cassandra 2.0 right-aligns levels
         line = line[1:]
     if not line[:1].isalnum() and not line.startswith("["):
@@ -241,7 +268,7 @@ def _any_record(line: str, file: str | None, clock: logtime.HostTime | None) -> 
     return Record(
         file=file,
         time_s=_epoch_s(fields, clock),
-        level=_level(fields.get("level")),
+        level=_normalise_level(fields.get("level")),
         thread=fields.get("thread"),
         logger=fields.get("logger"),
         message=fields.get("message", "").strip()[:_MAX_MESSAGE_LENGTH],
@@ -252,7 +279,8 @@ def _any_record(line: str, file: str | None, clock: logtime.HostTime | None) -> 
 
 
 def _known_layout_fields(line: str) -> dict[str, str] | None:
-    for layout in (*_LAYOUTS, _LOG4J_OWN, _OLD_TOMCAT):
+    """Return the fields (time, level, message, ...) of the first known log layout that matches a line, or None."""
+    for layout in (*_LAYOUTS, _LOG4J_INTERNAL, _OLD_TOMCAT):
         match = layout.fullmatch(line)
         if match:
             return match.groupdict()
@@ -260,23 +288,33 @@ def _known_layout_fields(line: str) -> dict[str, str] | None:
 
 
 def _unknown_layout_fields(line: str) -> dict[str, str] | None:
-    """Level, time and message of a record in any layout; None if the line does not start one."""
-    level = _HAS_LEVEL.search(line, 0, _HEAD) if _BEGINS.match(line) else None
+    """Extract the level, time and message from a line in a custom log layout, or return None if it does not start a record.
+
+    A record must begin with a time or a level, and have a level near its start. The message is the text after both.
+    """
+    if not _RECORD_START.match(line):
+        return None
+    level = _HAS_LEVEL.search(line, 0, _MAX_PREFIX_LENGTH)
     if level is None:
         return None
     fields = {"level": level.group()}
     message_start = level.end()
-    time = _HAS_TIME.search(line, 0, _HEAD)
+    time = _HAS_TIME.search(line, 0, _MAX_PREFIX_LENGTH)
     if time is not None:
         fields.update(time.groupdict(""))
         message_start = max(message_start, time.end())
     elif line.startswith(":", level.end()):
-        return None  # a program's error message
+        return None  # "ERROR: ..." without a time is a program's error message, not a log record
     fields["message"] = line[message_start:].lstrip("] :|-")
     return fields
 
 
 def _epoch_s(fields: dict[str, str], clock: logtime.HostTime | None) -> float | None:
+    """Convert the time fields of a log line to epoch seconds, or return None without a valid time or the host's clock.
+
+    Depending on the layout, `fields` has "short" (a timestamp without the year or date), the separate date parts of Tomcat 8.5 and newer,
+    or a full timestamp in "time".
+    """
     if fields.get("short"):
         return logtime.latest(fields["short"], clock)
     if fields.get("month") in logtime.MONTHS:
@@ -298,38 +336,48 @@ def _from_old_tomcat_time(time: str) -> str | None:
     return f"{year}-{logtime.month_number(month):02d}-{int(day):02d} {hour:02d}:{minute_and_second}"
 
 
-def _level(word: str | None) -> str | None:
+def _normalise_level(word: str | None) -> str | None:
+    """Convert a printed log level to its standard lower-case name, such as "SEVERE" to "error"."""
     return None if word is None else _LEVELS.get(word, word.lower())
 
 
 def _continue_record(record: Record, line: str) -> None:
-    """Add a line to a record's stack, or take it as the message if the record is an old Tomcat's."""
+    """Add a continuation line to a log record.
+
+    Tomcat 6 and 7 print the level and the message on a record's second line. Any other line is part of the stack trace, of which only the
+    first lines and the last "Caused by" are kept.
+    """
     stripped = line.strip()
     if not stripped:
         return
     awaits_message = not record["message"] and record["level"] is None
     if awaits_message and (second_line := _OLD_TOMCAT_MESSAGE.fullmatch(line)):
-        record["level"] = _level(second_line["level"])
+        record["level"] = _normalise_level(second_line["level"])
         record["message"] = second_line["message"].strip()[:_MAX_MESSAGE_LENGTH]
         return
-    if len(record["stack"]) < _STACK_KEPT:
+    if len(record["stack"]) < _MAX_STACK_LINES:
         record["stack"].append(stripped[:_MAX_STACK_LINE_LENGTH])
     elif stripped.startswith("Caused by: "):
-        record["stack"][_STACK_KEPT:] = [stripped[:_MAX_STACK_LINE_LENGTH]]
+        record["stack"][_MAX_STACK_LINES:] = [stripped[:_MAX_STACK_LINE_LENGTH]]
 
 
-@lru_cache(maxsize=512)  # a service in trouble repeats itself
-def _meaning(file: str, message: str, *stack: str) -> tuple[str | None, bool]:
-    """A record's signature, and whether it is benign. The first row whose phrases and innermost exception both fit decides."""
+@lru_cache(maxsize=512)  # a failing service repeats its messages
+def _match_known_message(file: str, message: str, *stack: str) -> tuple[str | None, bool]:
+    """Look up a log record among the known messages for its file, and return (message ID, whether it is harmless).
+
+    The first entry whose phrases all occur and whose pattern matches the innermost exception wins. Entries for harmless messages have no
+    ID, and give (None, True). An unknown message gives (None, False).
+    """
     text = "\n".join([message, *stack])
     exception = innermost_exception(stack, message)
-    for name, phrases, exception_pattern in _catalogue(file):
+    for name, phrases, exception_pattern in _known_messages_for_file(file):
         if all(phrase in text for phrase in phrases) and re.match(exception_pattern, exception):
             return name, name is None
     return None, False
 
 
-def _catalogue(file: str) -> tuple[signatures.Signature, ...]:
+def _known_messages_for_file(file: str) -> tuple[signatures.Signature, ...]:
+    """Return the known messages of the program named in a log's path, or those of all Java services if it names none."""
     for program, catalogue in _CATALOGUES.items():
         if program in file.lower():
             return catalogue

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Group the entries of a log by message, whether the message is known or not, and measure how each repeats."""
+"""Group log entries by message, known or not, and work out whether each message is still repeating."""
 
 from __future__ import annotations
 
@@ -14,6 +14,8 @@ from ..parsing.memo import memoised
 
 
 class MessageGroup(TypedDict):
+    """The recent occurrences of one log message."""
+
     name: Annotated[str, "The signature of a known message; otherwise its first words, with # for numbers and IDs."]
     signature: Annotated[str | None, "ID of a known message; null for other messages."]
     level: Annotated[str | None, "Level of the last occurrence; null where the log has no levels."]
@@ -28,7 +30,14 @@ class MessageGroup(TypedDict):
 
 
 class Occurrence(NamedTuple):
-    """One entry of a log. stack: the lines that follow its message."""
+    """One log entry.
+
+    Attributes:
+        age_s: The seconds since it was logged; None if its time is unknown.
+        signature: The ID of a known message; None for other messages.
+        stack: The lines that follow the message.
+        of_minions: It was logged by the agent's second process (minions).
+    """
 
     age_s: float | None
     level: str | None
@@ -39,15 +48,16 @@ class Occurrence(NamedTuple):
     of_minions: bool = False
 
 
-_OLDEST_S = 3600
-_WINDOW_S = 660  # room for three runs of a five-minute timer
+_MAX_AGE_S = 3600
+_WINDOW_S = 660  # long enough for three runs of a five-minute timer
 _MAX_GROUPS = 20
 _MAX_MESSAGE_LENGTH = 300
 _NAME_WORDS = 10
-_REPEATS = 3
-# One event, such as a start, logs several lines within seconds. A flood pushes all but its last seconds out of what is collected.
+_MIN_BURSTS = 3
+# One event, such as a start, logs several lines within seconds, so these count as one burst.
 _BURST_S = 4
-_FLOOD = 30
+# Only the end of a log is collected, so a flood can look like a single burst. This many entries count as repeating anyway.
+_MIN_FLOOD_ENTRIES = 30
 MIN_SILENCE_S = 45
 _DEVIATIONS = 4  # as in TCP's retransmission timer (RFC 6298)
 _MAX_SILENCE_S = 300
@@ -57,79 +67,107 @@ _VARIABLE = re.compile(r"[0-9/*]")
 
 
 def group(occurrences: Iterable[Occurrence]) -> list[MessageGroup]:
-    """The messages of the last hour: up to 20, ongoing and recent ones first. An entry without a time only counts if it is known."""
+    """Group the log entries of the last hour by message, and return up to 20 groups, ongoing and recent ones first.
+
+    Known messages are grouped by their ID (signature), others by their first words and exception class. An entry without a time is only
+    included if it is a known message.
+    """
     by_name: dict[str, list[Occurrence]] = {}
     for occurrence in filter(_is_recent, occurrences):
-        by_name.setdefault(occurrence.signature or _name(occurrence), []).append(occurrence)
-    groups = [_summarise(name, alike) for name, alike in by_name.items()]
+        name = occurrence.signature or _group_name(occurrence)
+        by_name.setdefault(name, []).append(occurrence)
+    groups = [_summarise(name, members) for name, members in by_name.items()]
     return sorted(groups, key=lambda entry: (not entry["ongoing"], entry["age_s"] or 0, entry["name"]))[:_MAX_GROUPS]
 
 
 def _is_recent(occurrence: Occurrence) -> bool:
+    """Return whether a log entry is from the last hour. An entry without a time counts only if it is a known message."""
     if occurrence.age_s is None:
         return occurrence.signature is not None
-    return occurrence.age_s <= _OLDEST_S
+    return occurrence.age_s <= _MAX_AGE_S
 
 
-def _name(occurrence: Occurrence) -> str:
-    """The name that groups an unknown message: its first words plus the exception class, as one text can precede different exceptions."""
+def _group_name(occurrence: Occurrence) -> str:
+    """Return the name under which an unknown message is grouped: its first words and its exception class, or "#" without either.
+
+    The class is included because the same text can precede different exceptions.
+    """
     exception_class = innermost_exception(occurrence.stack, occurrence.message).partition(":")[0]
-    return f"{_pattern(occurrence.message)} {exception_class}".strip() or "#"
+    return f"{_message_template(occurrence.message)} {exception_class}".strip() or "#"
 
 
 @memoised
-def _pattern(message: str) -> str:
+def _message_template(message: str) -> str:
+    """Reduce a message to its first ten words, with "#" for words that vary: numbers, IDs, paths and redacted text.
+
+    Leading context in brackets is dropped, so "[port 7] Retry 3 failed" becomes "Retry # failed".
+    """
     words = _CONTEXT.sub("", first_line(message)).split()[:_NAME_WORDS]
     return " ".join("#" if _VARIABLE.search(word) else word for word in words)
 
 
-def _summarise(name: str, alike: list[Occurrence]) -> MessageGroup:
-    dated = [occurrence for occurrence in alike if occurrence.age_s is not None]
-    last = min(reversed(dated), key=lambda occurrence: occurrence.age_s or 0, default=alike[-1])
+def _summarise(name: str, occurrences: list[Occurrence]) -> MessageGroup:
+    """Summarise the occurrences of one message, taking the details from the newest.
+
+    The count, the span and `ongoing` cover the eleven minutes up to the newest occurrence. If no occurrence has a time, all are counted.
+    """
+    dated = [occurrence for occurrence in occurrences if occurrence.age_s is not None]
+    # Of entries with the same age, the later one in the log wins.
+    last = min(reversed(dated), key=lambda occurrence: occurrence.age_s or 0, default=occurrences[-1])
     newest_s = last.age_s or 0.0
-    ages = [age for age in (occurrence.age_s or 0.0 for occurrence in dated) if age <= newest_s + _WINDOW_S]
+    all_ages_s = [occurrence.age_s or 0.0 for occurrence in dated]
+    window_ages_s = [age_s for age_s in all_ages_s if age_s <= newest_s + _WINDOW_S]
     return MessageGroup(
         name=name,
         signature=last.signature,
         level=last.level,
         thread=last.thread,
-        of_minions=all(occurrence.of_minions for occurrence in alike),
+        of_minions=all(occurrence.of_minions for occurrence in occurrences),
         message=first_line(last.message, _MAX_MESSAGE_LENGTH),
         exception=first_line(innermost_exception(last.stack), _MAX_MESSAGE_LENGTH) or None,
-        count=len(ages) or len(alike),
-        span_s=round(max(ages, default=newest_s) - newest_s, 3),
-        ongoing=_is_ongoing(ages),
+        count=len(window_ages_s) or len(occurrences),
+        span_s=round(max(window_ages_s, default=newest_s) - newest_s, 3),
+        ongoing=_is_ongoing(window_ages_s),
         age_s=last.age_s,
     )
 
 
 def _is_ongoing(ages_s: Sequence[float]) -> bool:
-    has_repeated = _count_bursts(ages_s) >= _REPEATS or len(ages_s) >= _FLOOD
+    """Return whether a message is still being logged, given the ages of its occurrences in seconds.
+
+    It must have occurred in several bursts or as a flood, last within five minutes, and its next occurrence must not be overdue.
+    """
+    has_repeated = _count_bursts(ages_s) >= _MIN_BURSTS or len(ages_s) >= _MIN_FLOOD_ENTRIES
     return has_repeated and min(ages_s) <= _MAX_SILENCE_S and not is_overdue(ages_s)
 
 
 def _count_bursts(ages_s: Iterable[float]) -> int:
-    """Count the entries, taking each burst of a few seconds as one."""
-    occasions: list[float] = []
+    """Count the bursts among log entries with these ages. Entries within a few seconds of each other form one burst."""
+    burst_ages_s: list[float] = []
     for age_s in sorted(ages_s):
-        if not occasions or age_s - occasions[-1] >= _BURST_S:
-            occasions.append(age_s)
-    return len(occasions)
+        if not burst_ages_s or age_s - burst_ages_s[-1] >= _BURST_S:
+            burst_ages_s.append(age_s)
+    return len(burst_ages_s)
 
 
 def is_overdue(ages_s: Iterable[float]) -> bool:
-    """Whether the next event is much later than the intervals so far allow. False without any event.
+    """Return whether a repeating event seems to have stopped, because its next occurrence is long overdue.
 
-    ages_s  seconds since each event, in any order. Events within one second count as one.
+    The time since the last event must exceed both MIN_SILENCE_S and the mean interval plus a margin. The margin is four standard
+    deviations, but at least half the mean. Without any event, the result is False.
+
+    Args:
+        ages_s: The seconds since each event, in any order. Events in the same second count as one.
     """
-    seconds = sorted(set(map(round, ages_s)))
-    if not seconds:
+    distinct_ages_s = sorted(set(map(round, ages_s)))
+    if not distinct_ages_s:
         return False
-    intervals = [earlier - later for later, earlier in zip(seconds, seconds[1:])] or [0]
+    intervals = [earlier - later for later, earlier in zip(distinct_ages_s, distinct_ages_s[1:])] or [0]
     mean_s = sum(intervals) / len(intervals)
     deviation_s = sqrt(sum((interval - mean_s) ** 2 for interval in intervals) / len(intervals))
     margin_s = max(_DEVIATIONS * deviation_s, mean_s / 2)
-    return seconds[0] > max(mean_s + margin_s, MIN_SILENCE_S)
+    silence_s = distinct_ages_s[0]
+    return silence_s > max(mean_s + margin_s, MIN_SILENCE_S)
 
 
 # --- Java exceptions
@@ -145,9 +183,17 @@ _NO_TEXT = re.compile(r": null$")
 
 
 def innermost_exception(stack: Sequence[str], message: str = "") -> str:
-    """The exception at the bottom of a stack trace, or else the one that the message quotes, as "Class: text"; empty if there is none."""
-    in_stack = next(filter(None, map(_STACK_LINE.fullmatch, reversed(stack))), None)
-    match = in_stack or _IN_MESSAGE.search(message)
+    """Return the root cause in a Java stack trace as "Class: text", without the package, or "" if there is none.
+
+    If the stack names no exception, one quoted in the message is used. Wrappers that only repeat their cause are removed, and so is a
+    trailing ": null".
+    """
+    for line in reversed(stack):
+        match = _STACK_LINE.fullmatch(line)
+        if match:
+            break
+    else:
+        match = _IN_MESSAGE.search(message)
     if match is None:
         return ""
     exception = match[1]

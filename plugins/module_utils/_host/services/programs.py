@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""List processes, and identify their programs."""
+"""Parse process lists, and identify the program that each process runs."""
 
 from __future__ import annotations
 
@@ -35,9 +35,10 @@ _INTERPRETER = re.compile(r"python[0-9.]*|sh|bash|dash|env")
 
 @memoised
 def identify_program(command_line: str) -> str | None:
-    """The kind of program that has this command line; None if it is of no interest.
+    """Identify the program behind a command line, such as "agent", "zookeeper" or "qemu", or return None if it is of no interest.
 
-    Its executable or its Java main class decides. Arguments prove nothing: a monitor names the class that it watches.
+    Only the executable, the script or the Java main class counts. Other arguments prove nothing: a monitoring tool, for example, names the
+    class that it watches.
     """
     words = command_line.split()
     if not words:
@@ -49,11 +50,14 @@ def identify_program(command_line: str) -> str | None:
     if _INTERPRETER.fullmatch(executable):
         # A script runs as its interpreter's first argument.
         executable = file_names[-1]
-    return next((program for program, pattern in _EXECUTABLES if pattern.fullmatch(executable)), None)
+    for program, pattern in _EXECUTABLES:
+        if pattern.fullmatch(executable):
+            return program
+    return None
 
 
 def _main_class(arguments: list[str]) -> str:
-    """The class that a JVM runs, without its package; empty if it is not named."""
+    """Find the main class among a JVM's arguments and return it without its package, or "" if none is named, as with -jar."""
     for argument in arguments:
         if argument == "-jar":
             break
@@ -69,25 +73,25 @@ class Process(TypedDict):
     """One process."""
 
     pid: int
-    parent_pid: int | None  # None without that column
+    parent_pid: int | None  # None if the listing has no PPID column
     age_s: int | None  # seconds since it was started
-    command: str  # the command line, with what was scrubbed left out
+    command: str  # the command line, without the arguments that redaction removed
 
 
 _PROCESS = re.compile(r"[ \t]*([0-9]{1,10})[ \t]+([0-9]{1,10})[ \t]+([0-9:-]{1,20})[ \t]+(\S.*)", re.DOTALL)
-_COMMANDS = ("COMMAND", "CMD", "ARGS")
+_COMMAND_COLUMNS = ("COMMAND", "CMD", "ARGS")
 _AGE = re.compile(r"(?:(?:([0-9]{1,6})-)?([0-9]{1,2}):)?([0-9]{1,2}):([0-9]{2})")
 
 
 @memoised
 def parse_ps(text: str) -> Parsed[list[Process]]:
-    """`ps -e -o pid= -o ppid= -o etime= -o args=`: processes with their age.
+    """Parse the output of `ps -e -o pid= -o ppid= -o etime= -o args=` into processes, in order.
 
-    1432     1  4-02:13:55 /usr/bin/wdog -- java … org.midonet.midolman.Midolman
+    In this format, a truncated last line is kept if its first three columns are complete. Other formats (`ps -ef`, `ps aux`, busybox) are
+    accepted if a heading names the columns and the command line comes last.
 
-    Also other columns below a heading that names them, the command line last: `ps -ef`, `ps aux`, busybox.
-
-    The processes in the tool's order. A truncated last line counts if its first three columns are complete.
+    Example:
+        1432     1  4-02:13:55 /usr/bin/wdog -- java … org.midonet.midolman.Midolman
     """
     scan = Scan(text)
     processes: list[Process] = []
@@ -95,12 +99,12 @@ def parse_ps(text: str) -> Parsed[list[Process]]:
     for line, stripped in nonblank(text):
         if "PID" in stripped:
             words = stripped.split()
-            if words[:3] == ["PID", "PPID", "ELAPSED"]:
+            if words[:3] == ["PID", "PPID", "ELAPSED"]:  # the heading of the default columns
                 continue
             if not processes and line.terminated and _is_heading(words):
                 heading = words
                 continue
-        process = _from_columns(heading, line) if heading else _from_our_format(line.text)
+        process = _parse_named_columns(heading, line) if heading else _parse_default_columns(line.text)
         if process is None:
             scan.reject(line)
         else:
@@ -109,19 +113,24 @@ def parse_ps(text: str) -> Parsed[list[Process]]:
 
 
 def _is_heading(words: list[str]) -> bool:
-    return "PID" in words and words[-1] in _COMMANDS
+    """Return whether these words are a `ps` heading that has a PID column and ends with the command line."""
+    return "PID" in words and words[-1] in _COMMAND_COLUMNS
 
 
-def _from_our_format(line: str) -> Process | None:
+def _parse_default_columns(line: str) -> Process | None:
+    """Parse a line of "PID PPID ELAPSED COMMAND…", the format that the collector requests, or return None for another line."""
     match = _PROCESS.fullmatch(line)
     if match is None:
         return None
     pid, parent_pid, elapsed, command = match.groups()
-    return Process(pid=int(pid), parent_pid=int(parent_pid), age_s=_age_s(elapsed), command=command.rstrip())
+    return Process(pid=int(pid), parent_pid=int(parent_pid), age_s=_parse_elapsed_s(elapsed), command=command.rstrip())
 
 
-def _from_columns(heading: list[str], line: Line) -> Process | None:
-    """Read a line below a heading. Only the last column may have blanks in it."""
+def _parse_named_columns(heading: list[str], line: Line) -> Process | None:
+    """Parse a line of `ps` by the column names in its heading, or return None if the line is malformed or truncated.
+
+    Only the last column, the command line, may contain spaces.
+    """
     words = line.text.split(None, len(heading) - 1)
     if len(words) < len(heading) or not line.terminated:
         return None
@@ -132,11 +141,11 @@ def _from_columns(heading: list[str], line: Line) -> Process | None:
         return None
     if "PPID" in columns and parent_pid is None:
         return None
-    return Process(pid=pid, parent_pid=parent_pid, age_s=_age_s(columns.get("ELAPSED", "")), command=words[-1].rstrip())
+    return Process(pid=pid, parent_pid=parent_pid, age_s=_parse_elapsed_s(columns.get("ELAPSED", "")), command=words[-1].rstrip())
 
 
-def _age_s(text: str) -> int | None:
-    """Seconds of [[days-]hours:]minutes:seconds; None for anything else."""
+def _parse_elapsed_s(text: str) -> int | None:
+    """Convert an elapsed time from `ps`, "[[days-]hours:]minutes:seconds", to seconds, or return None for any other text."""
     match = _AGE.fullmatch(text)
     if match is None:
         return None

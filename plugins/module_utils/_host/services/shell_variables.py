@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Variables that a file of shell assignments sets: midolman-env.sh, cassandra-env.sh, Quagga's daemons and debian.conf.
+"""Parse files of shell variables, such as midolman-env.sh, cassandra-env.sh, Quagga's daemons and debian.conf.
 
     # Amount of memory to allocate for the JVM heap.
     MAX_HEAP_SIZE="2048M"
@@ -26,7 +26,11 @@ _MAX_LENGTH = 4096
 
 
 def parse(text: str) -> Parsed[dict[str, str]]:
-    """Values by name, skipping other lines. Only the first line of a multi-line value is kept."""
+    """Parse the variable assignments of a shell script into values by name, skipping all other lines.
+
+    Only the first line of a multi-line value is kept. If the text ends inside a quoted value without a newline, that assignment is dropped
+    as truncated.
+    """
     scan = Scan(text)
     variables: dict[str, str] = {}
     understood = False
@@ -36,31 +40,34 @@ def parse(text: str) -> Parsed[dict[str, str]]:
         elif assignment := _ASSIGNMENT.fullmatch(line.text[:_MAX_LENGTH]):
             understood = True
             name = assignment.group(1)
-            raw = assignment.group(2).strip()
-            if not line.terminated and _may_be_truncated(raw):
+            raw_value = assignment.group(2).strip()
+            if not line.terminated and _has_unclosed_quote(raw_value):
                 scan.truncated = True
             else:
-                variables[name] = _value(raw, variables)
+                variables[name] = _evaluate(raw_value, variables)
     return scan.result(variables, understood)
 
 
-def _may_be_truncated(raw: str) -> bool:
-    if raw.startswith("'"):
-        return "'" not in raw[1:]
-    return raw.startswith('"') and _closing_double_quote(raw) is None
+def _has_unclosed_quote(raw_value: str) -> bool:
+    if raw_value.startswith("'"):
+        return "'" not in raw_value[1:]
+    return raw_value.startswith('"') and _closing_double_quote(raw_value) is None
 
 
-def _value(raw: str, variables: dict[str, str]) -> str:
-    """The first word, unquoted and with known variables expanded."""
-    if raw.startswith("'"):
-        return raw[1:].partition("'")[0]
-    if raw.startswith('"'):
-        return _expand(raw[1 : _closing_double_quote(raw)], variables)
-    return _expand(re.split(r"[\s;&|#]", raw, maxsplit=1)[0], variables)
+def _evaluate(raw_value: str, variables: dict[str, str]) -> str:
+    """Evaluate the text after the "=" of a shell assignment: take its first word or quoted string, and expand known variables.
+
+    As in the shell, nothing is expanded inside single quotes.
+    """
+    if raw_value.startswith("'"):
+        return raw_value[1:].partition("'")[0]
+    if raw_value.startswith('"'):
+        return _expand(raw_value[1 : _closing_double_quote(raw_value)], variables)
+    return _expand(re.split(r"[\s;&|#]", raw_value, maxsplit=1)[0], variables)
 
 
 def _expand(word: str, variables: dict[str, str]) -> str:
-    """Replace $NAME, ${NAME} and ${NAME:-default}. A variable that is not known stays as it is."""
+    """Expand $NAME, ${NAME} and ${NAME:-default}. An unknown variable without a default is left as it is."""
 
     def replacement(reference: re.Match[str]) -> str:
         bare_name, braced_name, default = reference.groups()
@@ -72,9 +79,9 @@ def _expand(word: str, variables: dict[str, str]) -> str:
     return _VARIABLE.sub(replacement, word)[:_MAX_LENGTH]
 
 
-def _closing_double_quote(raw: str) -> int | None:
-    """The offset of the first unescaped double quote after the opening one."""
-    offset = raw.find('"', 1)
-    while offset > 0 and raw[offset - 1] == "\\":
-        offset = raw.find('"', offset + 1)
+def _closing_double_quote(raw_value: str) -> int | None:
+    """Return the offset of the unescaped double quote that closes the one at offset 0, or None if there is none."""
+    offset = raw_value.find('"', 1)
+    while offset > 0 and raw_value[offset - 1] == "\\":
+        offset = raw_value.find('"', offset + 1)
     return offset if offset > 0 else None
