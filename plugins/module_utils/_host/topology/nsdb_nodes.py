@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The nodes that roles/topology/files/read_nsdb.py prints from ZooKeeper.
+"""Parse the ZooKeeper nodes that roles/topology/files/read_nsdb.py prints.
 
 ### reading
 {"host": "192.0.2.10:2181", "state": "follower", "type": "v5", "time": 1798398114, "listed": {"Port": 45, …}, "changing": []}
@@ -9,7 +9,7 @@
 ### changes
 [{"type": "Rule", "at": ["d7e2…"], "mtime": 1798397394, "created": true, "owner": 257, "change": 1}, …]
 
-"at" has the parts of a node's path that tell it from others of its kind: for an object, its ID.
+"at" has the parts of a node's path that distinguish it from other nodes of its kind: for an object, its ID.
 """
 
 from __future__ import annotations
@@ -27,91 +27,129 @@ Node = Dict[str, Any]
 
 
 class ReadScope(NamedTuple):
-    """The scope of a partial read of NSDB, which starts from the ports that one query is about."""
+    """The scope of a partial read of NSDB, which starts from the ports that one query is about.
 
-    whole: frozenset[str]  # the kinds of which it has every node
-    absent: frozenset[str]  # IDs that it asked for, and that do not exist
-    opened: frozenset[str]  # IDs of the bridges and routers of which it has every port
-    names: frozenset[str]  # those that it searched for, in lower case
+    Attributes:
+        whole: The kinds of node that were read completely.
+        absent: The IDs that were looked up but do not exist.
+        opened: The IDs of the bridges and routers whose ports were all read.
+        names: The names that were searched for, in lower case.
+    """
+
+    whole: frozenset[str]
+    absent: frozenset[str]
+    opened: frozenset[str]
+    names: frozenset[str]
 
 
 class Tree(NamedTuple):
-    """What was read of ZooKeeper's tree."""
+    """The nodes that were read from ZooKeeper, with details of the read.
+
+    Attributes:
+        server: The ZooKeeper server that was read.
+        mode: That server's mode, such as "follower".
+        generation: The MidoNet generation, "legacy" or "v5".
+        time_s: When the read ended, in epoch seconds by the reading host's clock.
+        listed: The number of nodes that exist, by kind.
+        changing: The IDs of the objects that had changed again each time they were read.
+        nodes: The nodes by kind. The kind "changes" lists the most recently written objects.
+        part: The scope of a partial read; None if everything was to be read.
+        overlaps_writes: Objects were written during the read, so the snapshot may be inconsistent.
+        history: The period that the section "history" covers. Only a read of ZooKeeper's data files has one.
+    """
 
     server: str | None
-    mode: str | None  # of the server, such as follower
-    generation: str | None  # legacy or v5
-    time_s: int | None  # when the reading ended, by the reader's clock
-    listed: dict[str, int]  # how many nodes of each kind there are
-    changing: list[str]  # IDs of the objects that changed each time that they were read
-    nodes: dict[str, list[Node]]  # by kind; "changes" has the newest objects
-    part: ReadScope | None = None  # None: it set out to read everything
-    overlaps_writes: bool = False  # objects were written during the reading, so it may be no snapshot
-    history: Node | None = None  # the span of the section "history", which only a reading of the files has
+    mode: str | None
+    generation: str | None
+    time_s: int | None
+    listed: dict[str, int]
+    changing: list[str]
+    nodes: dict[str, list[Node]]
+    part: ReadScope | None = None
+    overlaps_writes: bool = False
+    history: Node | None = None
 
 
-_NOTHING = Tree(None, None, None, None, {}, [], {})
+_EMPTY_TREE = Tree(None, None, None, None, {}, [], {})
 
 
 def parse(text: str) -> Parsed[Tree]:
-    """The header and the nodes by kind. A truncated text gives the nodes of its complete lines."""
-    parts = {section.name: section for section in sections(text)}
-    about = _decode(parts.pop("reading").text) if "reading" in parts else None
-    if not isinstance(about, dict):
-        return outcome(text, _NOTHING, False, [])
+    """Parse an NSDB dump: a JSON header in the section "reading", and one section for each kind of node.
+
+    Without a valid header, nothing is parsed. A truncated text gives the nodes on its complete lines.
+    """
+    sections_by_name = {section.name: section for section in sections(text)}
+    header = _decode(sections_by_name.pop("reading").text) if "reading" in sections_by_name else None
+    if not isinstance(header, dict):
+        return outcome(text, _EMPTY_TREE, understood=False, unparsed=[])
     unparsed: list[UnparsedLine] = []
-    counts = get_object(about, "listed")
+    counts = get_object(header, "listed")
     tree = Tree(
-        server=get_str(about, "host"),
-        mode=get_str(about, "state"),
-        generation=get_str(about, "type"),
-        time_s=get_int(about, "time"),
+        server=get_str(header, "host"),
+        mode=get_str(header, "state"),
+        generation=get_str(header, "type"),
+        time_s=get_int(header, "time"),
         listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
-        changing=get_strings(about, "changing"),
-        nodes={kind: _nodes(section, unparsed) for kind, section in parts.items()},
-        part=_part(get_object(about, "part")) if "part" in about else None,
-        overlaps_writes=about.get("overlaps_writes") is True,
-        history=get_object(about, "history") or None,
+        changing=get_strings(header, "changing"),
+        nodes={kind: _parse_nodes(section, unparsed) for kind, section in sections_by_name.items()},
+        part=_parse_scope(get_object(header, "part")) if "part" in header else None,
+        overlaps_writes=header.get("overlaps_writes") is True,
+        history=get_object(header, "history") or None,
     )
-    return outcome(text, tree, True, unparsed)
+    return outcome(text, tree, understood=True, unparsed=unparsed)
 
 
-def _part(about: Node) -> ReadScope:
-    """Read the header's "part". Words are wrapped, as in {"type": "Host"}, because redaction only keeps text under known keys."""
+def _parse_scope(scope: Node) -> ReadScope:
+    """Parse the header's "part" object, which describes what a partial read of NSDB covered.
 
-    def words(list_key: str, word_key: str) -> frozenset[str]:
-        return frozenset(filter(None, (get_str(entry, word_key) for entry in get_objects(about, list_key))))
+    Kinds and names are wrapped in objects, as in {"type": "Host"}, because redaction only keeps text under known keys.
+    """
 
-    absent, opened = (frozenset(get_strings(about, key)) for key in ("absent", "opened"))
-    return ReadScope(words("whole", "type"), absent, opened, words("question", "name"))
+    def unwrap(list_key: str, value_key: str) -> frozenset[str]:
+        """Return the non-empty strings under `value_key` in the objects of the list `scope[list_key]`."""
+        values = [get_str(entry, value_key) for entry in get_objects(scope, list_key)]
+        return frozenset(value for value in values if value)
+
+    return ReadScope(
+        whole=unwrap("whole", "type"),
+        absent=frozenset(get_strings(scope, "absent")),
+        opened=frozenset(get_strings(scope, "opened")),
+        names=unwrap("question", "name"),
+    )
 
 
-def _nodes(section: Section, unparsed: list[UnparsedLine]) -> list[Node]:
+def _parse_nodes(section: Section, unparsed: list[UnparsedLine]) -> list[Node]:
+    """Parse a section that has a JSON list of ZooKeeper nodes on each line, and append malformed lines to `unparsed`."""
     nodes: list[Node] = []
     for number, line in enumerate(section.text.split("\n"), section.first_line):
-        listed = _decode(line)
-        if isinstance(listed, list) and all(map(_is_node, listed)):
-            nodes += listed
+        decoded = _decode(line)
+        if isinstance(decoded, list) and all(map(_is_node, decoded)):
+            nodes += decoded
         elif line.strip():
             unparsed.append(UnparsedLine(number, 1, line[:200]))
     return nodes
 
 
 def _is_node(value: object) -> bool:
+    """Return whether a JSON value is a dumped ZooKeeper node: an object whose path components, "at", start with a string."""
     if not isinstance(value, dict) or not isinstance(value.get("at"), list):
         return False
     return bool(value["at"]) and isinstance(value["at"][0], str)
 
 
 def _decode(text: str) -> object:
+    """Decode a JSON text, or return None if it is malformed or nests too deeply."""
     try:
-        return json.loads(text, object_hook=_with_shared_strings)
+        return json.loads(text, object_hook=_intern_strings)
     except (ValueError, RecursionError):
         return None
 
 
-def _with_shared_strings(node: Node) -> Node:
-    """Keep one copy of each word and UUID, which saves a seventh of a large topology's memory."""
+def _intern_strings(node: Node) -> Node:
+    """Intern the strings of a JSON object in place, and return the object.
+
+    Keeping one copy of each repeated word and UUID saves a seventh of a large topology's memory.
+    """
     for key, value in node.items():
         if isinstance(value, str):
             node[key] = sys.intern(value)
