@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Bonds with their members."""
+"""Build the facts about the host's bonds and their members."""
 
 from __future__ import annotations
 
@@ -42,6 +42,8 @@ class BondStatus(TypedDict):
 
 
 class Bond(BondStatus):
+    """One bond, with the members that carry no traffic."""
+
     name: Annotated[str, "The bond's interface."]
     down_members: Annotated[list[str], "Members without a link."]
     unbundled_members: Annotated[list[str], "802.3ad: members with a link that get no LACP answer, or that their switch does not bundle."]
@@ -64,17 +66,19 @@ _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
 
 
 def parse_bonding(text: str) -> Parsed[list[BondStatus]]:
-    """/proc/net/bonding/IF: a bond and the interfaces in it; several files one after another are several bonds.
+    """Parse one or more concatenated files from /proc/net/bonding into bonds with their members, in order.
 
-    Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
+    The files do not contain the names of the bonds. Fields before the first "Slave Interface" describe the bond, and later ones the member
+    above them.
 
-    Bonding Mode: IEEE 802.3ad Dynamic link aggregation
-    MII Status: up
-    Slave Interface: eth2
-    MII Status: down
-    Aggregator ID: 2
+    Example:
+        Ethernet Channel Bonding Driver: v3.7.1 (April 27, 2011)
 
-    Returns the bonds in order. Their names are not in the files.
+        Bonding Mode: IEEE 802.3ad Dynamic link aggregation
+        MII Status: up
+        Slave Interface: eth2
+        MII Status: down
+        Aggregator ID: 2
     """
     scan = Scan(text)
     bonds: list[BondStatus] = []
@@ -101,6 +105,7 @@ def parse_bonding(text: str) -> Parsed[list[BondStatus]]:
 
 
 def _update_bond(bond: BondStatus, name: str, value: str) -> None:
+    """Store one "name: value" field of /proc/net/bonding in the bond, ignoring fields that the facts do not use."""
     if name == "Bonding Mode":
         bond["mode"] = value
     elif name == "MII Status":
@@ -116,6 +121,11 @@ def _update_bond(bond: BondStatus, name: str, value: str) -> None:
 
 
 def _update_member(member: Member, name: str, value: str, heading: str) -> None:
+    """Store one "name: value" field of /proc/net/bonding in a member, ignoring fields that the facts do not use.
+
+    Args:
+        heading: The last subheading. The LACP details of the host (actor) and the switch (partner) use the same field names.
+    """
     if name == "MII Status":
         # "going down" and "going back" are transitional states.
         member["up"] = value == "up"
@@ -136,32 +146,44 @@ def _update_member(member: Member, name: str, value: str, heading: str) -> None:
 
 
 def _speed_mbps(text: str) -> int | None:
+    """Parse a speed such as "1000 Mbps", or return None for any other text, such as "Unknown"."""
     speed = _SPEED.fullmatch(text)
     return int(speed.group(1)) if speed else None
 
 
 def _is_distributing(port_state: str) -> bool | None:
+    """Return whether an LACP port state, a decimal bit mask, allows the member to send; None if it is not a number."""
     bits = maybe_integer(port_state)
     return None if bits is None else bool(bits & _DISTRIBUTING)
 
 
 @subsystem("bonds", [RESOURCES])
 def build(evidence: Evidence) -> list[Bond]:
-    """The bonds in /proc/net/bonding, each of which has a section of its own."""
+    """List the bonds in /proc/net/bonding, whose files are collected in sections named "bond NAME".
+
+    Raises:
+        Missing: The command's output is unusable.
+    """
     read_resources(evidence)  # raises Missing for unusable output, which must not pass for "no bonds"
     bonds: list[Bond] = []
     for header, section in evidence.sections(RESOURCES).items():
         if header.startswith(_SECTION_PREFIX):
             name = header[len(_SECTION_PREFIX) :]
             statuses = evidence.parse_section_if_any(RESOURCES, section, parse_bonding) or []
-            bonds.extend(_bond(name, status) for status in statuses)
+            bonds.extend(_build_bond(name, status) for status in statuses)
     return bonds
 
 
-def _bond(name: str, status: BondStatus) -> Bond:
-    """The bond with the members that carry nothing, by reason. The kernel shows partners and the active aggregator to root only."""
+def _build_bond(name: str, status: BondStatus) -> Bond:
+    """Build a bond's facts, classifying the members that carry no traffic as down, unbundled (LACP failed) or standby.
+
+    The kernel shows the partners and the active aggregator only to root. If the active aggregator is unknown, that of the first member with
+    a link is assumed.
+    """
     up_members = [member for member in status["members"] if member["up"]]
-    active_aggregator = status["aggregator"] or next((member["aggregator"] for member in up_members), None)
+    active_aggregator = status["aggregator"]
+    if not active_aggregator and up_members:
+        active_aggregator = up_members[0]["aggregator"]
     unbundled = []
     standby = []
     for member in up_members:
@@ -179,12 +201,16 @@ def _bond(name: str, status: BondStatus) -> Bond:
     )
 
 
-def _is_unbundled(member: Member, bond_partner: str | None, in_active_aggregator: bool) -> bool:
-    """Whether the member gets no LACP answer, or its switch does not bundle it."""
-    partner = member["partner_mac"]
-    if (partner or bond_partner) == _NO_PARTNER:
+def _is_unbundled(member: Member, bond_partner_mac: str | None, in_active_aggregator: bool) -> bool:
+    """Return whether a bond member gets no LACP answer, or its switch does not bundle it.
+
+    Args:
+        bond_partner_mac: The MAC address of the switch that the bond's active aggregator is connected to, if known.
+    """
+    partner_mac = member["partner_mac"]
+    if (partner_mac or bond_partner_mac) == _NO_PARTNER:
         return True
     if in_active_aggregator:
         return member["distributing"] is False
-    # It is on the same switch as the active aggregator, yet outside of it.
-    return partner is not None and partner == bond_partner
+    # Outside the active aggregator, a member on another switch is a standby. One on the same switch should have been bundled.
+    return partner_mac is not None and partner_mac == bond_partner_mac

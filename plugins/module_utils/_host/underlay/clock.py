@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The system clock: its time zone, its time daemon, and its offsets from its source and from the controller."""
+"""Build the facts about the system clock: its zone, its time daemon, and its offsets from its source and the controller."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ class WallClock(TypedDict):
 
 
 _CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
-# The default format in English locales. Only these zone names are unambiguous.
+# The default format of `date` in English locales.
 _MONTH_FIRST = re.compile(
     r"[A-Z][a-z]{2} +([A-Z][a-z]{2}) +([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4}) ([0-9]{4})"
 )
-# The day before the month, as newer C libraries have it in English, and the standards' forms (date -R, date -Is).
+# The English format of newer C libraries, which put the day first, and the standard formats (date -R, date -Is).
 _DAY_FIRST = re.compile(
     r"[A-Z][a-z]{2},? +([0-9]{1,2}) +([A-Z][a-z]{2}) +([0-9]{4}) +([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4})"
 )
@@ -48,32 +48,38 @@ _ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9]{2}:[0-9]{2}:[0-9]{2})
 # In other languages, only the zone is read.
 _ANY_LANGUAGE = re.compile(r"(?=.{0,60}(?<![0-9])[0-9]{4}(?![0-9]))[^\n]{3,50}?[0-9]{2}:[0-9]{2}:[0-9]{2} ([A-Z]{1,6})(?: [0-9]{4})?")
 _OFFSET = re.compile(r"([+-])([0-9]{2}):?([0-9]{2})")
-_UTC = ("UTC", "GMT")
+_UTC = ("UTC", "GMT")  # only these zone names are unambiguous
 
 
 def parse_date(text: str) -> Parsed[WallClock]:
-    """`date '+%s %z %Z'`, or `date`: the wall clock and the time zone.
+    """Parse the time and the time zone from the output of `date '+%s %z %Z'` or plain `date`.
 
-    1795353042 +0900 JST
-    Sun Nov 22 13:10:42 UTC 2026
+    The first line that is recognised is used, and all others count as unparsed.
 
-    Returns the first line that reads like a clock.
+    Example:
+        1795353042 +0900 JST
+        Sun Nov 22 13:10:42 UTC 2026
     """
     scan = Scan(text)
     clock: WallClock | None = None
     for line, stripped in nonblank(text):
         if clock is None:
-            clock = _wall_clock(stripped, line.terminated)
+            clock = _parse_clock_line(stripped, line.terminated)
             if clock is not None:
                 continue
         scan.reject(line)
     return scan.result(clock or blank(WallClock), understood=clock is not None)
 
 
-def _wall_clock(line: str, terminated: bool) -> WallClock | None:
+def _parse_clock_line(line: str, terminated: bool) -> WallClock | None:
+    """Parse "1795353042 +0900 JST" or a calendar date, or return None if the line is neither.
+
+    Args:
+        terminated: The line ended with a newline. Otherwise it may be truncated.
+    """
     match = _CLOCK.fullmatch(line)
     if match is None:
-        return _from_date(line) if terminated else None
+        return _parse_calendar_date(line) if terminated else None
     epoch, sign, hours, minutes, zone = match.groups()
     # An unterminated line is usable once it reaches the third word.
     if not terminated and not zone:
@@ -81,7 +87,11 @@ def _wall_clock(line: str, terminated: bool) -> WallClock | None:
     return WallClock(epoch_s=int(epoch), utc_offset_s=utc_offset_s(sign, hours, minutes), timezone=zone)
 
 
-def _from_date(line: str) -> WallClock | None:
+def _parse_calendar_date(line: str) -> WallClock | None:
+    """Parse a date such as "Sun Nov 22 13:10:42 UTC 2026", or return None if the line is not a valid date.
+
+    English dates with the day first and ISO 8601 are accepted too. Of a date in another language, only the zone is read.
+    """
     if month_first := _MONTH_FIRST.fullmatch(line):
         month, day, time, am_or_pm, zone, year = month_first.groups()
     elif day_first := _DAY_FIRST.fullmatch(line):
@@ -90,13 +100,14 @@ def _from_date(line: str) -> WallClock | None:
         date, time, zone = iso.groups()
         return _from_local_time(f"{date} {time}", "%Y-%m-%d %H:%M:%S", zone.replace("Z", "+00:00"))
     else:
-        return _from_localised_date(line)
+        return _parse_localised_date(line)
     if am_or_pm:
         return _from_local_time(f"{year} {month} {day} {time} {am_or_pm}", "%Y %b %d %I:%M:%S %p", zone)
     return _from_local_time(f"{year} {month} {day} {time}", "%Y %b %d %H:%M:%S", zone)
 
 
-def _from_localised_date(line: str) -> WallClock | None:
+def _parse_localised_date(line: str) -> WallClock | None:
+    """Extract only the time zone from the output of `date` in any language, or return None if the line is not a date."""
     match = _ANY_LANGUAGE.fullmatch(line)
     if match is None:
         return None
@@ -105,7 +116,10 @@ def _from_localised_date(line: str) -> WallClock | None:
 
 
 def _from_local_time(local_time: str, time_format: str, zone: str) -> WallClock | None:
-    """Interpret a date's fields. The epoch time is only known if the zone is numeric or clearly UTC."""
+    """Convert a local time in a strptime() format and its zone to a WallClock, or return None if the time is invalid.
+
+    Most zone abbreviations are ambiguous, so the epoch time and the offset are only set for UTC, GMT and offsets such as "+0900".
+    """
     try:
         local_s = int(datetime.strptime(f"{local_time} +0000", f"{time_format} %z").timestamp())
     except ValueError:
@@ -123,6 +137,8 @@ SourceState = Literal["selected", "candidate", "rejected", "falseticker", "unrea
 
 
 class Source(ListedSource):
+    """One of the time daemon's sources."""
+
     state: Annotated[SourceState, "selected, candidate, rejected (not good enough), falseticker, or unreachable."]
     answered: Annotated[int | None, "How many of the last eight polls were answered (count)."]
 
@@ -144,14 +160,14 @@ _TIME_DAEMON = "underlay.time_daemon"
 
 _ROUNDING_S = 2.0  # both times are whole seconds, and the shell counts in steps
 # ntpd's local clock driver.
-_OWN_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
+_LOCAL_CLOCK = re.compile(r"127\.127\.1\.|LOCAL\(")
 # ntpctl: "4/4 peers valid, constraint offset -1s, clock synced, stratum 3", "0/4 peers valid, clock unsynced"
 _OPENNTPD_STATUS = re.compile(r"\bclock (?:synced, stratum ([0-9]{1,3})|unsynced)")
 # ntpq and ntp-ctl print their errors on stderr.
 _NO_DAEMON = re.compile(r"ntpq: read: Connection refused|Could not open socket at \S+ Connection refused")
 _UNSYNCHRONISED_STRATUM = 16
 _TIMESYNCD = "systemd-timesyn"  # the kernel shortens the names of processes
-# By chronyd's word or ntpq's tally code. Any other source is rejected.
+# Source states by chronyd's own state or ntpq's tally code. A source with any other code counts as rejected.
 _SOURCE_STATES: dict[str, SourceState] = {
     **dict.fromkeys(("selected", "*", "o"), "selected"),
     **dict.fromkeys(("combined", "+", "#"), "candidate"),
@@ -162,18 +178,22 @@ _SOURCE_STATES: dict[str, SourceState] = {
 
 @subsystem("clock", [_DATE, _TIME_DAEMON])
 def build(evidence: Evidence) -> Clock:
-    """Combine `date`, the time daemon and the controller's own measurement. Any one of them is enough."""
+    """Build the clock facts from `date`, the time daemon's status, and the clock skew that the controller measured.
+
+    Raises:
+        Missing: None of the three is available.
+    """
     wall_clock = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
     try:
         status, listed_sources = _read_daemon_status(evidence)
     except Missing as missing:
         evidence.note_gap(str(missing))
         status, listed_sources = blank(SyncStatus), None
-    measured: Mapping[str, Any] = evidence.host.get("clock") or {}
-    if wall_clock is None and status["synced"] is None and measured.get("skew_s") is None:
+    measurement: Mapping[str, Any] = evidence.host.get("clock") or {}
+    if wall_clock is None and status["synced"] is None and measurement.get("skew_s") is None:
         raise Missing(evidence.describe_gaps() or "no command reported the time")
     wall_clock = wall_clock or blank(WallClock)
-    sources = convert_each(_source, listed_sources)
+    sources = convert_each(_build_source, listed_sources)
     # A conflict only counts if it stops the daemon from selecting a source.
     disagreeing = _falsetickers(sources) if status["synced"] is False else []
     return Clock(
@@ -183,21 +203,25 @@ def build(evidence: Evidence) -> Clock:
         sources=sources,
         disagreeing=None if sources is None else [source["name"] for source in disagreeing],
         disagree_s=_spread_s(disagreeing),
-        skew_s=_skew_s(evidence, measured.get("skew_s"), wall_clock["epoch_s"]),
-        skew_error_s=measured.get("skew_error_s"),
+        skew_s=_skew_s(evidence, measurement.get("skew_s"), wall_clock["epoch_s"]),
+        skew_error_s=measurement.get("skew_error_s"),
     )
 
 
 def is_own_clock(source: str) -> bool:
-    """Whether an ntpd source is the local clock driver."""
-    return _OWN_CLOCK.match(source) is not None
+    """Return whether an ntpd source is the local clock driver (127.127.1.x or LOCAL) rather than a real time source."""
+    return _LOCAL_CLOCK.match(source) is not None
 
 
 def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | None) -> float | None:
-    """The measured difference to the controller, plus the jump of a clock that was set after the measurement.
+    """Return how many seconds the host's clock is ahead of the controller's, allowing for a jump after that was measured.
 
-    A command's start time is counted from the collector's start, so it ignores jumps. The clock jumped if the time that `date`
-    printed lies outside the command's run time.
+    A command's start time is counted from the collector's start, so it is unaffected when the clock is set. The clock therefore jumped if
+    the time that `date` printed lies outside that command's run time.
+
+    Args:
+        measured_s: The skew that the controller measured. If it is None, so is the result.
+        host_time_s: The epoch time that `date` printed, if known.
     """
     output = evidence.output(_DATE)
     if measured_s is None or output is None or host_time_s is None:
@@ -213,7 +237,14 @@ def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | Non
 
 
 def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSource] | None]:
-    """The status and the sources of the first time daemon that answers. A host may have the clients of all of them installed."""
+    """Return the sync status and the sources of the first time daemon that responded to its client.
+
+    A host may have all the clients installed. They are tried in this order: chronyd, ntpd, ntpd-rs, OpenNTPD and systemd. The sources are
+    None if they are not known.
+
+    Raises:
+        Missing: The output is unavailable, or does not show whether the clock is synchronised.
+    """
     # The exit code comes from the last "command -v", so it only shows which tool is missing.
     text = evidence.text(_TIME_DAEMON, accept=None)
     sections = {tool: section for tool, section in sections_by_name(text).items() if section.text.strip()}
@@ -225,17 +256,18 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
             if not tracking["synced"]:
                 tracking["stratum"] = tracking["offset_s"] = None
             return tracking, evidence.parse_section_if_any(_TIME_DAEMON, sections.get("chronyc_sources"), parse_chronyc_sources)
-        daemon_is_down |= _is_refusal(parse_chronyc(sections["chronyc"].text))
+        daemon_is_down |= _reports_daemon_down(parse_chronyc(sections["chronyc"].text))
 
     if "ntpq" in sections:
         peers = evidence.parse_section(_TIME_DAEMON, sections["ntpq"], parse_ntpq)
         if peers is not None:
             return _ntpd_status(peers), peers
-        daemon_is_down |= _is_refusal(parse_ntpq(sections["ntpq"].text))
+        daemon_is_down |= _reports_daemon_down(parse_ntpq(sections["ntpq"].text))
 
     ntpd_rs = evidence.parse_section(_TIME_DAEMON, sections.get("ntp-ctl"), parse_ntp_ctl)
     if ntpd_rs is not None:
-        return _ntpd_rs_status(ntpd_rs), None if _TIME_DAEMON in evidence.truncated else ntpd_rs["sources"]
+        sources = None if _TIME_DAEMON in evidence.truncated else ntpd_rs["sources"]
+        return _ntpd_rs_status(ntpd_rs), sources
 
     status = _openntpd_status(sections.get("ntpctl")) or _systemd_status(evidence, sections, daemon_is_down)
     if status is not None:
@@ -247,24 +279,31 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
 
 
 def _runs_no_daemon(evidence: Evidence) -> bool:
-    """Whether the search for a daemon's process ran to its end, and found none."""
+    """Return whether it is certain that no time daemon runs: the search found no process, and none was hidden by hidepid."""
     sections = sections_by_name(evidence.stdout(_TIME_DAEMON))
-    has_searched = "running" in sections and "timedatectl" in sections
-    return has_searched and not sections["running"].text.strip() and "hidepid" not in evidence.stderr(_TIME_DAEMON)
+    # "running" lists the daemons' processes. It is only known to be complete if the later section "timedatectl" has started.
+    search_finished = "running" in sections and "timedatectl" in sections
+    if not search_finished or sections["running"].text.strip():
+        return False
+    return "hidepid" not in evidence.stderr(_TIME_DAEMON)
 
 
-def _is_refusal(parsed: Parsed[Any]) -> bool:
-    """Whether a client reports that its daemon is not running."""
+def _reports_daemon_down(parsed: Parsed[Any]) -> bool:
+    """Return whether the parsed output of chronyc or ntpq is an error that means that the daemon is not running."""
     error = parsed.error or ""
     return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in error or "Connection refused" in error)
 
 
 def _status(daemon: Daemon | None, synced: bool, stratum: int | None = None) -> SyncStatus:
-    """A SyncStatus without a source or an offset."""
+    """Build a SyncStatus that has no source or offset."""
     return SyncStatus(daemon=daemon, synced=synced, source=None, stratum=stratum, offset_s=None)
 
 
 def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
+    """Derive ntpd's status from its peers: it is synchronised if it has selected a peer other than the local clock.
+
+    The host's stratum is one higher than that peer's.
+    """
     for peer in peers:
         if _SOURCE_STATES.get(peer["daemon_state"]) == "selected" and not is_own_clock(peer["name"]):
             stratum = None if peer["stratum"] is None else peer["stratum"] + 1
@@ -273,20 +312,24 @@ def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
 
 
 def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
-    """Derive the status of ntpd-rs. The source with the median offset stands for those that it combines."""
+    """Derive the sync status from the output of ntpd-rs.
+
+    The daemon combines several sources instead of selecting one, so the source with the median offset is reported.
+    """
     sources = status["sources"]
-    # It keeps its last stratum after it has lost all sources.
+    # ntpd-rs keeps its last stratum after it has lost all sources.
     has_lost_all = bool(sources) and all(source["reach"] == 0 for source in sources)
     if status["stratum"] == _UNSYNCHRONISED_STRATUM or has_lost_all:
         return _status("ntpd-rs", synced=False)
-    synced = _status("ntpd-rs", synced=True, stratum=status["stratum"])
-    measured = sorted((source["offset_s"], source["name"]) for source in sources if source["offset_s"] is not None)
-    if measured:
-        synced["offset_s"], synced["source"] = measured[len(measured) // 2]
-    return synced
+    sync_status = _status("ntpd-rs", synced=True, stratum=status["stratum"])
+    offsets_and_names = sorted((source["offset_s"], source["name"]) for source in sources if source["offset_s"] is not None)
+    if offsets_and_names:
+        sync_status["offset_s"], sync_status["source"] = offsets_and_names[len(offsets_and_names) // 2]
+    return sync_status
 
 
 def _openntpd_status(section: Section | None) -> SyncStatus | None:
+    """Parse OpenNTPD's "clock synced, stratum 3" or "clock unsynced" from ntpctl's output, or return None if it has neither."""
     status = _OPENNTPD_STATUS.search(section.text) if section else None
     if status is None:
         return None
@@ -295,32 +338,50 @@ def _openntpd_status(section: Section | None) -> SyncStatus | None:
 
 
 def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_daemon_is_down: bool) -> SyncStatus | None:
-    """What timedatectl reports, whichever daemon sets the clock. Raises Missing if it cannot be trusted."""
+    """Return the sync status that timedatectl reports, whichever daemon sets the clock, or None if it reports none.
+
+    Args:
+        sections: The output of each time client by name, plus "running", which lists the time daemons' processes.
+        other_daemon_is_down: Another daemon's client could not reach that daemon. The status is then not attributed to timesyncd.
+
+    Raises:
+        Missing: Another daemon is running, and timedatectl cannot be trusted to show its status.
+    """
     systemd = evidence.parse_section_if_any(_TIME_DAEMON, sections.get("timedatectl"), parse_timedatectl)
     if systemd is None or systemd["synchronized"] is None:
         return None
-    other_daemons = [name for name in sections["running"].text.split() if name != _TIMESYNCD] if "running" in sections else []
-    # systemd looks at a flag of the kernel, which not every daemon sets, and which ntpd-rs does not clear.
+    running_daemons = sections["running"].text.split() if "running" in sections else []
+    other_daemons = [name for name in running_daemons if name != _TIMESYNCD]
+    # systemd reports a kernel flag that not every daemon sets, and that ntpd-rs ("ntp-daemon") does not clear.
     if other_daemons and (not systemd["synchronized"] or "ntp-daemon" in other_daemons):
         raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:
         has_other_client = "chronyc" in sections or "ntpq" in sections
         timesyncd_runs = systemd["ntp_enabled"] and not has_other_client
-    return _status("timesyncd" if timesyncd_runs and not other_daemon_is_down else None, systemd["synchronized"])
+    if timesyncd_runs and not other_daemon_is_down:
+        return _status("timesyncd", synced=systemd["synchronized"])
+    return _status(None, synced=systemd["synchronized"])
 
 
-def _source(listed: ListedSource) -> Source:
-    reach = listed["reach"]
-    state = "unreachable" if reach == 0 else _SOURCE_STATES.get(listed["daemon_state"], "rejected")
-    return Source(**listed, state=state, answered=None if reach is None else bin(reach).count("1"))
+def _build_source(source: ListedSource) -> Source:
+    """Add a daemon-independent state and the number of answered polls to a time source.
+
+    NTP's reach register has one bit for each of the last eight polls, which is set if the source answered.
+    """
+    reach = source["reach"]
+    state = "unreachable" if reach == 0 else _SOURCE_STATES.get(source["daemon_state"], "rejected")
+    answered_polls = None if reach is None else bin(reach).count("1")
+    return Source(**source, state=state, answered=answered_polls)
 
 
 def _falsetickers(sources: list[Source] | None) -> list[Source]:
+    """Return the sources that the time daemon distrusts because their time disagrees with that of the others."""
     return [source for source in sources or () if source["state"] == "falseticker"]
 
 
 def _spread_s(sources: list[Source]) -> float | None:
+    """Return the seconds between the sources' highest and lowest offsets, or None if fewer than two offsets are known."""
     offsets = [source["offset_s"] for source in sources if source["offset_s"] is not None]
     if len(offsets) < 2:
         return None

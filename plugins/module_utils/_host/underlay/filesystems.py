@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Local file systems: space and inodes."""
+"""Build the facts about the space and inode usage of local file systems."""
 
 from __future__ import annotations
 
@@ -18,6 +18,8 @@ from ..parsing.sections import placed
 
 
 class Filesystem(TypedDict):
+    """One local file system."""
+
     device: Annotated[str, "The device or file system type."]
     mount: Annotated[str, "The mount point."]
     size_bytes: Annotated[int | None, "Its size, in bytes."]
@@ -34,7 +36,11 @@ _KIBIBYTE = 1024  # the requested unit, used if the heading has none
 
 @subsystem("filesystems", [_COMMAND])
 def build(evidence: Evidence) -> list[Filesystem]:
-    """Join df's table of space with its table of inodes, by mount point."""
+    """List the file systems by joining df's tables of space and of inodes on the mount point.
+
+    Raises:
+        Missing: The table of space is unavailable. The table of inodes is optional.
+    """
     tables = sections_by_name(evidence.text(_COMMAND))
     space_table = tables.get("")
     if space_table is None:
@@ -42,10 +48,11 @@ def build(evidence: Evidence) -> list[Filesystem]:
     space_rows = evidence.take(_COMMAND, placed(parse_df(space_table.text), space_table), empty_is_known=False)
     inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, empty_is_known=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
-    return [_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
+    return [_build_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
 
 
-def _filesystem(space: DfRow, inodes: DfRow | None) -> Filesystem:
+def _build_filesystem(space: DfRow, inodes: DfRow | None) -> Filesystem:
+    """Combine a file system's rows from `df` and, if available, `df -i`, converting its sizes to bytes."""
     block_bytes = space["block_bytes"] or _KIBIBYTE
     return Filesystem(
         device=space["device"],
@@ -62,29 +69,29 @@ def _in_bytes(blocks: int | None, block_bytes: int) -> int | None:
 
 
 class DfRow(TypedDict):
-    """One line of the table; the numbers are in the unit of the heading (`block_bytes`), or inodes."""
+    """One row of df's table. The numbers count blocks of `block_bytes` bytes, or inodes."""
 
     device: str
     mount: str
     total: int | None
     used: int | None
     available: int | None
-    used_ratio: float | None  # of what ordinary users may use, as df's percentage; None for a file system without a size
-    block_bytes: int | None  # bytes of one unit by the heading; None for inodes or another heading
+    used_ratio: float | None  # 0 to 1, excluding root's reserve as df does; None for a file system without a size
+    block_bytes: int | None  # the unit of the sizes, in bytes; None for inodes, or if the heading names no unit
 
 
 # From the end of the device to the start of the mount point: three sizes and a percentage.
 _SIZES = r"\s+(-?[0-9]{1,20}|-|[0-9]{1,7}(?:[.,][0-9]{1,2})?[KMGTPEZY])" * 3 + r"\s+(-|[0-9]{1,4}%)\s+(?=\S)"
 _ROW = re.compile(rf"(?<=\S){_SIZES}")
 _TYPED_ROW = re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
-_HUMAN = re.compile(r"([0-9]{1,7}(?:[.,][0-9]{1,2})?)([KMGTPEZY])")
+_HUMAN_READABLE_SIZE = re.compile(r"([0-9]{1,7}(?:[.,][0-9]{1,2})?)([KMGTPEZY])")
 _TYPE = re.compile(r"\S+(?: de \S+)? +(?:Type|Typ|Tipo)\b")
-_ROUNDED = 0.0100001  # by how much a percentage may be above the numbers beside it
+_ROUNDING_TOLERANCE = 0.0100001  # df rounds up, so its percentage may exceed the exact ratio by this much
 _BLOCKS = re.compile(r"(?:^|\s)([0-9]{1,7})(K)?-")
 
 
 class _Layout(NamedTuple):
-    """What the heading says about the rows below it."""
+    """The format of df's rows according to the heading: the block size, whether there is a type column, and whether it counts inodes."""
 
     block_bytes: int | None = None
     has_type: bool = False
@@ -92,30 +99,29 @@ class _Layout(NamedTuple):
 
 
 def parse_df(text: str) -> Parsed[list[DfRow]]:
-    """`df -l -P -k` and `df -l -P -i`: file systems with their space or their inodes.
+    """Parse the output of `df -l -P -k` (space) or `df -l -P -i` (inodes) into one row for each file system, in order.
 
+    The heading may be in any language. Other options work too: without -P, a long device name gets its own line; -T adds a type column; and
+    the sizes of -h, such as 5.0G, are converted to an approximate number of bytes.
+
+    Example:
         Filesystem     1024-blocks    Used Available Capacity Mounted on
         /dev/vda1         20511356 8123456  11323344      42% /
-
-    The heading may be in any language. Without -P, a long device name gets its own line. -T adds a type column. Human-readable sizes (-h:
-    5.0G) are converted to bytes, and remain approximate.
-
-    Returns the file systems in the tool's order.
     """
     scan = Scan(text)
     filesystems: list[DfRow] = []
     heading: Line | None = None
     layout = _Layout()
-    wrapped_device = ""  # a name that stood on a line of its own
+    wrapped_device = ""  # a long device name that df printed on a line of its own
     for line, stripped in scan.complete_lines():
         row = wrapped_device + line.text if line.text[0].isspace() else line.text
         wrapped_device = ""
-        filesystem = _df_row(row, layout)
+        filesystem = _parse_row(row, layout)
         if filesystem is not None:
             filesystems.append(filesystem)
-        elif heading is None and _is_heading(line.text):
+        elif heading is None and _may_be_heading(line.text):
             heading = line
-            layout = _layout(line.text)
+            layout = _parse_heading(line.text)
         elif heading is not None and len(stripped.split()) == 1:
             wrapped_device = stripped
         else:
@@ -126,23 +132,28 @@ def parse_df(text: str) -> Parsed[list[DfRow]]:
 
 
 @memoised
-def _is_heading(line: str) -> bool:
-    """Whether a line may be the heading: it has at least five words and no percentage, and is not an error message."""
+def _may_be_heading(line: str) -> bool:
+    """Return whether a line could be df's heading in some language: five or more words, no percentage, and not an error."""
     words = line.split()
     has_percentage = any(word.endswith("%") and word[:-1].isdecimal() for word in words)
     return len(words) >= 5 and not has_percentage and error_message(line) is None
 
 
 def _is_certainly_heading(line: str) -> bool:
-    """A stricter test than _is_heading(), for output without rows: any five words could be a heading in some language."""
+    """Return whether a possible heading is clearly df's.
+
+    This stricter test is for output without rows, because any five words could be a heading in some language.
+    """
     return "%" in line or line.startswith("Filesystem")
 
 
-def _layout(heading: str) -> _Layout:
+def _parse_heading(heading: str) -> _Layout:
+    """Work out the format of df's rows from its heading."""
     return _Layout(block_bytes=_block_bytes(heading), has_type=_TYPE.match(heading) is not None, counts_inodes="node" in heading.lower())
 
 
 def _block_bytes(heading: str) -> int | None:
+    """Return the block size in bytes from df's heading ("1024-blocks" or "1K-blocks"), or None if it names none."""
     match = _BLOCKS.search(heading)
     if match is None:
         return None
@@ -150,15 +161,19 @@ def _block_bytes(heading: str) -> int | None:
     return int(size) * 1024 if in_kibibytes else int(size)
 
 
-def _df_row(line: str, layout: _Layout) -> DfRow | None:
-    """Read a line from its percentage outwards, because both names may hold blanks."""
+def _parse_row(line: str, layout: _Layout) -> DfRow | None:
+    """Parse one row of df's table, or return None if the line is not a row.
+
+    The device and the mount point may both contain spaces, so the numeric columns are found first, and the names are the text on either
+    side.
+    """
     pattern = _TYPED_ROW if layout.has_type else _ROW
     row = pattern.search(line)
     if row is None:
         return None
     *sizes, percentage = row.groups()
-    total, used, available = map(_size, sizes)
-    is_human_readable = "".join(sizes).isupper()
+    total, used, available = map(_parse_size, sizes)
+    is_human_readable = "".join(sizes).isupper()  # a size has a unit letter, as in "5.0G"
     block_bytes = 1 if is_human_readable else layout.block_bytes
     return {
         "device": line[: row.start()].lstrip(),
@@ -171,11 +186,11 @@ def _df_row(line: str, layout: _Layout) -> DfRow | None:
     }
 
 
-def _size(text: str) -> int | None:
-    """A number as printed, or the bytes of a human-readable size; None for "-"."""
+def _parse_size(text: str) -> int | None:
+    """Parse a size from df: a plain number as it is, a size such as "5.0G" as bytes, and "-" as None."""
     if text.isdigit():
         return int(text)
-    match = _HUMAN.fullmatch(text)
+    match = _HUMAN_READABLE_SIZE.fullmatch(text)
     if match is None:
         return maybe_integer(text)
     amount, unit = match.groups()
@@ -184,7 +199,11 @@ def _size(text: str) -> int | None:
 
 
 def _used_ratio(used: int | None, available: int | None, percentage: str) -> float | None:
-    """Calculate usage from the sizes, because df rounds its percentage up. If the two conflict, use the higher one."""
+    """Return the fraction of a file system that is in use (0 to 1), or None if its sizes are unknown or zero.
+
+    The fraction is calculated from the sizes, because df rounds up. The printed percentage, such as "42%", is only used if it is higher
+    than rounding can explain.
+    """
     if used is None or available is None or used < 0:
         return None
     # Like df, exclude the space reserved for root. Available is negative if root has used some of it.
@@ -193,4 +212,4 @@ def _used_ratio(used: int | None, available: int | None, percentage: str) -> flo
         return None
     calculated = round(used / usable, 6)
     printed = 0.0 if percentage == "-" else min(int(percentage[:-1]), 100) / 100
-    return printed if printed - calculated > _ROUNDED else calculated
+    return printed if printed - calculated > _ROUNDING_TOLERANCE else calculated

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The firewall: iptables and nftables rules, and firewalld's configuration."""
+"""Build the facts about the host's firewall: its iptables and nftables rules, and firewalld's configuration."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class Zone(TypedDict):
 
 
 class Firewalld(TypedDict):
-    """`running` is None if unknown."""
+    """The state of firewalld and its zones."""
 
     running: Annotated[bool | None, "The daemon is running."]
     zones: Annotated[list[Zone], "Active zones."]
@@ -50,21 +50,21 @@ _RULE = re.compile(r"\s+((?:rule |port=)\S.*)")
 
 
 def parse_firewall_cmd(text: str) -> Parsed[Firewalld]:
-    """Read firewalld's configuration from ``firewall-cmd --list-all`` and ``--list-all-zones``.
+    """Parse firewalld's state and zones, in order, from `firewall-cmd --list-all` or `--list-all-zones`.
 
-    public (active)
-      target: default
-      icmp-block-inversion: no
-      interfaces: eno1
-      sources:
-      services: dhcpv6-client ssh
-      ports: 6677/udp 2181/tcp
-      rich rules:
-            rule family="ipv4" source address="10.0.0.0/24" port port="9042" protocol="tcp" accept
+    A last line without a newline may be truncated, so it is rejected unless it is the state. The zones do not decide whether traffic counts
+    as blocked: that comes from the rules that firewalld generates, which underlay.firewall collects.
 
-    Verdicts come from the rules that firewalld generates, which underlay.firewall collects.
-
-    Returns the zones in order. An unterminated last line is rejected unless it is the state.
+    Example:
+        public (active)
+          target: default
+          icmp-block-inversion: no
+          interfaces: eno1
+          sources:
+          services: dhcpv6-client ssh
+          ports: 6677/udp 2181/tcp
+          rich rules:
+                rule family="ipv4" source address="10.0.0.0/24" port port="9042" protocol="tcp" accept
     """
     scan = Scan(text)
     reader = _ZoneReader()
@@ -75,28 +75,32 @@ def parse_firewall_cmd(text: str) -> Parsed[Firewalld]:
             scan.reject(line)
     # A single word is only a zone name if settings follow it.
     if reader.zones and all(zone["target"] is None for zone in reader.zones):
-        return outcome(text, Firewalld(running=None, zones=[]), False, [])
+        return outcome(text, Firewalld(running=None, zones=[]), understood=False, unparsed=[])
     return scan.result(Firewalld(running=reader.running, zones=reader.zones), understood=reader.running is not None)
 
 
 class _ZoneReader:
-    """Reads zones line by line."""
+    """A line-by-line parser for the zones that firewall-cmd lists."""
 
     def __init__(self) -> None:
         self.running: bool | None = None
         self.zones: list[Zone] = []
-        self._field = ""  # the one that indented rules belong to
+        self._field = ""  # the name of the last field, which any indented rules belong to
 
     def read(self, line: str) -> bool:
-        """Read a line. Returns False if it is not recognised."""
+        """Parse a line as a zone's field, rule or heading, and return whether it was recognised."""
         return self._read_field(line) or self._read_rule(line) or self._start_zone(line)
 
     def _start_zone(self, line: str) -> bool:
+        """Start a new zone if the line is a heading such as "public (active)", and return whether it is.
+
+        A listed zone also shows that firewalld is running.
+        """
         match = _ZONE.fullmatch(line)
         if match is None:
             return False
-        name, marks = match.groups("")
-        active = "active" in marks.split(", ")
+        name, flags = match.groups("")
+        active = "active" in flags.split(", ")
         zone = Zone(name=name, active=active, target=None, interfaces=[], sources=[], services=[], ports=[], protocols=[], rich_rules=[])
         self.zones.append(zone)
         self.running = True
@@ -104,6 +108,7 @@ class _ZoneReader:
         return True
 
     def _read_field(self, line: str) -> bool:
+        """Store a line such as "  ports: 6677/udp" in the current zone, and return whether it is a known field."""
         match = _FIELD.fullmatch(line)
         if match is None or not self.zones:
             return False
@@ -119,6 +124,7 @@ class _ZoneReader:
         return True
 
     def _read_rule(self, line: str) -> bool:
+        """Parse an indented line below "rich rules:" or "forward-ports:", and return whether it is one. Only rich rules are stored."""
         match = _RULE.fullmatch(line)
         if match is None:
             return False
@@ -135,6 +141,8 @@ class Nftables(TypedDict):
 
 
 class NewDrops(TypedDict):
+    """A rule that dropped or rejected packets between the two samples."""
+
     rule: Annotated[str, "The rule as it was printed in the first sample."]
     packets: Annotated[int, "Packets that it dropped or rejected between the samples (count)."]
 
@@ -150,8 +158,8 @@ class Firewall(TypedDict):
     new_drops: Annotated[list[NewDrops] | None, "Rules that stopped packets between the two samples; null without a second sample."]
 
 
-_RULES = "underlay.firewall"
-_FIREWALLD = "underlay.firewalld"
+_RULES_COMMAND = "underlay.firewall"
+_FIREWALLD_COMMAND = "underlay.firewalld"
 
 
 _IPTABLES_TABLES = ("raw", "mangle", "nat", "filter", "security")
@@ -161,78 +169,110 @@ _IPTABLES_USES_NFT = "(nf_tables)"
 # Output of `iptables -L`, the fallback for iptables-save.
 _IPTABLES_LIST = re.compile(r"^Chain \S{1,64} \(", re.MULTILINE)
 _NFT_NOT_LOADED = "# nf_tables is not loaded"
-_STOPPING_TARGETS = ("DROP", "REJECT")
+_DROP_TARGETS = ("DROP", "REJECT")
 
 
-@subsystem("firewall", [_RULES, _FIREWALLD])
+@subsystem("firewall", [_RULES_COMMAND, _FIREWALLD_COMMAND])
 def build(evidence: Evidence) -> Firewall:
-    """The rules of iptables, which are required, and those of nftables and firewalld where they exist."""
+    """Build the firewall facts from iptables and, where they exist, nftables and firewalld.
+
+    Raises:
+        Missing: The iptables rules are unavailable.
+    """
     firewall = _read_rules(evidence, round_number=1)
-    firewall["firewalld"] = _firewalld(evidence)
+    firewall["firewalld"] = _read_firewalld(evidence)
     firewall["new_drops"] = _new_drops(evidence, firewall)
     return firewall
 
 
 def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
-    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES, round_number)
+    """Parse the iptables and nftables rules of one collection round, leaving `firewalld` and `new_drops` unset.
+
+    The output has the iptables rules first, then an optional "### nft" section. With that section, the exit code says nothing about
+    iptables and is ignored.
+
+    Raises:
+        Missing: The iptables rules are unavailable.
+    """
+    exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES_COMMAND, round_number)
     accept = None if exit_code_is_from_nft else (0,)
-    listings = sections_by_name(evidence.text(_RULES, round_number, accept))
+    listings = sections_by_name(evidence.text(_RULES_COMMAND, round_number, accept))
     iptables_listing = listings.get("", Section("", 1, ""))
-    iptables = _iptables(evidence, iptables_listing)
+    iptables = _read_iptables(evidence, iptables_listing)
     return Firewall(
         loaded=iptables["loaded"],
         chains=iptables["chains"],
         rules=iptables["rules"],
-        nftables=_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
+        nftables=_read_nftables(evidence, listings.get("nft"), iptables_uses_nft=_IPTABLES_USES_NFT in iptables_listing.text),
         firewalld=None,
         new_drops=None,
     )
 
 
 def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | None:
-    """Compare the counters of the rules that stop packets. None if there is no second sample, or if it has other rules."""
-    if evidence.output(_RULES, round_number=2) is None:
+    """Return the DROP and REJECT rules whose packet counters rose between the two collection rounds.
+
+    The result is None if there is no usable second sample, or if these rules changed in between.
+    """
+    if evidence.output(_RULES_COMMAND, round_number=2) is None:
         return None
-    before = _stopping_rules(first_sample)
+    before = _drop_rules(first_sample)
     if not before:
         return []
     try:
-        # Whatever is wrong with the second sample, the rules are known from the first.
-        after = _stopping_rules(_read_rules(evidence.without_gaps(), round_number=2))
+        # The rules are known from the first sample, so a problem with the second must not mark the facts as incomplete.
+        after = _drop_rules(_read_rules(evidence.without_gaps(), round_number=2))
     except Missing:
         return None
     if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
         return None
-    deltas = [(old["text"], (new["packets"] or 0) - (old["packets"] or 0)) for old, new in zip(before, after)]
-    return [NewDrops(rule=text, packets=packets) for text, packets in deltas if packets > 0]
+    drops = []
+    for old_rule, new_rule in zip(before, after):
+        packets = (new_rule["packets"] or 0) - (old_rule["packets"] or 0)
+        if packets > 0:
+            drops.append(NewDrops(rule=old_rule["text"], packets=packets))
+    return drops
 
 
-def _stopping_rules(firewall: Firewall) -> list[Rule]:
+def _drop_rules(firewall: Firewall) -> list[Rule]:
+    """Return the iptables and nftables rules that drop or reject packets."""
     nftables_rules = firewall["nftables"]["rules"] if firewall["nftables"] else []
-    return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _STOPPING_TARGETS]
+    return [rule for rule in (*firewall["rules"], *nftables_rules) if rule["target"] in _DROP_TARGETS]
 
 
-def _iptables(evidence: Evidence, listing: Section) -> PacketFilter:
-    """Parse the output of iptables-save or `iptables -L`. Raises Missing if it lists nothing but warns of rules that it cannot show."""
+def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:
+    """Parse the output of iptables-save or `iptables -L`.
+
+    If iptables warns of rules that it cannot show, the facts are marked as incomplete.
+
+    Raises:
+        Missing: The output is unusable, or has such a warning but no chains or rules.
+    """
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
-    iptables = evidence.take(_RULES, placed(parse(listing.text), listing), empty_is_known=False)
+    iptables = evidence.take(_RULES_COMMAND, placed(parse(listing.text), listing), empty_is_known=False)
     if iptables["hidden"]:
-        reason = f"{_RULES}: {iptables['hidden']}"
+        reason = f"{_RULES_COMMAND}: {iptables['hidden']}"
         if not iptables["chains"] and not iptables["rules"]:
             raise Missing(reason)
         evidence.note_gap(reason)
     return iptables
 
 
-def _nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bool) -> Nftables | None:
-    """The IPv4 nftables rules, without those that iptables has listed in a more readable form. None if they could not be listed."""
+def _read_nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bool) -> Nftables | None:
+    """Parse the nftables chains and rules that see IPv4 packets, or return None if they could not be listed.
+
+    Args:
+        iptables_uses_nft: iptables stores its rules in nftables. Its tables are then left out, because iptables has already listed them in
+            a more readable form.
+    """
     if listing is not None and _NFT_NOT_LOADED in listing.text:
         return Nftables(chains=[], rules=[])
-    ruleset = evidence.parse_section_if_any(_RULES, listing, nft.parse)
+    ruleset = evidence.parse_section_if_any(_RULES_COMMAND, listing, nft.parse)
     if ruleset is None:
         return None
 
     def is_wanted(chain_name: str) -> bool:
+        """Return whether a chain, named "FAMILY TABLE NAME", sees IPv4 packets and is not already listed by iptables."""
         family, table, _name = chain_name.split(" ", 2)
         listed_by_iptables = iptables_uses_nft and family == "ip" and table in _IPTABLES_TABLES
         return family in _IPV4_FAMILIES and not listed_by_iptables
@@ -243,17 +283,20 @@ def _nftables(evidence: Evidence, listing: Section | None, iptables_uses_nft: bo
     )
 
 
-def _firewalld(evidence: Evidence) -> Firewalld | None:
-    """firewalld's configuration. None, without a gap, if it was not collected or is not installed."""
-    if not evidence.was_collected(_FIREWALLD):
+def _read_firewalld(evidence: Evidence) -> Firewalld | None:
+    """Return firewalld's state and the zones in use, or None if they are unavailable.
+
+    The facts still count as complete if the command was not collected, or printed nothing because firewalld is not installed.
+    """
+    if not evidence.was_collected(_FIREWALLD_COMMAND):
         return None
-    # It exits with 252 if the daemon is stopped, and may print that on either stream.
-    status_line = first_line(evidence.stdout(_FIREWALLD) + evidence.stderr(_FIREWALLD))
+    # firewall-cmd exits with 252 if the daemon is stopped, and may print that on either stream.
+    status_line = first_line(evidence.stdout(_FIREWALLD_COMMAND) + evidence.stderr(_FIREWALLD_COMMAND))
     if not status_line:
         return None
     if "not running" in status_line:
         return Firewalld(running=False, zones=[])
-    firewalld = evidence.read_optional(_FIREWALLD, parse_firewall_cmd)
+    firewalld = evidence.read_optional(_FIREWALLD_COMMAND, parse_firewall_cmd)
     if firewalld is None:
         return None
     used_zones = [zone for zone in firewalld["zones"] if _is_used(zone)]
@@ -261,5 +304,5 @@ def _firewalld(evidence: Evidence) -> Firewalld | None:
 
 
 def _is_used(zone: Zone) -> bool:
-    """Whether the zone receives traffic. Most predefined zones don't."""
+    """Return whether a firewalld zone receives traffic. Most predefined zones don't."""
     return bool(zone["active"] or zone["interfaces"] or zone["sources"])

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The host's operating system and collection status. Always present, because its name and groups are always known."""
+"""Build the facts about the host's operating system and collection status.
+
+Every host has these facts, because its name and groups are always known.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ from ..parsing.strings import unquote
 
 
 class System(TypedDict):
-    """What the host reports about itself."""
+    """The host's operating system, as the host reports it."""
 
     hostname: Annotated[str | None, "The host's own hostname."]
     os_id: Annotated[str | None, "The operating system, as os-release's ID: ubuntu, centos, debian, …"]
@@ -33,21 +36,22 @@ _UPTIME = re.compile(r"([0-9]{1,12}(?:\.[0-9]{1,4})?) [0-9]{1,15}(?:\.[0-9]{1,4}
 _ASSIGNMENT = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)=(.*)")
 _RELEASE = re.compile(r"([A-Za-z][A-Za-z ]{0,60}?) release ([0-9][0-9.]{0,20})\b.*")
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
-# What /etc/redhat-release calls the system, and its ID in os-release.
+# Pairs of a phrase in /etc/redhat-release and the matching ID in os-release.
 _REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("scientific", "scientific"), ("oracle", "ol"))
 
 
 @memoised
 def parse_system(text: str) -> Parsed[System]:
-    """System information: `uname -a`, `hostname`, /proc/uptime, os-release and redhat-release, concatenated.
+    """Parse the concatenated output of `uname -a`, `hostname`, /proc/uptime, os-release and redhat-release.
 
+    Each part is recognised by its format, because any of the commands may fail.
+
+    Example:
         Linux cmp1 3.13.0-24-generic #46-Ubuntu SMP Thu Apr 10 19:11:08 UTC 2014 x86_64 x86_64 x86_64 GNU/Linux
         cmp1
         350735.47 234388.90
         ID=ubuntu
         VERSION_ID="14.04"
-
-    Each part is recognised by its format, because any of the commands may fail.
     """
     scan = Scan(text)
     reader = _SystemReader()
@@ -68,7 +72,7 @@ def parse_system(text: str) -> Parsed[System]:
 
 
 class _SystemReader:
-    """Recognises each command's output by its format."""
+    """A line-by-line parser for system information that recognises each command's output by its format."""
 
     def __init__(self) -> None:
         self._hostname: str | None = None
@@ -78,13 +82,17 @@ class _SystemReader:
         self._variables: dict[str, str] = {}  # os-release, and the collector's uid=
 
     def read(self, line: str, terminated: bool) -> bool:
-        """Read a stripped line. Returns False if it is not recognised, or if its value may be truncated."""
+        """Parse a stripped line of uname, redhat-release, /proc/uptime, os-release or hostname, and return whether it was used.
+
+        Args:
+            terminated: The line ended with a newline. Otherwise it may be truncated, and is only accepted from uname or redhat-release.
+        """
         if self._kernel is None and (uname := _UNAME.fullmatch(line)):
             self._node_name, self._kernel = uname.groups()
         elif redhat := _RELEASE.fullmatch(line):
             name, version = redhat.groups()
             self._variables.setdefault("ID", _redhat_id(name))
-            # os-release has only the major number there
+            # On these systems, os-release has only the major version.
             self._variables["VERSION_ID"] = version
         elif not terminated:
             return False
@@ -100,16 +108,17 @@ class _SystemReader:
         return True
 
     def _is_hostname(self, line: str) -> bool:
+        """Return whether a line can be the output of `hostname`: a single name, printed once and before the os-release variables."""
         if self._hostname or self._variables:
             return False
         return _NAME.fullmatch(line) is not None and not error_message(line)
 
     def has_distinctive_part(self) -> bool:
-        """Whether anything but the host's name was read."""
+        """Return whether anything besides a hostname was parsed, which shows that the text really is system information."""
         return bool(self._kernel or self._uptime_s or self._variables)
 
     def system(self) -> System:
-        """What has been read."""
+        """Return the system information parsed so far, with None for missing values."""
         uid = self._variables.get("uid", "")
         return System(
             hostname=self._hostname or self._node_name,
@@ -122,6 +131,7 @@ class _SystemReader:
 
 
 def _redhat_id(name: str) -> str:
+    """Convert a name in /etc/redhat-release to an os-release ID, such as "Red Hat ..." to "rhel". The default is its first word."""
     name = name.lower()
     for phrase, os_id in _REDHAT:
         if phrase in name:
@@ -130,7 +140,7 @@ def _redhat_id(name: str) -> str:
 
 
 class BrokenObject(TypedDict):
-    """A namespace, file or file system that exists, but that not even root can use, from the errors of any command."""
+    """A namespace, file or file system that exists but that not even root can use, as shown by a command's error message."""
 
     kind: Annotated[Literal["namespace", "log", "path"], "A network namespace, a log, or another file or mount point."]
     name: Annotated[str, "Its name or path."]
@@ -138,37 +148,56 @@ class BrokenObject(TypedDict):
     error: Annotated[str, "The system's error message."]
 
 
-_GONE = "No such file or directory"
+_NOT_FOUND = "No such file or directory"
 # Errors about the object itself, which root gets too. Others, such as a refusal or a lack of memory, are about the calling process.
-_DAMAGE = (
+_DAMAGE_ERRORS = (
     "Invalid argument|Input/output error|Structure needs cleaning|Bad message|Stale file handle|Transport endpoint is not connected"
     "|Too many levels of symbolic links"
 )
-_ERROR = re.compile(rf"""(?:namespace "(?P<namespace>[\w.-]+)|[ '"`](?P<path>/[\w./-]+))[^:/]*: (?P<error>{_DAMAGE}|{_GONE})""")
+_ERROR = re.compile(rf"""(?:namespace "(?P<namespace>[\w.-]+)|[ '"`](?P<path>/[\w./-]+))[^:/]*: (?P<error>{_DAMAGE_ERRORS}|{_NOT_FOUND})""")
 
 
 def _find_broken_object(evidence: Evidence) -> BrokenObject | None:
-    """The first broken object that a service needs, logs last. One that went away during the run does not count."""
+    """Search the stderr of all commands for a damaged namespace, file or file system that a service needs.
+
+    Damage shows in errors such as "Input/output error". The commands that reported it are added to the sources of the facts.
+
+    Returns:
+        The first damaged object by name, a log only if nothing else is damaged, or None. An object that disappeared during the run does not
+        count.
+    """
     errors_by_name: dict[str, dict[str, re.Match[str]]] = {}
     for command_id, line in evidence.error_lines():
         if error := _ERROR.search(first_line(line, longest=300)):
-            errors_by_name.setdefault(error["namespace"] or error["path"], {})[command_id] = error
-    objects = []
-    for name, errors in sorted(errors_by_name.items()):
-        if broken := _broken_object(name, list(errors.values())):
-            objects.append(broken)
-            evidence.command_ids.update(errors)
-    return min(objects, key=lambda broken: broken["kind"] == "log", default=None)
+            name = error["namespace"] or error["path"]
+            errors_by_name.setdefault(name, {})[command_id] = error
+    broken_objects = []
+    for name, errors_by_command in sorted(errors_by_name.items()):
+        if broken := _classify_errors(name, list(errors_by_command.values())):
+            broken_objects.append(broken)
+            evidence.command_ids.update(errors_by_command)
+    return min(broken_objects, key=lambda broken: broken["kind"] == "log", default=None)
 
 
-def _broken_object(name: str, errors: list[re.Match[str]]) -> BrokenObject | None:
-    """The broken object behind these errors, one per command. None if it vanished, may be transient, or belongs to no service."""
+def _classify_errors(name: str, errors: list[re.Match[str]]) -> BrokenObject | None:
+    """Decide from the errors about one network namespace or path whether it is damaged, and which service needs it.
+
+    A namespace is attributed to BGP, because MidoNet runs bgpd in namespaces.
+
+    Args:
+        errors: The matched error messages about the object, one for each command.
+
+    Returns:
+        The damaged object, or None if it has disappeared, the error may be transient, or the path belongs to no service.
+    """
     messages = [error["error"] for error in errors]
-    if _GONE in messages:
+    if _NOT_FOUND in messages:
         return None
     if errors[0]["namespace"]:
         # A namespace is briefly unusable while it is being created or deleted, so two commands must have failed on it.
-        return BrokenObject(kind="namespace", name=name, service="bgp", error=messages[0]) if len(errors) > 1 else None
+        if len(errors) < 2:
+            return None
+        return BrokenObject(kind="namespace", name=name, service="bgp", error=messages[0])
     service = service_of(f"{name}/")
     if service is None:
         return None
@@ -189,7 +218,7 @@ class Host(System):
     answer: Annotated[Literal["complete", "partial", "not_reached", "failed"] | None, "The collection status."]
     answer_reason: Annotated[str, "Why collection was incomplete; empty if it was complete."]
     missing: Annotated[list[str], "IDs of commands that were skipped, could not start or did not finish."]
-    broken: Annotated[BrokenObject | None, "What a service needs and nobody can use; null if no command met any."]
+    broken: Annotated[BrokenObject | None, "A damaged namespace, file or file system that a service needs; null if none was found."]
 
 
 _COMMAND = "underlay.system"
@@ -201,7 +230,10 @@ _AGENT_ROLES = ("agent.", "nsdb.", "overlay.")
 
 @subsystem("host", [_COMMAND])
 def build(evidence: Evidence) -> Host:
-    """The host's entry in the record, and what it reports about its operating system."""
+    """Build the host's facts from its inventory data, its collection status and its system information.
+
+    On a host without a MidoNet agent, commands that need an agent are not reported as missing.
+    """
     without_agent = list(evidence.host.get("without_agent") or ())
     missing = evidence.not_obtained()
     if without_agent:
@@ -221,6 +253,6 @@ def build(evidence: Evidence) -> Host:
 
 
 def read_system(evidence: Evidence) -> System:
-    """What the host reports about itself; all None, with a gap, if it could not be read."""
+    """Return the host's system information. If it is unavailable, every field is None and the facts are marked as incomplete."""
     # The command reads two files, and hosts only have one of them, so ignore the exit code.
     return evidence.read_optional(_COMMAND, parse_system, accept=None, empty_is_known=False) or blank(System)
