@@ -17,7 +17,7 @@ from .collector.command import DEADLINE_PASSED
 from .parsing.lines import strip_ansi
 from .parsing.memo import memoised
 from .parsing.parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
-from .parsing.sections import Section, placed, sections
+from .parsing.sections import Section, with_absolute_lines, sections
 
 T = TypeVar("T")
 U = TypeVar("U")
@@ -327,7 +327,7 @@ class Evidence:
         """
         if section is None:
             return None
-        return self.take_optional(command_id, placed(parse(section.text), section), empty_is_known)
+        return self.take_optional(command_id, with_absolute_lines(parse(section.text), section), empty_is_known)
 
     def parse_section_if_any(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
         """Parse one section of a command's output like parse_section(), but treat a blank section as absent and return None."""

@@ -29,7 +29,7 @@ def with_damage(texts: list[str]) -> Iterator[str]:
     ("module", "pattern", "read", "command_id"),
     [
         (text, "_WRITTEN_PREAMBLE", text.load, ""),
-        (logs, "_USUAL", logs.parse.__wrapped__, "zookeeper.log"),
+        (logs, "_COMMON_TIMESTAMP", logs.parse.__wrapped__, "zookeeper.log"),
     ],
 )
 def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, command_id: str) -> None:

@@ -141,7 +141,7 @@ def _minions_errors(log: logs.Log | None, history: History, is_running: bool | N
     """
     if log is None or is_running is None:
         return None
-    records = log_summary.own_records(log)
+    records = log_summary.main_process_records(log)
     minions_exits = [record for record in records if _MINIONS_EXIT.search(record["message"])]
     if not minions_exits:
         return None

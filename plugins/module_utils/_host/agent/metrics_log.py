@@ -79,7 +79,7 @@ def parse(text: str) -> Parsed[Metrics]:
         elif match is None:
             scan.reject(line)
         else:
-            time_s = logtime.local(match["time"], clock)
+            time_s = logtime.parse_local_time(match["time"], clock)
             measures.append(Measure(time_s=time_s, kind=match["kind"].lower(), name=match["name"], values=_parse_values(match["values"])))
     data = Metrics(now_s=clock.epoch_s if clock else None, measures=measures)
     return scan.result(data, understood=bool(clock or measures or scan.truncated))

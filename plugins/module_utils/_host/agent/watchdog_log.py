@@ -239,7 +239,7 @@ def _strip_timestamp(message: str) -> str:
 
 def _parse_timestamp(message: str, clock: logtime.HostTime | None) -> float | None:
     """Convert the local time at the start of a message to seconds since the epoch, or to None if it cannot be read."""
-    return logtime.local(message.lstrip("[("), clock)
+    return logtime.parse_local_time(message.lstrip("[("), clock)
 
 
 def _find_last_exit(messages: list[str], clock: logtime.HostTime | None) -> ChildExit | None:

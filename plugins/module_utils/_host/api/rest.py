@@ -28,7 +28,7 @@ from ..parsing.json_text import get_int, get_str
 from ..parsing.lines import first_unparsed, list_outcome, outcome
 from ..parsing.parsed import NOT_UNDERSTOOD, PARTIAL, TOOL_ERROR, Parsed
 from ..parsing.parsed import OK as UNDERSTOOD
-from ..parsing.sections import Section, placed, spans, without_codes
+from ..parsing.sections import Section, with_absolute_lines, spans, without_codes
 from . import http_response
 
 T = TypeVar("T")
@@ -131,7 +131,7 @@ class Responses:
             return None
         if parsed.state == UNDERSTOOD:
             self.complete_paths.add(path)
-        return self._evidence.take_optional(response.command_id, placed(parsed, body), empty_is_known=False)
+        return self._evidence.take_optional(response.command_id, with_absolute_lines(parsed, body), empty_is_known=False)
 
     def _index_responses(self, command_id: str, round_number: int) -> None:
         """Index the responses in one command's output by path, and mark the facts as incomplete if the login failed.

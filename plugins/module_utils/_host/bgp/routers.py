@@ -15,7 +15,7 @@ from ..evidence import Evidence, Missing, Parser, convert_each, file_sections, s
 from ..parsing.errors import error_message
 from ..parsing.lines import each_line, outcome
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, blank
-from ..parsing.sections import Section, placed, sections
+from ..parsing.sections import Section, with_absolute_lines, sections
 from ..services import log_summary, shell_variables
 from ..underlay import ip_addr, ip_link, ip_neigh
 from . import vtysh, vtysh_config, vtysh_neighbors, vtysh_rib, zebra
@@ -120,7 +120,7 @@ class _Namespace:
             return None
         if self.reports_no_router(command_id):
             return None
-        parsed = placed(parse(section.text), section)
+        parsed = with_absolute_lines(parse(section.text), section)
         if parsed.state == EMPTY and not empty_is_known:
             if command_id not in _OPTIONAL_COMMANDS:
                 self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_in_brackets(self.evidence, command_id)}")

@@ -168,9 +168,7 @@ def _is_too_deep(record: dict[str, Any]) -> bool:
         next_level = []
         for container in level:
             children = container.values() if isinstance(container, dict) else container
-            for child in children:
-                if isinstance(child, (dict, list)):
-                    next_level.append(child)
+            next_level += [child for child in children if isinstance(child, (dict, list))]
         if not next_level:
             return False
         level = next_level

@@ -45,7 +45,7 @@ class HostTime(NamedTuple):
     utc_offset_s: int
 
 
-def now(line: str) -> HostTime | None:
+def parse_host_clock(line: str) -> HostTime | None:
     """Parse the host's clock from the output of `date '+%s %Y-%m-%d %H:%M:%S %z'`, or return None for any other line."""
     match = _HOST_CLOCK.fullmatch(line.strip())
     if match is None:
@@ -57,7 +57,7 @@ def now(line: str) -> HostTime | None:
 def split_clock(text: str) -> tuple[HostTime | None, list[Line]]:
     """Split a command's output into the host's clock on its first line (None if absent) and the remaining lines."""
     all_lines = lines(text)
-    clock = now(all_lines[0].text) if all_lines else None
+    clock = parse_host_clock(all_lines[0].text) if all_lines else None
     if clock is None:
         return None, all_lines
     return clock, all_lines[1:]
@@ -142,7 +142,7 @@ def month_number(name: str) -> int:
 
 
 @lru_cache(maxsize=256)
-def local(text: str, clock: HostTime | None) -> float | None:
+def parse_local_time(text: str, clock: HostTime | None) -> float | None:
     """Convert the local timestamp at the start of a text to epoch seconds, using the clock's UTC offset.
 
     Both "2026-11-22 22:10:42,123" and "Sun Nov 22 22:10:42 2026" are accepted. The result is None if the clock is unknown or the text does
@@ -177,7 +177,7 @@ def _parse_leading_timestamp(text: str) -> tuple[datetime, float]:
     return datetime(year, month_number(month), day, hour, minute, second), 0.0
 
 
-def latest(text: str, clock: HostTime | None, ahead_s: int = _HOUR_S) -> float | None:
+def parse_partial_time(text: str, clock: HostTime | None, ahead_s: int = _HOUR_S) -> float | None:
     """Convert a leading timestamp that lacks the year ("Nov 22 22:10:42") or the date ("22:10:42") to epoch seconds.
 
     The missing part is taken from the host's clock. If that puts the time more than `ahead_s` seconds in the future, the previous year or
@@ -193,14 +193,14 @@ def latest(text: str, clock: HostTime | None, ahead_s: int = _HOUR_S) -> float |
         return None
     limit = clock.epoch_s + ahead_s
     if month is None:
-        time = local(f"{today:%Y-%m-%d} {time_of_day}", clock)
+        time = parse_local_time(f"{today:%Y-%m-%d} {time_of_day}", clock)
         if time is not None and time > limit:
             return time - _DAY_S  # it was yesterday
         return time
     if month not in MONTHS:
         return None
     for year in (today.year, today.year - 1):
-        time = local(f"{year}-{month_number(month):02d}-{int(day):02d} {time_of_day}", clock)
+        time = parse_local_time(f"{year}-{month_number(month):02d}-{int(day):02d} {time_of_day}", clock)
         if time is not None and time <= limit:
             return time
     return None

@@ -85,7 +85,7 @@ def without_codes(text: str) -> str:
     return "\n".join(line.text for line in lines(text)) + final_newline
 
 
-def placed(parsed: Parsed[T], section: Section) -> Parsed[T]:
+def with_absolute_lines(parsed: Parsed[T], section: Section) -> Parsed[T]:
     """Return a section's parse result with its unparsed lines renumbered from the start of the whole output."""
     if not parsed.unparsed:
         return parsed

@@ -45,7 +45,7 @@ _SECRET_FIELD = re.compile(f"{_SECRET_ENDING}$")
 _PLAIN_DHCP_OPTION = re.compile(rf"\d{{1,4}}|{_ADDRESS}(?:, ?{_ADDRESS})*")
 _MALFORMED_ID = re.compile(r"[0-9a-f]+-[0-9a-f-]+")
 _JSON = re.compile(r'[\s\[\]{},]*(?:"|(?:-?\d+|true|false|null)?,?$)')
-_SAFE_PROTOCOL_LINE = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
+_SAFE_LINE = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?:type|length)|transfer-encoding|server|date): .*|{_UUID}")
 _HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
 _LONG_LIST = re.compile(r'(\[(?<![^\n]\[)\{".{2000,})')  # at the start of a line; "^" would be tried at every character
 # People sometimes note credentials in the name of an object.
@@ -80,7 +80,7 @@ def responses(text: str, pseudonymiser: Pseudonymiser) -> str:
         """Redact one line as JSON, as an HTTP header or, failing that, as a log message."""
         if _JSON.match(line):
             return _VALUE.sub(mask_member, line)
-        if _SAFE_PROTOCOL_LINE.fullmatch(line):
+        if _SAFE_LINE.fullmatch(line):
             return line
         if line.endswith("\r"):  # HTTP headers end in CRLF
             line = _HEADER.sub(rf"\1{HIDDEN}", line)

@@ -154,7 +154,6 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     errors = [record for record in records if record["level"] in ERROR_LEVELS]
     warnings = [record for record in records if record["level"] == "warn"]
     notable = [record for record in records if _is_notable(record)]
-    records_to_group = [record for record in with_minions if _is_notable(record) or _is_routing_record(record)]
     can_count_last_hour = now_s is not None and not end_is_missing
     return Log(
         files=log["files"],
@@ -169,11 +168,11 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         loggers=_busiest_loggers(records),
         newest=[_to_message(record, now_s) for record in notable[-_NEWEST_MESSAGES:]],
         last_burst=[_to_message(record, now_s) for record in _last_burst(errors)],
-        messages=messages.group(_to_occurrence(record, now_s) for record in records_to_group),
+        messages=_group_messages(with_minions, now_s),
     )
 
 
-def own_records(log: logs.Log) -> list[logs.Record]:
+def main_process_records(log: logs.Log) -> list[logs.Record]:
     """Return the records of the agent's main process that have a timestamp, oldest first."""
     dated = [record for record in _without_minions(log["records"]) if record["time_s"] is not None]
     return sorted(dated, key=lambda record: record["time_s"] or 0)
@@ -249,6 +248,12 @@ def _without_duplicates(records: list[logs.Record]) -> list[logs.Record]:
         if record["file"] == first_file:
             originals.append(record)
     return originals
+
+
+def _group_messages(records: list[logs.Record], now_s: int | None) -> list[messages.MessageGroup]:
+    """Group the last hour's warnings, errors, known messages and routing daemon records by message."""
+    selected = [record for record in records if _is_notable(record) or _is_routing_record(record)]
+    return messages.group(_to_occurrence(record, now_s) for record in selected)
 
 
 def _is_notable(record: logs.Record) -> bool:

@@ -227,7 +227,7 @@ class _Reader:
         self._record = None
         self.log["files"].append(path)
         if " from " in header[0]:
-            self.log["since_s"][path] = logtime.local(since, self._clock)
+            self.log["since_s"][path] = logtime.parse_local_time(since, self._clock)
 
 
 def _parse_record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
@@ -239,7 +239,7 @@ def _parse_record(line: str, file: str | None, clock: logtime.HostTime | None) -
     if timestamp:
         undated = _parse_after_timestamp(line[timestamp.end() :])
         if undated:
-            return {**undated, "file": file, "time_s": logtime.local(timestamp[0], clock), "stack": []}
+            return {**undated, "file": file, "time_s": logtime.parse_local_time(timestamp[0], clock), "stack": []}
     return _parse_any_layout(line, file, clock)
 
 
@@ -316,12 +316,12 @@ def _epoch_s(fields: dict[str, str], clock: logtime.HostTime | None) -> float | 
     or a full timestamp in "time".
     """
     if fields.get("short"):
-        return logtime.latest(fields["short"], clock)
+        return logtime.parse_partial_time(fields["short"], clock)
     if fields.get("month") in logtime.MONTHS:
         month = logtime.month_number(fields["month"])
-        return logtime.local(f"{fields['year']}-{month:02d}-{fields['day']} {fields['clock']}", clock)
+        return logtime.parse_local_time(f"{fields['year']}-{month:02d}-{fields['day']} {fields['clock']}", clock)
     time = fields.get("time", "")
-    return logtime.local(_from_old_tomcat_time(time) or time, clock)
+    return logtime.parse_local_time(_from_old_tomcat_time(time) or time, clock)
 
 
 def _from_old_tomcat_time(time: str) -> str | None:

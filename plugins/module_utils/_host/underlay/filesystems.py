@@ -14,7 +14,7 @@ from ..parsing.lines import Line, Scan, unparsed_line
 from ..parsing.memo import memoised
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
-from ..parsing.sections import placed
+from ..parsing.sections import with_absolute_lines
 
 
 class Filesystem(TypedDict):
@@ -45,7 +45,7 @@ def build(evidence: Evidence) -> list[Filesystem]:
     space_table = tables.get("")
     if space_table is None:
         raise Missing(f"{_COMMAND} printed no disk usage table")
-    space_rows = evidence.take(_COMMAND, placed(parse_df(space_table.text), space_table), empty_is_known=False)
+    space_rows = evidence.take(_COMMAND, with_absolute_lines(parse_df(space_table.text), space_table), empty_is_known=False)
     inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, empty_is_known=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
     return [_build_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]

@@ -11,7 +11,7 @@ from ..annotated import Annotated
 from ..evidence import Evidence, Missing, first_line, sections_by_name, subsystem
 from ..parsing.lines import Scan, nonblank, outcome
 from ..parsing.parsed import Parsed
-from ..parsing.sections import Section, placed
+from ..parsing.sections import Section, with_absolute_lines
 from . import nft
 from .iptables import PacketFilter, parse_iptables_list, parse_iptables_save
 from .packet_filter import Chain, Rule
@@ -249,7 +249,7 @@ def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:
         Missing: The output is unusable, or has such a warning but no chains or rules.
     """
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
-    iptables = evidence.take(_RULES_COMMAND, placed(parse(listing.text), listing), empty_is_known=False)
+    iptables = evidence.take(_RULES_COMMAND, with_absolute_lines(parse(listing.text), listing), empty_is_known=False)
     if iptables["hidden"]:
         reason = f"{_RULES_COMMAND}: {iptables['hidden']}"
         if not iptables["chains"] and not iptables["rules"]:

@@ -185,7 +185,7 @@ class _Reader:
 
     def _read_clock(self, line: str) -> bool:
         """Store the host's current time or uptime, and return whether the line holds either."""
-        if now := logtime.now(line):
+        if now := logtime.parse_host_clock(line):
             self.now = now
         elif uptime := _PROC_UPTIME.fullmatch(line):
             self._uptime_s = float(uptime.group(1))
@@ -256,13 +256,13 @@ def _read_date(line: str, offset: int, now: logtime.HostTime | None) -> tuple[fl
         (seconds since the epoch or None if they cannot be determined, the offset after the date), or None if there is no date.
     """
     if dmesg_date := _DATE.match(line, offset):
-        return logtime.local(dmesg_date.group(1), now), dmesg_date.end()
+        return logtime.parse_local_time(dmesg_date.group(1), now), dmesg_date.end()
     if iso := _ISO.match(line, offset):
         local_time, zone = iso.groups()
         clock = _clock_in_zone(zone) if zone else now
-        return logtime.local(local_time, clock), iso.end()
+        return logtime.parse_local_time(local_time, clock), iso.end()
     if syslog := _SYSLOG.match(line, offset):
-        return logtime.latest(syslog.group(), now, ahead_s=_DAY_S), syslog.end()
+        return logtime.parse_partial_time(syslog.group(), now, ahead_s=_DAY_S), syslog.end()
     return None
 
 

@@ -21,7 +21,7 @@ from typing import Literal, TypedDict
 from ..annotated import Annotated
 from ..parsing.lines import Scan
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, UnparsedLine, blank
-from ..parsing.sections import placed, sections
+from ..parsing.sections import with_absolute_lines, sections
 
 PingError = Literal["frag_needed", "message_too_long", "unreachable", "failed"]
 
@@ -87,7 +87,7 @@ def parse(text: str) -> Parsed[list[PingRun]]:
     for section in sections(text):
         if " " in section.name:
             continue
-        parsed = placed(parse_one(section.text), section)
+        parsed = with_absolute_lines(parse_one(section.text), section)
         unparsed.extend(parsed.unparsed)
         if section.name:
             pings.append({**parsed.data, "peer": section.name})

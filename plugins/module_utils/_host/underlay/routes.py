@@ -13,7 +13,7 @@ from ..evidence import Evidence, subsystem
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed, blank
-from ..parsing.sections import Section, placed, sections
+from ..parsing.sections import Section, with_absolute_lines, sections
 
 
 class _NextHop(TypedDict):
@@ -60,7 +60,7 @@ def build(evidence: Evidence) -> list[Route]:
     # The main table comes first, in the unnamed section.
     table = next((section for section in sections(text) if not section.name), Section("", 1, ""))
     parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else parse_ip_route
-    routes = evidence.take(_COMMAND, placed(parse(table.text), table))
+    routes = evidence.take(_COMMAND, with_absolute_lines(parse(table.text), table))
     return usable_routes([route for route in routes if route["table"] in (None, "main")])
 
 

@@ -90,7 +90,7 @@ def _host_time_s(preamble: Section | None) -> int | None:
     """Return the host's time in epoch seconds from the first line of the command's output, or None if it is missing."""
     if preamble is None:
         return None
-    now = logtime.now(preamble.text.split("\n", 1)[0])
+    now = logtime.parse_host_clock(preamble.text.split("\n", 1)[0])
     return now.epoch_s if now else None
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Items that print several things."""
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, placed, sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, with_absolute_lines, sections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import filesystems
 
 
@@ -29,4 +29,4 @@ def test_unparsed_lines_are_counted_from_the_start_of_the_whole_text() -> None:
     text = "x\n### inodes\nFilesystem Inodes IUsed IFree IUse% Mounted on\nnonsense\nnonsense too\n"
     part = sections(text)[-1]
     assert part is not None
-    assert [line.line for line in placed(filesystems.parse_df(part.text), part).unparsed] == [5]
+    assert [line.line for line in with_absolute_lines(filesystems.parse_df(part.text), part).unparsed] == [5]
