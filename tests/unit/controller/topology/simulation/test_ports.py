@@ -13,6 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Disposition,
     StepKind,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 
 from .support import (
     DB,
@@ -184,7 +185,7 @@ def test_another_port_number_is_another_connection(cloud):
 def test_a_connection_is_expected_at_the_last_device_with_the_last_headers(cloud):
     admit_only_replies(cloud)
     cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[0, 0]], action="accept"))
-    assert cloud.send("web", routed()).state.connections == {("back", (TCP, DB, 80, UPLINK, 40000))}
+    assert cloud.send("web", routed()).state.connections == {("back", Flow(TCP, DB, 80, UPLINK, 40000))}
 
 
 def test_a_connection_is_tracked_only_if_a_rule_asks_for_the_direction(cloud):
