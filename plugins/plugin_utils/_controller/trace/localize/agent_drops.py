@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why an agent drops packets: the virtual topology, its own trace, or a state that the simulation cannot know."""
+"""Explain why an agent drops packets, from the virtual topology, from mm-trace, or from state that the simulation cannot know."""
 
 from __future__ import annotations
 
@@ -16,7 +16,12 @@ from .loss_reason import Loss, LossReason
 
 
 def explain_agent_drop(measured: Measurements) -> Loss:
-    """The loss in the sender's agent, with the first explanation that applies. It has a fix only if the explanation is certain."""
+    """Explain why the agent on the sender's host drops the traced packets.
+
+    Returns:
+        A SENDER_AGENT_DROPS loss. Its `detail` is the first explanation that applies, or empty if none does. It has a `fix` only if the
+        explanation is certain.
+    """
     explanations = (
         _explain_by_topology,
         _explain_by_mm_trace,
@@ -36,14 +41,18 @@ def _agent_drop(detail: Text, fix: Text = "") -> Loss:
 
 
 def _attach_contradicting_simulation(measured: Measurements, loss: Loss) -> Loss:
-    """The loss with the simulation attached, if that delivers these very packets. The answer then says that the agent disagrees."""
+    """Attach the simulation result to the loss if the virtual topology should deliver the dropped packets.
+
+    The report then says that the agent disagrees with the topology. That is claimed only on the forward path, and only if the simulation
+    did not have to assume a protocol or port. Otherwise the loss is returned unchanged.
+    """
     expected = measured.expected
     is_contradicted = expected.reaches and not expected.traffic.is_assumed and measured.is_forward
     return replace(loss, expected=expected) if is_contradicted else loss
 
 
 def _explain_by_topology(measured: Measurements) -> Loss | None:
-    """The loss if the simulation stops the traffic too, and in the same direction."""
+    """Return a loss with the simulation's explanation if the virtual topology blocks the traffic in this direction, else None."""
     expected = measured.expected
     stopped_direction = Direction.RETURN if expected.loses_reply else Direction.FORWARD
     if expected.explanation is None or stopped_direction is not measured.direction:
@@ -52,12 +61,15 @@ def _explain_by_topology(measured: Measurements) -> Loss | None:
 
 
 def _explain_by_mm_trace(measured: Measurements) -> Loss | None:
-    traced = measured.mm_trace_results
-    return _attach_contradicting_simulation(measured, _agent_drop(traced.drop_reason, traced.fix)) if traced.drop_reason else None
+    """Return a loss with the drop reason that the agent's tracer (mm-trace) logged, or None if it logged none."""
+    results = measured.mm_trace_results
+    if not results.drop_reason:
+        return None
+    return _attach_contradicting_simulation(measured, _agent_drop(results.drop_reason, results.fix))
 
 
 def find_disabled_vm(measured: Measurements) -> Attachment | None:
-    """The sender or receiver, if it is a VM whose port is administratively down."""
+    """Return the sender, or else the receiver, if it is a VM whose port is administratively down; None if neither is."""
     for attachment in (measured.sender, measured.receiver):
         if attachment.endpoint["admin_up"] is False and not attachment.outside:
             return attachment
@@ -65,6 +77,7 @@ def find_disabled_vm(measured: Measurements) -> Attachment | None:
 
 
 def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
+    """Return a loss if the port of either VM is administratively down, else None."""
     vm = find_disabled_vm(measured)
     if vm is None:
         return None
@@ -72,36 +85,42 @@ def _explain_by_disabled_port(measured: Measurements) -> Loss | None:
 
 
 def _explain_by_missing_tunnel_zone(measured: Measurements) -> Loss | None:
-    """The loss if one of the two hosts is in no tunnel zone."""
+    """Return a loss if the traffic needs a tunnel but one of the two hosts is in no tunnel zone, else None.
+
+    The suggested command has the placeholders ZONE and ADDRESS where the right value is ambiguous.
+    """
     members = measured.context.topology.zone_members.known
     if measured.is_same_host or not members:
         return None
     zones = {member.zone_id for member in members}
     zone = zones.pop() if len(zones) == 1 else "ZONE"
     for attachment in (measured.receiver, measured.sender):
-        host, host_id = attachment.host_label, attachment.endpoint["host_id"]
+        host = attachment.host_label
+        host_id = attachment.endpoint["host_id"]
         if host_id and not attachment.tunnel_addresses:
-            address = _address_beside(attachment, {member.address for member in members}) or "ADDRESS"
+            address = _guess_tunnel_address(attachment, {member.address for member in members}) or "ADDRESS"
             fix = phrase("trace_fix.no_zone", x=host, host_id=Command.of(host_id), zone=Command.of(zone), address=Command.of(address))
             return _agent_drop(phrase("drop.no_zone", host=host), fix)
     return None
 
 
-def _address_beside(attachment: Attachment, others: set[str | None]) -> str | None:
-    """Return the host's only address in a network of the others."""
-    assigned = attachment.facts.get("addresses") if attachment.facts else None
-    networks = {own["address"]: ip.subnet(own["address"], own["prefix_length"]) for own in assigned or ()}
-    beside = [address for address, network in networks.items() if any(ip.is_in_network(network, other) for other in others)]
-    return beside[0] if len(beside) == 1 else None
+def _guess_tunnel_address(attachment: Attachment, peer_addresses: set[str | None]) -> str | None:
+    """Return the host's address that shares a subnet with another host's tunnel address, or None unless there is exactly one."""
+    host_addresses = attachment.facts.get("addresses") if attachment.facts else None
+    networks = {entry["address"]: ip.subnet(entry["address"], entry["prefix_length"]) for entry in host_addresses or ()}
+    candidates = [address for address, network in networks.items() if any(ip.is_in_network(network, peer) for peer in peer_addresses)]
+    return candidates[0] if len(candidates) == 1 else None
 
 
 def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
-    """The loss if the sender uses a source MAC address that is not its port's."""
+    """Return a loss if the sender uses a source MAC address other than its port's, else None.
+
+    The fix, an allowed address pair, is offered only for a port with filters, since other ports have no anti-spoofing rules.
+    """
     sender = measured.sender
     mac = measured.unexpected_mac("from_mac", sender)
     if not mac:
         return None
-    # Only a port with filters has the anti-spoofing rules that make this certain.
     address = next(iter(sender.endpoint["addresses"]), "ADDRESS")
     options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.endpoint["port"])
     fix = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
@@ -109,10 +128,12 @@ def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
 
 
 def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
-    """The loss if the sender addresses routed packets to a MAC address that no router port has."""
+    """Return a loss if a VM sends routed packets to a MAC address that no router port has, else None."""
     if measured.is_bridged or measured.sender.outside:
         return None
-    macs = set(filter(None, measured.macs_in_frames("to_mac")))
-    if macs - {measured.receiver.endpoint["mac"]} and macs.isdisjoint(port.mac for port in measured.context.topology.ports.values()):
-        return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(macs)))
+    destination_macs = set(filter(None, measured.macs_in_frames("to_mac")))
+    if destination_macs <= {measured.receiver.endpoint["mac"]}:  # unknown, or addressed to the receiver rather than to a router
+        return None
+    if destination_macs.isdisjoint(port.mac for port in measured.context.topology.ports.values()):
+        return _agent_drop(phrase("drop.no_router_mac", vm=measured.sender.name, mac=min(destination_macs)))
     return None

@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Localize a loss by following single packets through the captures.
+"""Locate a loss by following individual packets through the captures.
 
-Captures show exactly which packets were lost between which two points, whatever else is on the path. capture_losses.py names where they
-are lost, capture_replies.py what the receiver does with the others, and empty_captures.py why there are none.
+Captures show exactly which packets were lost between which two points, regardless of other traffic on the path. capture_losses.py explains
+lost packets, capture_replies.py checks how the receiver responds to delivered ones, and empty_captures.py handles captures without any
+traced packet.
 """
 
 from __future__ import annotations
@@ -27,17 +28,27 @@ from .localization import Localization, Lost, delivered, lost
 from .loss_reason import Loss, LossReason
 from .trace import Trace
 
-_NOTABLE_SHARE = 0.05  # of its service, from which a single lost packet is worth a caveat
+_NOTABLE_SHARE = 0.05  # even one lost packet gets a caveat if it is at least this share of its service's packets
 _RETRANSMISSION_S = 0.5  # a segment that is sent this long after its acknowledgement did not merely cross it on the wire
 
 
 def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization | None:
-    """Where packets are lost according to the captures; None if they cannot tell. Each sequence has one entry for every uplink."""
+    """Find where requests or replies are lost, according to the packet captures.
+
+    Args:
+        forward_paths: The measurements from source to destination: one entry, or one per uplink if an endpoint is outside the cloud.
+        return_paths: The same for the opposite direction.
+
+    Returns:
+        The first fault on the round trip, with the second, if any, in `further_faults`. Without a fault, a Delivered or Inconclusive
+        result, or None if the captures are missing or insufficient.
+    """
     requests = trace_packets(forward_paths, is_traced_packet)
     replies = _trace_replies(requests, return_paths)
     if not requests:
         return next(find_captured_losses(replies), None) or explain_missing_requests(forward_paths)
-    forward, arrived = summarize_packet_traces(requests), delivered_packets(requests)
+    forward = summarize_packet_traces(requests)
+    arrived = delivered_packets(requests)
     faults = [
         *find_captured_losses(requests),
         *find_unanswered(requests, return_paths),
@@ -56,15 +67,21 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
 
 
 def captures_are_reliable(forward_paths: Sequence[Measurements]) -> bool:
-    """Whether the captures ran to the end, and most of their packets can be told apart."""
+    """Return whether the captures can be trusted to have revealed any loss.
+
+    No capture may have stopped at its packet limit. Most of the sent packets must also be distinguishable by their headers, because a lost
+    packet could otherwise be matched to a lookalike that arrived.
+    """
     if any(results.a_capture_hit_its_limit for results in forward_paths[0].context.tools.values()):
         return False
-    identities = [packet.identity for path in forward_paths for packet in captured_at_sender(path, is_traced_packet)]
+    identities = []
+    for path in forward_paths:
+        identities += [packet.identity for packet in captured_at_sender(path, is_traced_packet)]
     return 2 * len(set(identities)) > len(identities)
 
 
 def _trace_replies(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[PacketTrace]:
-    """Follow the packets that answer the requests, or continue their connections."""
+    """Follow the return packets through the captures: replies to the delivered requests, and packets of established connections."""
     awaited_flows = {packet.reverse_flow for packet in packets_at(delivered_packets(requests), Point.RECEIVER_TAP)}
     sender_has_requests = any(packet.expects_reply for packet in packets_at(requests, Point.SENDER_TAP))
 
@@ -72,13 +89,22 @@ def _trace_replies(requests: Sequence[PacketTrace], return_paths: Sequence[Measu
         # The receiver's own pings count as the return path only if the sender does nothing but answer them.
         if packet.is_icmp_error or (sender_has_requests and packet.is_echo_request):
             return False
-        return packet.flow in awaited_flows or (packet.is_reply_or_established and is_traced_packet(measured, packet))
+        if packet.flow in awaited_flows:
+            return True
+        return packet.is_reply_or_established and is_traced_packet(measured, packet)
 
     return trace_packets(return_paths, is_reply)
 
 
 def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace) -> Lost | None:
-    """The loss if captures see the packets enter the tunnel, and the receiver's host, which has no capture, has no flow for them."""
+    """Use datapath flows to detect a loss in the tunnel when the receiver's host has no capture.
+
+    Args:
+        captured: The summary of what the captures saw of `requests`.
+
+    Returns:
+        A loss if every request was last captured entering the tunnel and no flow on the receiver's host counted any, else None.
+    """
     if {request.last_seen for request in requests} != {Point.TUNNEL_ENTRY}:
         return None
     by_flows = trace_by_flows(requests[0].measured)
@@ -90,7 +116,11 @@ def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace)
 
 
 def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
-    """Requests and replies pass every capture point. Check whether the sender's VM gets the replies and accepts them."""
+    """Decide the result of a trace whose requests and replies both pass every capture point.
+
+    The result is still a loss if the sender's tap drops the replies after tcpdump has seen them, if the VM ignores them, or if the traced
+    port refuses the probes. Otherwise it is a delivery, possibly with caveats.
+    """
     forward = summarize_packet_traces(delivered_packets(requests))
     back = summarize_packet_traces(delivered_packets(replies))
     back = back.extend(check_tap_queue_drops(back.measured, unanswered=0))
@@ -99,22 +129,30 @@ def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequ
     received = packets_at(delivered_packets(replies), Point.RECEIVER_TAP)
     if loss := back.loss or _find_discarded_replies(forward.measured, back.measured, sent, received):
         return lost(back, loss, observations)
-    own_traffic = [packet for packet in sent if not packet.is_probe]
-    if not own_traffic and forward.measured.service.port and all(packet.is_reset for packet in received):
+    vm_packets = [packet for packet in sent if not packet.is_probe]
+    # If the only packets are TCP probes and every reply is a reset, the traced port is closed.
+    if not vm_packets and forward.measured.service.port and all(packet.is_reset for packet in received):
         return lost(forward, Loss(LossReason.REFUSED_BY_RESET), observations)
     caveats = [
         *_small_loss_caveat(requests),
         *_small_loss_caveat(replies),
         *_one_way_udp_caveat(requests, replies),
-        *_only_echo_replies_caveat(forward.measured, own_traffic),
+        *_only_echo_replies_caveat(forward.measured, vm_packets),
     ]
-    return delivered(forward, back, caveats, "works" if own_traffic else "works_probes_only")
+    return delivered(forward, back, caveats, "works" if vm_packets else "works_probes_only")
 
 
 def _find_discarded_replies(
     forward: Measurements, back: Measurements, sent: Sequence[CapturedPacket], received: Sequence[CapturedPacket]
 ) -> Loss | None:
-    """The loss if replies pass the sender's tap, and the sender acts as if they had not."""
+    """Return a loss if replies pass the sender's tap but the sender behaves as if it had not received them, else None.
+
+    Retransmissions are detected by their timing, so they count only if one host captured both directions.
+
+    Args:
+        sent: The packets from the sender, as captured on its tap.
+        received: The replies to the sender, as captured on its tap.
+    """
     if not forward.sender.outside and (mac := _find_foreign_destination_mac(sent, received)):
         return Loss(LossReason.WRONG_DESTINATION_MAC, address=mac)
     segments = [packet for packet in sent if packet.protocol == TCP and not packet.is_probe]
@@ -125,35 +163,49 @@ def _find_discarded_replies(
 
 
 def _find_foreign_destination_mac(sent: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> str:
-    """The MAC address that replies go to, if it is not the sender's; else empty. The bridge floods them, and the VM discards them."""
-    addressed_to = {packet.to_mac for packet in received}
-    own_macs = {packet.from_mac for packet in sent}
-    macs_are_unknown = UNKNOWN_MAC in addressed_to | own_macs
+    """Return the destination MAC address of the replies if it is not the sender's, else an empty string.
+
+    The bridge floods such frames, so they appear on the tap, but the VM discards them. If the sender sends TCP data, its connection
+    evidently works, and nothing is reported.
+    """
+    destination_macs = {packet.to_mac for packet in received}
+    sender_macs = {packet.from_mac for packet in sent}
+    macs_are_unknown = UNKNOWN_MAC in destination_macs | sender_macs
     connection_works = any(packet.payload_size for packet in sent)
-    if macs_are_unknown or connection_works or not addressed_to.isdisjoint(own_macs):
+    if macs_are_unknown or connection_works or not destination_macs.isdisjoint(sender_macs):
         return ""
-    return min(addressed_to)
+    return min(destination_macs)
 
 
 def _leaves_handshakes_open(segments: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> bool:
-    """Whether the sender gets SYN-ACKs, and for at least half of them sends nothing further."""
-    accepted = {packet.reverse_ports for packet in received if packet.has_syn_flag}
-    continued = {segment.ports for segment in segments if not segment.is_syn}
-    accepted_syns = [segment for segment in segments if segment.is_syn and segment.ports in accepted]
-    abandoned = [syn for syn in accepted_syns if syn.ports not in continued]
+    """Return whether the sender receives SYN-ACKs but leaves several handshakes, and at least half of them, unfinished.
+
+    Args:
+        segments: The TCP segments that the sending VM sent.
+        received: The replies that were captured on that VM's tap.
+    """
+    accepted_ports = {packet.reverse_ports for packet in received if packet.has_syn_flag}
+    continued_ports = {segment.ports for segment in segments if not segment.is_syn}
+    accepted_syns = [segment for segment in segments if segment.is_syn and segment.ports in accepted_ports]
+    abandoned = [syn for syn in accepted_syns if syn.ports not in continued_ports]
     return len(abandoned) >= max(MIN_COUNTED_PACKETS, len(accepted_syns) / 2)
 
 
 def _retransmits_acknowledged_data(segments: Sequence[CapturedPacket], received: Sequence[CapturedPacket]) -> bool:
-    """Whether the sender sends data again long after its acknowledgement has passed the tap."""
-    with_data = [segment for segment in segments if segment.payload_size > 1]  # a keep-alive repeats one byte
-    acknowledgements = Capture(list(received)).find_replies(with_data, window=(0, 0))
-    delays = [segment.time - ack.time for segment, ack in zip(with_data, acknowledgements, strict=True) if ack]
+    """Return whether the sender repeatedly retransmits data long after the acknowledgement has passed its tap.
+
+    Args:
+        segments: The TCP segments that the sending VM sent.
+        received: The replies that were captured on that VM's tap.
+    """
+    data_segments = [segment for segment in segments if segment.payload_size > 1]  # a keep-alive repeats one byte
+    acknowledgements = Capture(list(received)).find_replies(data_segments, window=(0, 0))
+    delays = [segment.time - ack.time for segment, ack in zip(data_segments, acknowledgements, strict=True) if ack]
     return sum(delay > _RETRANSMISSION_S for delay in delays) >= MIN_CAPTURED_PACKETS
 
 
 def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
-    """A sentence about a loss of too few packets to count as a fault, if there is one."""
+    """Yield a caveat if too few packets were lost to count as a fault, but they are a notable share of their service."""
     failed = [traced.packet for traced in packet_traces if traced.is_lost]
     passed = [traced.packet for traced in packet_traces if not traced.is_lost]
     measured = packet_traces[0].measured
@@ -162,16 +214,20 @@ def _small_loss_caveat(packet_traces: Sequence[PacketTrace]) -> Iterator[Text]:
 
 
 def _one_way_udp_caveat(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Iterator[Text]:
-    """A sentence about the busiest UDP service that gets no reply, if there is one."""
-    answered = {reply.service for reply in replies}
+    """Yield a caveat about the busiest UDP service that gets no replies, if any. This is not a fault, as UDP may be one-way."""
+    answered_services = {reply.service for reply in replies}
     datagrams = (request for request in requests if request.packet.protocol == UDP and request.packet.expects_reply)
-    unanswered = Counter(datagram.service for datagram in datagrams if datagram.service not in answered)
+    unanswered = Counter(datagram.service for datagram in datagrams if datagram.service not in answered_services)
     for service, count in unanswered.most_common(1):
         if count >= MIN_COUNTED_PACKETS:
             yield phrase("trace_answer.maybe_one_way", traffic=str(service))
 
 
-def _only_echo_replies_caveat(forward: Measurements, own_traffic: Sequence[CapturedPacket]) -> Iterator[Text]:
-    """A sentence if the sender only answers the receiver's pings, which says nothing of connections that it opens itself."""
-    if own_traffic and all(packet.is_echo_reply for packet in own_traffic):
+def _only_echo_replies_caveat(forward: Measurements, vm_packets: Sequence[CapturedPacket]) -> Iterator[Text]:
+    """Yield a caveat if the sender only answers the receiver's pings, which does not prove that it can open connections.
+
+    Args:
+        vm_packets: The sender's captured packets, without its replies to injected probes.
+    """
+    if vm_packets and all(packet.is_echo_reply for packet in vm_packets):
         yield phrase("trace_answer.only_replies", a=forward.sender.name, b=forward.receiver.name)

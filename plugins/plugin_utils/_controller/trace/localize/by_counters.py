@@ -42,27 +42,29 @@ from .trace import HopResult, Trace, missed
 from .tunnels import mark_shared_flows_unchecked
 from .uplinks import choose_uplink
 
-_MISSING_REPLY = (
+_MISSING_REPLY_REASONS = (
     LossReason.VM_DOES_NOT_REPLY,
     LossReason.VM_OR_TAP_SILENT,
     LossReason.UNLOCATED_EITHER_DIRECTION,
     LossReason.NOTHING_FROM_OUTSIDE,
 )
-_MAX_SERVICES = 10  # that are traced one by one
+_MAX_SERVICES = 10  # at most this many services are traced individually
 
 
 class _TracePair(Struct, frozen=True):
-    """The traces of the forward and the return path. Both hold the caveats of either."""
+    """The traces of the forward and the return path. Each holds the caveats of both directions."""
 
     forward: Trace
     back: Trace
 
     @property
     def requests(self) -> Measurements:
+        """The measurements of the forward path."""
         return self.forward.measured
 
     @property
     def replies(self) -> Measurements:
+        """The measurements of the return path."""
         return self.back.measured
 
     @property
@@ -70,11 +72,12 @@ class _TracePair(Struct, frozen=True):
         return self.forward.observations + self.back.observations
 
     def with_caveats(self, *caveats: Text) -> _TracePair:
+        """Return a copy with the caveats (warnings about unproven losses) added to both traces."""
         return _TracePair(self.forward.with_caveats(*caveats), self.back.with_caveats(*caveats))
 
 
 class _PingCounts(Struct, frozen=True):
-    """The requests and replies that one host counted."""
+    """The numbers of echo requests and replies that one host counted."""
 
     requests: int
     replies: int
@@ -85,12 +88,22 @@ class _PingCounts(Struct, frozen=True):
 
 
 def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements], service: Service) -> Localization:
-    """Where the packets of a service are lost, according to flows and counters. Each sequence has one entry for every uplink."""
+    """Find where the packets of a service are lost, according to datapath flows and interface counters.
+
+    The forward path is checked first, then the return path. If packets get through both, the busiest services are checked individually, and
+    finally the counts are compared to detect partial loss.
+
+    Args:
+        forward_paths: The measurements from source to destination: one entry, or one per uplink if an endpoint is outside the cloud.
+        return_paths: The same for the opposite direction.
+        service: The traffic to follow, or ANY for all traffic between the endpoints.
+    """
     forward = choose_uplink([trace_by_flows(replace(path, service=service)) for path in forward_paths])
     if forward.loss:
         return localize_forward_loss(forward, forward.loss)
     if dropped := _find_dropped_connections(forward):
         return dropped
+
     pending = forward.measured.sent_packets or count_packets(flows_with_source(forward.measured.arrived_flows))
     back = choose_uplink([trace_by_flows(replace(path, service=service, pending_requests=pending)) for path in return_paths])
     caveats = forward.caveats + back.caveats
@@ -109,17 +122,21 @@ def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Se
     traces = traces.with_caveats(*delivery.caveats)
 
     # A ping that works must not hide a connection that fails.
-    for one_service in _busiest_services(traces):
-        located = localize_by_counters(forward_paths, return_paths, one_service)
-        if caveat := _caveat_for_uncertain_loss(one_service, located.reason):
+    for busy_service in _busiest_services(traces):
+        located = localize_by_counters(forward_paths, return_paths, busy_service)
+        if caveat := _caveat_for_uncertain_loss(busy_service, located.reason):
             traces = traces.with_caveats(caveat)
         elif located.reason:
-            return located if located.reason in PARTIAL_LOSSES else replace(located, only_service=one_service)
+            return located if located.reason in PARTIAL_LOSSES else replace(located, only_service=busy_service)
     return _look_for_partial_loss(traces)
 
 
 def _check_request_delivery(traces: _TracePair) -> HopResult:
-    """Whether the receiver gets and accepts the requests that flows send to its tap."""
+    """Check that the requests which the datapath outputs to the receiver's tap pass the tap and are accepted.
+
+    The result has a loss if the receiver is silent and the requests have the wrong destination MAC address, if the tap drops them, or if
+    only ICMP errors come back.
+    """
     requests, replies = traces.requests, traces.replies
     if traces.back.reason in SENDER_SILENT and requests.wrong_destination_mac:
         return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=requests.wrong_destination_mac))
@@ -130,11 +147,11 @@ def _check_request_delivery(traces: _TracePair) -> HopResult:
 
 
 def _check_reply_delivery(traces: _TracePair) -> HopResult:
-    """Whether the sender gets and accepts the replies that flows send to its tap."""
+    """Check that the replies which the datapath outputs to the sender's tap have the right MAC address and pass the tap."""
     # A bridge floods frames for an unknown MAC address, so they reach the tap, and the VM discards them.
     wrong_mac = traces.replies.wrong_destination_mac
-    senders_macs = {flow["from_mac"] for flow in traces.requests.sent_flows}
-    if wrong_mac and wrong_mac not in senders_macs:
+    sender_macs = {flow["from_mac"] for flow in traces.requests.sent_flows}
+    if wrong_mac and wrong_mac not in sender_macs:
         return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=wrong_mac))
     return taps.check_delivery(traces.replies, answered=True)
 
@@ -143,7 +160,10 @@ def _check_reply_delivery(traces: _TracePair) -> HopResult:
 
 
 def _find_dropped_connections(forward: Trace) -> Lost | None:
-    """The loss if the agent drops new TCP connections to a port, while it still forwards older ones to that port."""
+    """Return a loss if the agent drops new TCP connections to a port while still forwarding existing ones, else None.
+
+    A flow without output ports drops its packets. A single dropped packet is not reported.
+    """
     measured = forward.measured
     working_ports = {flow["to_port"] for flow in measured.sent_flows}
     attempts = filter(frame_sizes.is_connection_attempt, measured.active_sender_flows)
@@ -158,10 +178,13 @@ def _find_dropped_connections(forward: Trace) -> Lost | None:
 
 
 def _has_unanswered_connections(requests: Measurements, replies: Measurements) -> bool:
-    """Whether most connection attempts have no return flow. The hosts sample at different instants, so the latest one may lack it."""
+    """Return whether most TCP connection attempts to a VM have no return flow on that VM's host.
+
+    A majority is required because the hosts are sampled at different instants, so the latest attempt may not have its return flow yet.
+    """
     answered_ports = {flow["to_port"] for flow in replies.sender_flows}
-    cannot_tell = None in answered_ports or replies.sender.flows is None or requests.receiver.outside
-    if cannot_tell:
+    has_wildcard_port = None in answered_ports  # such a flow may carry the replies of any connection
+    if has_wildcard_port or replies.sender.flows is None or requests.receiver.outside:
         return False
     attempts = list(filter(frame_sizes.is_connection_attempt, requests.sent_flows))
     unanswered = [flow for flow in attempts if flow["from_port"] not in answered_ports]
@@ -172,7 +195,10 @@ def _has_unanswered_connections(requests: Measurements, replies: Measurements) -
 
 
 def _busiest_services(traces: _TracePair) -> list[Service]:
-    """The busiest services between the endpoints. Empty if one service was asked for, or only one is in use."""
+    """Return the services (protocol and port) to trace individually, busiest first.
+
+    The list is empty if the trace is already limited to one service, or if the endpoints use only one.
+    """
     requests, replies = traces.requests, traces.replies
     if requests.service != ANY:
         return []
@@ -180,18 +206,21 @@ def _busiest_services(traces: _TracePair) -> list[Service]:
     for flow in requests.active_sender_flows:
         if flow["protocol"]:
             packets[narrow_service(ANY, flow)] += count_min_packets([flow])
-    # If the sender's ICMP is errors about what the receiver sends, no reply to it is due.
+    # The sender's ICMP packets may be errors about the receiver's traffic rather than pings. Errors get no reply.
     if frame_sizes.gets_icmp_errors(requests=replies, replies=requests):
         del packets[PING]
-    answered = (Service(flow["protocol"], flow["from_port"]) for flow in replies.sent_flows)
-    if len({*packets, *answered}) <= 1:
+    answered_services = (Service(flow["protocol"], flow["from_port"]) for flow in replies.sent_flows)
+    if len({*packets, *answered_services}) <= 1:
         return []
     return [service for service, count in packets.most_common(_MAX_SERVICES) if count >= MIN_COUNTED_PACKETS]
 
 
 def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> Text:
-    """A sentence if the loss of one service is too uncertain to count as a fault; else empty."""
-    if service.may_be_one_way and reason in _MISSING_REPLY:
+    """Return a caveat if the apparent loss of one service is too uncertain to count as a fault, else an empty string.
+
+    That is the case if replies are missing but the service may not need any, or if the loss could not be located.
+    """
+    if service.may_be_one_way and reason in _MISSING_REPLY_REASONS:
         return phrase("trace_answer.maybe_one_way", traffic=str(service))
     if reason is LossReason.UNLOCATED:
         return phrase("trace_answer.maybe_service", traffic=str(service))
@@ -202,7 +231,7 @@ def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> T
 
 
 def _look_for_partial_loss(traces: _TracePair) -> Localization:
-    """Every hop saw some packets. Check whether a share of them is lost, or connections fail."""
+    """Check for partial loss and failing connections once no hop has lost all packets; report a delivery if there are none."""
     forward = check_drops_at_sender_tap(traces.forward, all_missing=False)
     if forward.loss:
         return lost(forward, forward.loss)
@@ -214,41 +243,47 @@ def _look_for_partial_loss(traces: _TracePair) -> Localization:
 
 
 def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
-    """The loss if the tunnel loses a share of the packets.
+    """Return a loss if the tunnel between the two hosts loses a significant share of the packets, else None.
 
-    Each host counts over its own interval. The intervals cancel out in the product of both directions' shares, so that product is used.
-    Offloads change the number of packets, so bytes must be missing too.
+    Each host counts over its own interval, which distorts the ratio of arrived to sent packets. The distortion cancels out when the ratios
+    of the two directions are multiplied, so the product is used, and the loss is attributed to the worse direction. Offloads change the
+    number of packets, so bytes must be missing too.
     """
     if not _tunnel_counts_are_comparable(traces.requests, traces.replies):
         return None
-    both = (traces.requests, traces.replies)
-    arriving_packet_share = prod(measured.arrived_packets / count_packets(_sent_to_receiver(measured)) for measured in both)
-    arriving_byte_share = prod(measured.arrived_bytes / count_bytes(_sent_to_receiver(measured)) for measured in both)
-    worse = min(traces.forward, traces.back, key=_arriving_share)
-    measured = worse.measured
-    sent = _sent_to_receiver(measured)
+    directions = (traces.requests, traces.replies)
+    arriving_packet_share = prod(measured.arrived_packets / count_packets(_flows_to_receiver(measured)) for measured in directions)
+    arriving_byte_share = prod(measured.arrived_bytes / count_bytes(_flows_to_receiver(measured)) for measured in directions)
+    lossier_trace = min(traces.forward, traces.back, key=_arriving_share)
+    measured = lossier_trace.measured
+    sent = _flows_to_receiver(measured)
     lost_packets = (1 - arriving_packet_share) * count_packets(sent)
     if max(arriving_packet_share, arriving_byte_share) > 1 - MIN_LOSS_SHARE or lost_packets < MIN_LOST_PACKETS:
         return None
     lost_are_large = count_bytes(sent) - measured.arrived_bytes >= SMALL_BYTES * lost_packets
     large_pings_fail = measured.sender.underlay_drops_large_pings_to(measured.receiver)
+    lost_tenths = round(10 * (1 - arriving_packet_share))
     loss = Loss(
         LossReason.PATH_MTU_EXCEEDED if large_pings_fail else LossReason.SOME_LOST_IN_TUNNEL,
         is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
-        percent=min(90, 10 * round(10 * (1 - arriving_packet_share))),
+        percent=min(90, 10 * lost_tenths),
         sample=count_packets(sent),
     )
-    return lost(worse, loss, _mark_tunnel_exit_missed(traces.observations, worse))
+    return lost(lossier_trace, loss, _mark_tunnel_exit_missed(traces.observations, lossier_trace))
 
 
-def _sent_to_receiver(measured: Measurements) -> Flows:
-    """Return the sender's flows without those through other gateways."""
+def _flows_to_receiver(measured: Measurements) -> Flows:
+    """Return the flows that forward the traced packets on the sender's host, without the flows to other gateways.
+
+    Outbound traffic may be spread over several gateways, whereas `measured` covers one uplink. All forwarding flows are returned if the
+    receiver is a VM, or if none of them tunnels to this gateway.
+    """
     tunnelled = [flow for flow in measured.sent_flows if set(flow["tunnel_to"]).intersection(measured.receiver.tunnel_addresses)]
     return tunnelled if tunnelled and measured.receiver.outside else measured.sent_flows
 
 
 def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements) -> bool:
-    """Whether both directions use the tunnel between the same two hosts, and both were fully counted."""
+    """Return whether both directions are tunnelled between the same two hosts, and were counted for the whole sampling interval."""
     same_hosts = (requests.sender.host, requests.receiver.host) == (replies.receiver.host, replies.sender.host)
     if requests.is_same_host or not same_hosts:
         return False
@@ -256,24 +291,34 @@ def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements)
 
 
 def _was_counted_for_whole_interval(measured: Measurements) -> bool:
-    return bool(count_bytes(_sent_to_receiver(measured)) and measured.arrived_bytes) and measured.counts_are_comparable
+    """Return whether both hosts counted traffic in this direction at the same time, without the receiver missing the start."""
+    if not count_bytes(_flows_to_receiver(measured)) or not measured.arrived_bytes:
+        return False
+    return measured.counts_are_comparable
 
 
 def _arriving_share(trace: Trace) -> float:
-    """The packet rate on the receiver's host, as a share of that on the sender's."""
+    """Return the packet rate on the receiver's host divided by the rate on the sender's host; 1 means no loss."""
     measured = trace.measured
-    return measured.arrived_packets / count_packets(_sent_to_receiver(measured)) * measured.sender.seconds / measured.receiver.seconds
+    return measured.arrived_packets / count_packets(_flows_to_receiver(measured)) * measured.sender.seconds / measured.receiver.seconds
 
 
-def _mark_tunnel_exit_missed(observations: Observations, lossy: Trace) -> Observations:
-    """The observations, with the lossy direction's first one on the receiver's host marked as not seen."""
-    host = lossy.measured.receiver.host_label
-    tunnel_exit = next(observation for observation in lossy.observations if observation.host == host)
+def _mark_tunnel_exit_missed(observations: Observations, lossy_trace: Trace) -> Observations:
+    """Return the observations of both directions, with the tunnel exit of the lossy direction marked as not seen.
+
+    The tunnel exit is that direction's first observation on the receiving host.
+    """
+    host = lossy_trace.measured.receiver.host_label
+    tunnel_exit = next(observation for observation in lossy_trace.observations if observation.host == host)
     return tuple(replace(observation, seen=False) if observation is tunnel_exit else observation for observation in observations)
 
 
 def _find_lost_pings(traces: _TracePair) -> Lost | None:
-    """The loss if one host counts fewer replies than pings."""
+    """Return a loss if either host counts clearly fewer echo replies than requests, else None.
+
+    A host's counts are used only if both directions pass through it. Replies that are already missing on the receiver's host point to the
+    receiver or its tap. Replies that are missing only on the sender's host point to the path between the hosts.
+    """
     requests, replies = traces.requests, traces.replies
     at_sender = at_receiver = None
     if requests.sender.host == replies.receiver.host:
@@ -293,7 +338,11 @@ def _find_lost_pings(traces: _TracePair) -> Lost | None:
 
 
 def _count_unanswered_pings(request_flows: Flows, reply_flows: Flows) -> _PingCounts | None:
-    """The counts, if these flows carry only pings and some replies, but not all, are missing; else None."""
+    """Count the echo requests and replies in one host's flows, if they show partial loss.
+
+    Returns:
+        None if the flows carry anything but ICMP, if there are no replies at all, or if too few are missing to be significant.
+    """
     if protocols_in(request_flows + reply_flows) != {ICMP}:
         return None
     pings = _PingCounts(count_packets(request_flows), count_packets(reply_flows))
@@ -302,7 +351,7 @@ def _count_unanswered_pings(request_flows: Flows, reply_flows: Flows) -> _PingCo
 
 
 def _find_failed_connections(traces: _TracePair) -> Lost | None:
-    """The loss if TCP connections are refused, ignored, or never completed."""
+    """Return a loss if TCP connections are refused, ignored or never completed, else None."""
     if _connections_are_refused(traces.requests, traces.replies):
         return lost(traces.forward, Loss(LossReason.REFUSED_BY_RESET), traces.observations)
     if _has_unanswered_connections(traces.requests, traces.replies):
@@ -311,13 +360,16 @@ def _find_failed_connections(traces: _TracePair) -> Lost | None:
 
 
 def _connections_are_refused(requests: Measurements, replies: Measurements) -> bool:
-    """Whether the sender only tries to connect, and gets nothing but resets."""
+    """Return whether all TCP replies are resets, and the requests are either injected probes or nothing but SYNs."""
     only_tries_to_connect = requests.context.probed or frame_sizes.may_send_only_syns(requests)
     return only_tries_to_connect and frame_sizes.sends_only_resets(replies)
 
 
 def _find_unfinished_handshakes(traces: _TracePair) -> Lost | None:
-    """The loss if only SYNs and SYN-ACKs flow. The sender is blamed only if every hop saw the SYN-ACKs on their way to it."""
+    """Return a loss if, going by frame sizes, the only TCP packets are SYNs and SYN-ACKs, else None.
+
+    The sender is blamed only if every hop of the return path saw the SYN-ACKs. Otherwise the loss is UNLOCATED.
+    """
     if not (frame_sizes.sends_only_syn_sized(traces.requests) and frame_sizes.sends_only_syn_sized(traces.replies)):
         return None
     back = mark_shared_flows_unchecked(traces.back)
@@ -329,7 +381,11 @@ def _find_unfinished_handshakes(traces: _TracePair) -> Lost | None:
 
 
 def _report_delivery(traces: _TracePair) -> Delivered:
-    """The delivery, with caveats for what the counters cannot rule out."""
+    """Build the result of a trace that found no loss, with caveats for the problems that counters cannot rule out.
+
+    The "works..." key selects the wording, which depends on whether probes were injected and on whether the counter of the sender's tap
+    confirms that the replies were delivered.
+    """
     requests, replies = traces.requests, traces.replies
     # A connection that gets beyond its SYN proves that the replies arrive, whatever else shares their flow.
     back = traces.back if frame_sizes.has_established_connection(requests) else mark_shared_flows_unchecked(traces.back)
@@ -344,9 +400,14 @@ def _report_delivery(traces: _TracePair) -> Delivered:
 
 
 def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Text]:
-    """A sentence for each sign that the ICMP packets of the two directions do not match."""
+    """Yield a caveat for each mismatch between the ICMP traffic of the two directions.
+
+    The mismatches are pings without replies, returning ICMP that was not requested and so may be errors, and a sender that receives more
+    ICMP than it sends. "Flowless" pings are forwarded by the agent itself, without a kernel flow.
+    """
     names = {"a": requests.sender.name, "b": requests.receiver.name}
-    sends_icmp, gets_icmp = bool(frame_sizes.icmp_sizes(requests)), bool(frame_sizes.icmp_sizes(replies))
+    sends_icmp = bool(frame_sizes.icmp_sizes(requests))
+    gets_icmp = bool(frame_sizes.icmp_sizes(replies))
     if requests.some_flowless_pings_arrive and replies.sent_flows and not gets_icmp:
         yield phrase("trace_answer.maybe_no_replies", **names)
     if requests.sent_flows and gets_icmp and not sends_icmp:
@@ -361,14 +422,16 @@ def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Tex
 
 
 def _flowless_pings_seem_unanswered(requests: Measurements, replies: Measurements) -> bool:
-    """Whether the sender also sends pings that leave no flow, and gets too few replies to them.
+    """Return whether, besides its other traffic, the sender seems to send pings that get too few replies.
 
-    Beside other traffic, such pings show only as packets that a tap counted and no flow did.
+    Behind connection tracking or NAT, the agent forwards pings itself, without a kernel flow. Among other traffic, such pings can only be
+    estimated, as the packets that a tap counted but no flow did.
     """
     if not requests.sent_flows or requests.some_flowless_pings_arrive or not requests.may_leave_no_flow:
         return False
     pings = requests.sender.estimate_flowless_packets()
     replies_sent = replies.sender.estimate_flowless_packets()
     replies_arrived = replies.arrived_packets - replies.sent_packets  # the tunnel's flow counts them, the sending host's flows do not
-    are_many = pings >= max(MIN_LOST_PACKETS, MIN_LOSS_SHARE * requests.sender.tap_packets_in_flows(FROM_VM))
-    return are_many and min(replies_sent, replies_arrived) <= (1 - MIN_LOSS_SHARE) * pings - 1
+    has_enough_pings = pings >= max(MIN_LOST_PACKETS, MIN_LOSS_SHARE * requests.sender.tap_packets_in_flows(FROM_VM))
+    has_too_few_replies = min(replies_sent, replies_arrived) <= (1 - MIN_LOSS_SHARE) * pings - 1
+    return has_enough_pings and has_too_few_replies

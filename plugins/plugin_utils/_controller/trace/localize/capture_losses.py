@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Between which two capture points packets are lost, and why."""
+"""Find the two capture points between which packets are lost, and the reason for the loss."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ from .loss_reason import TAP_FAULTS, Loss, LossReason
 from .total_loss import localize_forward_loss
 from .trace import HopResult, Trace
 
-# A loss counts from two packets and 2% of their service.
+# Lost packets count as a fault if there are at least two, and they make up at least 2% of their service's packets.
 MIN_CAPTURED_PACKETS = 2
 MIN_CAPTURED_SHARE = 0.02
 _ETHERNET_HEADER = 14  # bytes
 
-# The reasons that flows can prove, by the part of the path that they lie in.
-_AT_SENDER = (
+# The loss reasons that datapath flows can prove, for each part of the path.
+_REASONS_AT_SENDER = (
     *TAP_FAULTS,
     LossReason.SENDER_TAP_DROPS,
     LossReason.WRONG_DESTINATION_MAC,
@@ -40,16 +40,16 @@ _AT_SENDER = (
     LossReason.TUNNELLED_TO_WRONG_HOST,
     LossReason.DETOUR_VIA_GATEWAY,
 )
-_AT_RECEIVER = (
+_REASONS_AT_RECEIVER = (
     *TAP_FAULTS,
     LossReason.WRONG_DESTINATION_MAC,
     LossReason.RECEIVER_AGENT_DROPS,
     LossReason.OUTPUT_TO_WRONG_PORT,
     LossReason.RECEIVER_AGENT_DOWN,
 )
-_IN_TUNNEL = (LossReason.ALL_LOST_IN_TUNNEL, LossReason.PATH_MTU_EXCEEDED, LossReason.RECEIVER_AGENT_DOWN)
+_REASONS_IN_TUNNEL = (LossReason.ALL_LOST_IN_TUNNEL, LossReason.PATH_MTU_EXCEEDED, LossReason.RECEIVER_AGENT_DOWN)
 
-# By ICMP type and code (RFC 792, RFC 1812), the entries of icmp_error in en.yml.
+# Maps (ICMP type, code) to a key under icmp_error in en.yml (RFC 792, RFC 1812).
 _ICMP_ERRORS = {
     (3, 0): "network",
     (3, 1): "host",
@@ -63,29 +63,38 @@ _ICMP_ERRORS = {
 
 
 class PacketSample(Struct, frozen=True, dict=True):
-    """Captured packets of one direction that failed at some point, and those that got past it."""
+    """The captured packets of one direction, split into the ones that failed at some point and the ones that got past it."""
 
     measured: Measurements
     failed: Sequence[CapturedPacket]
     passed: Sequence[CapturedPacket]
 
     def failure_share(self, min_failures: int = MIN_CAPTURED_PACKETS) -> float:
-        """The highest share of failed packets in any service that has `min_failures` of them; else 0. SYNs are counted separately."""
-        failed, passed = self._count_by_kind(self.failed), self._count_by_kind(self.passed)
-        return max((count / (count + passed[kind]) for kind, count in failed.items() if count >= min_failures), default=0)
+        """Return the share of failed packets, from 0 to 1, in the worst affected service.
+
+        A service's SYNs are counted apart from its other packets, so that established connections do not hide failing new ones.
+
+        Args:
+            min_failures: Services with fewer failed packets are ignored. If that leaves none, the result is 0.
+        """
+        failed = self._count_by_kind(self.failed)
+        passed = self._count_by_kind(self.passed)
+        shares = [count / (count + passed[kind]) for kind, count in failed.items() if count >= min_failures]
+        return max(shares, default=0)
 
     def _count_by_kind(self, packets: Sequence[CapturedPacket]) -> Counter[tuple[Service, bool]]:
-        """By service, and by whether they are SYNs."""
+        """Count the packets by (service, whether the packet is a SYN)."""
         return Counter((service_of(packet, self.measured), packet.is_syn) for packet in packets)
 
     @cached_property
     def passed_of_same_service(self) -> list[CapturedPacket]:
-        """The packets that passed, of the services that have failures."""
+        """The packets that passed although other packets of the same service (protocol and port) failed."""
         failing_services = {service_of(packet, self.measured) for packet in self.failed}
         return [packet for packet in self.passed if service_of(packet, self.measured) in failing_services]
 
     @property
     def is_partial_loss(self) -> bool:
+        """Whether some packets of the failing services get through."""
         return bool(self.passed_of_same_service)
 
     @property
@@ -109,7 +118,7 @@ class PacketSample(Struct, frozen=True, dict=True):
 
     @property
     def only_large_fail(self) -> bool:
-        """Whether every failed packet is larger than all that passed, and large enough for an MTU to matter."""
+        """Whether only large packets fail: each exceeds all that passed in the failing services, and could hit an MTU."""
         return self.is_partial_loss and self._smallest_failed_size > max(SMALL_BYTES // 2, self._largest_passed_size)
 
     @property
@@ -119,15 +128,17 @@ class PacketSample(Struct, frozen=True, dict=True):
         return self.is_partial_loss and all_failed_are_syns and not any(packet.is_syn for packet in self.passed_of_same_service)
 
     def describe_affected(self) -> tuple[Text, ...]:
-        """A sentence about which packets fail, if not all do."""
+        """Return one caveat that says which packets fail (large ones, SYNs, or n of m), or none if the whole service fails."""
         if self.only_large_fail:
             return (phrase("trace_answer.sizes", lost=str(self._smallest_failed_size), passed=str(self._largest_passed_size)),)
         if self.only_syns_fail:
             return (phrase("trace_answer.only_openings"),)
-        return (phrase("trace_answer.share", n=len(self.failed), total=self.size),) if self.is_partial_loss else ()
+        if self.is_partial_loss:
+            return (phrase("trace_answer.share", n=len(self.failed), total=self.size),)
+        return ()
 
     def limit_to_failing_service(self, located: Localization) -> Localization:
-        """Mark a loss as that of one service, if all of its packets fail while those of other services pass."""
+        """Return the result with `only_service` set if a service fails completely while others work; otherwise unchanged."""
         if self.passed and not self.is_partial_loss:
             return replace(located, only_service=self.measured_for_failed.service)
         return located
@@ -139,7 +150,7 @@ class _LossySegment(Struct, frozen=True):
     last_seen: Point
     missed_at: Point
     sample: PacketSample
-    outer_fragmented: bool  # the tunnel packets around all of the lost ones are fragmented
+    outer_fragmented: bool  # every lost packet was encapsulated in a fragmented tunnel packet
 
     @property
     def points(self) -> tuple[Point, Point]:
@@ -147,22 +158,31 @@ class _LossySegment(Struct, frozen=True):
 
     @property
     def measured(self) -> Measurements:
+        """The measurements, narrowed to the lost packets and their most common service."""
         return self.sample.measured_for_failed
 
 
 def summarize_packet_traces(
     packet_traces: Sequence[PacketTrace], last_seen: Point = Point.RECEIVER_TAP, missed_at: Point | None = None
 ) -> Trace:
-    """One trace for the path that most of these packets take, with an observation for each capture point up to `missed_at`."""
+    """Summarise individually followed packets as one Trace, with a packet count for each capture point.
+
+    Args:
+        packet_traces: At least one packet. If the packets take different uplinks, only the most common path is summarised.
+        last_seen: The last point to report as having seen the packets. Later points are reported as not checked.
+        missed_at: The point that provably missed the packets and ends the trace, or None if there is none.
+    """
     [(measured, _count)] = Counter(traced.measured for traced in packet_traces).most_common(1)
     observations: list[Observation] = []
-    for point in filter(lambda point: point.is_tap or not measured.is_same_host, Point):
+    for point in Point:
+        if not point.is_tap and measured.is_same_host:  # there is no tunnel within a host
+            continue
         attachment = measured.sender if point <= Point.TUNNEL_ENTRY else measured.receiver
         if point.is_tap:
             # Packets were captured on the tap, so it works: keep only the checks of its state that passed.
             observations += seen_observations(taps.check_tap(measured, attachment).observations)
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
-        observation = Observation(measured.direction, attachment.host_label, _name_point(point, measured), True, TOOL_OUTPUT, packets)
+        observation = Observation(measured.direction, attachment.host_label, _describe_point(point, measured), True, TOOL_OUTPUT, packets)
         if point == missed_at:
             return Trace(measured, (*observations, replace(observation, seen=False)))
         if point > last_seen:
@@ -171,7 +191,8 @@ def summarize_packet_traces(
     return Trace(measured, tuple(observations))
 
 
-def _name_point(point: Point, measured: Measurements) -> Text:
+def _describe_point(point: Point, measured: Measurements) -> Text:
+    """Return the label of a capture point in the report's list of hops."""
     names = {
         Point.SENDER_TAP: phrase("hop.datapath_for", vm=measured.receiver.name),
         Point.TUNNEL_ENTRY: phrase("hop.tunnel_in", host=measured.receiver.host_label),
@@ -182,7 +203,12 @@ def _name_point(point: Point, measured: Measurements) -> Text:
 
 
 def find_captured_losses(packet_traces: Sequence[PacketTrace], forward_observations: Observations = ()) -> Iterator[Localization]:
-    """One loss for each segment that loses enough packets, in the order of the path. `forward_observations` precede those of replies."""
+    """Yield a loss for each pair of capture points between which a significant share of packets vanishes, in path order.
+
+    Args:
+        packet_traces: The packets of one direction.
+        forward_observations: If the packets are replies, the observations of the forward path, which each result then lists first.
+    """
     lost_by_segment: dict[tuple[Point, Point, Measurements], list[PacketTrace]] = defaultdict(list)
     for traced in packet_traces:
         if traced.missed_at is not None:
@@ -201,9 +227,14 @@ def find_captured_losses(packet_traces: Sequence[PacketTrace], forward_observati
 
 
 def _localize_segment_loss(segment: _LossySegment, captured: Trace, forward_observations: Observations) -> Localization:
-    """The loss in a segment with its reason, and with the ICMP error that the sender got for the lost packets."""
+    """Build the result for packets lost between two capture points, with the reason and any ICMP error that the sender got.
+
+    Args:
+        captured: The summary of what the captures saw in this direction.
+        forward_observations: The observations of the forward path if the lost packets are replies, else empty.
+    """
     measured = segment.measured
-    trace, loss = _find_reason(segment, captured)
+    trace, loss = _explain_segment_loss(segment, captured)
     replies = tap_capture_or_empty(measured, measured.sender).find_replies(measured.lost_packets, measured.sender.window)
     trace = trace.with_caveats(*describe_icmp_error(replies))
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
@@ -211,35 +242,53 @@ def _localize_segment_loss(segment: _LossySegment, captured: Trace, forward_obse
     return segment.sample.limit_to_failing_service(lost(trace, loss, forward_observations + trace.observations))
 
 
-def _find_reason(segment: _LossySegment, trace: Trace) -> tuple[Trace, Loss]:
-    """The trace up to a loss, and its reason: from flows if they prove one, else from the state of the hosts, else from the segment."""
-    by_flows = trace_by_flows(segment.measured)
-    if by_flows.loss and by_flows.reason in set(_reasons_provable_by_flows(segment)):
-        return by_flows, by_flows.loss
+def _explain_segment_loss(segment: _LossySegment, trace: Trace) -> tuple[Trace, Loss]:
+    """Find out why packets are lost between two capture points.
+
+    A reason that the datapath flows prove is preferred, then a fault on the sender's or the receiver's host. Failing both, the reason is
+    derived from the position of the two points.
+
+    Args:
+        trace: The summary of what the captures saw.
+
+    Returns:
+        The hops to report, up to the place of the loss, and the loss.
+    """
+    flow_trace = trace_by_flows(segment.measured)
+    if flow_trace.loss and flow_trace.reason in set(_reasons_provable_by_flows(segment)):
+        return flow_trace, flow_trace.loss
     if segment.last_seen is Point.SENDER_TAP:
         trace = _find_fault_at_sender(trace, segment)
     if segment.missed_at is Point.RECEIVER_TAP and not trace.loss:
         trace = _find_fault_at_receiver(trace, segment)
-    loss = trace.loss or _loss_from_capture_points(segment, by_flows)
-    if loss.reason is LossReason.SOME_LOST_IN_TUNNEL:  # its own sentence gives the share
+    loss = trace.loss or _loss_from_capture_points(segment, flow_trace)
+    if loss.reason is LossReason.SOME_LOST_IN_TUNNEL:  # the message for this reason already states the share
         return trace, loss
     return trace.with_caveats(*segment.sample.describe_affected()), loss
 
 
 def _reasons_provable_by_flows(segment: _LossySegment) -> Iterator[LossReason]:
-    """The reasons within a segment that flows can name more exactly than the captures."""
+    """Yield the loss reasons that lie between the segment's capture points, and that flows identify better than captures.
+
+    Tunnel reasons are left out if both ends of the tunnel were captured, since the captures are then the better evidence.
+    """
     if segment.last_seen is Point.SENDER_TAP:
-        yield from _AT_SENDER
+        yield from _REASONS_AT_SENDER
     if segment.missed_at is Point.RECEIVER_TAP:
-        yield from _AT_RECEIVER
+        yield from _REASONS_AT_RECEIVER
     includes_tunnel = segment.last_seen < Point.TUNNEL_EXIT <= segment.missed_at
     is_only_tunnel = segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT)
     if includes_tunnel and not is_only_tunnel and segment.measured.sent_flows and not segment.measured.is_same_host:
-        yield from _IN_TUNNEL
+        yield from _REASONS_IN_TUNNEL
 
 
-def _loss_from_capture_points(segment: _LossySegment, by_flows: Trace) -> Loss:
-    """The loss that follows from the two capture points, when no fault was found on the hosts. Flows show how far the datapath got."""
+def _loss_from_capture_points(segment: _LossySegment, flow_trace: Trace) -> Loss:
+    """Derive the loss reason from the two capture points between which packets vanish, when neither host shows a fault.
+
+    Args:
+        flow_trace: The same traffic as traced by datapath flows. If flows forwarded the packets, the loss lies after the datapath, at the
+            tap or the underlay interface. Otherwise only the host is named.
+    """
     measured = segment.measured
     if segment.points == (Point.TUNNEL_ENTRY, Point.TUNNEL_EXIT):
         return _classify_tunnel_loss(segment.sample)
@@ -249,26 +298,30 @@ def _loss_from_capture_points(segment: _LossySegment, by_flows: Trace) -> Loss:
     if segment.points == (Point.SENDER_TAP, Point.TUNNEL_ENTRY):
         if _loses_only_asymmetric_connections(segment.sample):
             return Loss(LossReason.NO_FLOW_STATE)
-        own_flow_forwards = bool(measured.sent_flows) and not measured.some_flowless_pings_arrive
-        return Loss(LossReason.NOT_ON_WIRE if own_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
+        sender_flow_forwards = bool(measured.sent_flows) and not measured.some_flowless_pings_arrive
+        return Loss(LossReason.NOT_ON_WIRE if sender_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
-        return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(by_flows) else LossReason.LOST_IN_RECEIVER_HOST)
+        return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(flow_trace) else LossReason.LOST_IN_RECEIVER_HOST)
     return Loss(LossReason.UNLOCATED)
 
 
 def _loses_only_asymmetric_connections(sample: PacketSample) -> bool:
-    """Tell whether a gateway loses all replies of connections that left by another uplink, and passes those of its own."""
+    """Return whether a gateway loses the replies from outside only for connections that left through another uplink.
+
+    This indicates that the gateway lacks the flow state of those connections. A connection is symmetric if this uplink's capture also holds
+    its outgoing packets. At least one symmetric connection must work, and each failing one must lose all its replies.
+    """
     measured = sample.measured
     if measured.is_forward or not measured.sender.outside:
         return False
-    symmetric = {packet.reverse_flow for packet in tap_capture_or_empty(measured, measured.sender).packets}
+    symmetric_flows = {packet.reverse_flow for packet in tap_capture_or_empty(measured, measured.sender).packets}
     failed = {packet.flow for packet in sample.failed}
     passed = {packet.flow for packet in sample.passed_of_same_service}
-    return bool(passed & symmetric) and failed.isdisjoint(symmetric | passed)
+    return bool(passed & symmetric_flows) and failed.isdisjoint(symmetric_flows | passed)
 
 
 def _classify_tunnel_loss(sample: PacketSample) -> Loss:
-    """Whether the tunnel loses the large packets, a share of all packets, or all of them."""
+    """Classify a loss in the tunnel as an MTU problem, a partial loss or a total loss."""
     measured = sample.measured
     is_large = min(packet.size for packet in sample.failed) > SMALL_BYTES
     if sample.only_large_fail or (is_large and measured.sender.underlay_drops_large_pings_to(measured.receiver)):
@@ -279,22 +332,28 @@ def _classify_tunnel_loss(sample: PacketSample) -> Loss:
     return Loss(LossReason.ALL_LOST_IN_TUNNEL, is_large=is_large)
 
 
-def _flows_output_to_tap(by_flows: Trace) -> bool:
-    """Whether flows prove that they took nearly all of this sender's packets from the tunnel and sent them to the tap."""
-    measured = by_flows.measured
-    if by_flows.loss or any_wildcard_source(measured.arrived_flows):
+def _flows_output_to_tap(flow_trace: Trace) -> bool:
+    """Return whether flows on the receiver's host output nearly all of the sender's packets to the tap.
+
+    A flow that matches any source address proves nothing, because it also counts the packets of other VMs.
+    """
+    measured = flow_trace.measured
+    if flow_trace.loss or any_wildcard_source(measured.arrived_flows):
         return False
     return measured.sent_packets > 0 and measured.arrived_packets >= (1 - MIN_LOSS_SHARE) * measured.sent_packets
 
 
 def _find_fault_at_sender(trace: Trace, segment: _LossySegment) -> Trace:
-    """Follow packets that were last seen on the sender's tap: through its filter, to their MAC address, and into a tunnel.
+    """Look for the fault that stops packets which were last captured on the sender's tap.
 
-    The result has a loss if one of these steps explains it.
+    This checks the tap's filters, the destination MAC address, the tunnel destination, and finally the host's forwarding.
+
+    Returns:
+        The updated trace, which has a loss only if one of these checks found the fault.
     """
     measured = segment.measured
-    some_pass = segment.sample.is_partial_loss
-    tap_filter = taps.check_ingress_filter(measured, all_missing=not some_pass)
+    is_partial_loss = segment.sample.is_partial_loss
+    tap_filter = taps.check_ingress_filter(measured, all_missing=not is_partial_loss)
     if tap_filter.loss:
         return trace.replace_last(tap_filter)
     past_filter = trace.extend(tap_filter)
@@ -303,41 +362,54 @@ def _find_fault_at_sender(trace: Trace, segment: _LossySegment) -> Trace:
     tunnelled_to = _captured_tunnel_destinations(measured)
     if tunnelled_to and measured.receiver.tunnel_addresses:
         return past_filter.replace_last(tunnels.check_tunnel_destination(measured, tunnelled_to, TOOL_OUTPUT))
-    return past_filter.extend(_why_not_forwarded(measured, some_pass))
+    return past_filter.extend(_explain_not_forwarded(measured, is_partial_loss))
 
 
-def _why_not_forwarded(measured: Measurements, some_pass: bool) -> HopResult:
-    """Why the sender's host does not forward the packets. The receiver is checked first: agents drop packets for an inactive port."""
+def _explain_not_forwarded(measured: Measurements, is_partial_loss: bool) -> HopResult:
+    """Explain why the sender's host does not forward the packets; the result has no loss if the reason is unknown.
+
+    The receiver's tap is checked first, because the sender's agent drops packets for an inactive port.
+    """
     if receiver_fault := taps.find_receiver_fault(measured):
         return receiver_fault
-    return HopResult(loss=_find_loss_on_sender_host(measured, some_pass))
+    return HopResult(loss=_find_loss_on_sender_host(measured, is_partial_loss))
 
 
 def _captured_tunnel_destinations(measured: Measurements) -> set[str]:
-    """The tunnel addresses that the sender's host sent the lost packets to."""
+    """Return the tunnel addresses to which the sender's host sent the lost packets, according to its underlay capture."""
     sender = measured.sender
     capture = tunnel_capture(measured, sender) or Capture()
     copies = found_packets(capture.find_copies(measured.lost_packets, sender.window))
     return {packet.tunnel_to for packet in copies if packet.tunnel_from in sender.tunnel_addresses}
 
 
-def _find_loss_on_sender_host(measured: Measurements, some_pass: bool) -> Loss | None:
-    """Why the sender's host does not forward the lost packets: its own MTU, no agent, or a drop by the agent. None if that is unknown."""
+def _find_loss_on_sender_host(measured: Measurements, is_partial_loss: bool) -> Loss | None:
+    """Return a loss if the sender's host has too small an underlay MTU, no agent, or an agent that drops the packets.
+
+    The result is None if no reason is found. The agent is blamed for a drop only if the drop can be explained.
+
+    Args:
+        is_partial_loss: Some packets of the service get through. The forwarding flows may then be theirs, and do not clear the agent.
+    """
     # With segmentation offload, TCP packets may exceed the MTU.
-    smallest = min(0 if packet.protocol == TCP else packet.size for packet in measured.lost_packets)
-    if not measured.is_same_host and (too_large := tunnels.check_underlay_mtu(measured, smallest + _ETHERNET_HEADER)):
-        return too_large
-    agent_forwards_them = bool(measured.sent_flows) and not some_pass
-    if agent_forwards_them:
+    smallest_size = min(0 if packet.protocol == TCP else packet.size for packet in measured.lost_packets)
+    if not measured.is_same_host and (mtu_loss := tunnels.check_underlay_mtu(measured, smallest_size + _ETHERNET_HEADER)):
+        return mtu_loss
+    flows_forward_packets = bool(measured.sent_flows) and not is_partial_loss
+    if flows_forward_packets:
         return None
     if measured.sender.has_no_agent:
         return Loss(LossReason.SENDER_AGENT_DOWN)
-    dropped = agent_drops.explain_agent_drop(measured)
-    return dropped if dropped.detail else None
+    agent_drop = agent_drops.explain_agent_drop(measured)
+    return agent_drop if agent_drop.detail else None
 
 
 def _find_fault_at_receiver(trace: Trace, segment: _LossySegment) -> Trace:
-    """The trace with the fault that keeps packets on the receiver's host from reaching its tap, if one is found."""
+    """Look for the fault on the receiver's host that keeps packets from reaching the receiver's tap.
+
+    Returns:
+        The updated trace, which has a loss only if a fault was found.
+    """
     measured = segment.measured
     receiver = measured.receiver
     tap = taps.check_receiver_tap(measured)
@@ -354,13 +426,16 @@ def _find_fault_at_receiver(trace: Trace, segment: _LossySegment) -> Trace:
         return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     if segment.outer_fragmented:
         return trace.with_loss(Loss(LossReason.NOT_REASSEMBLED))
-    return trace.with_loss(Loss(LossReason.RECEIVER_AGENT_DOWN)) if receiver.has_no_agent else trace
+    if receiver.has_no_agent:
+        return trace.with_loss(Loss(LossReason.RECEIVER_AGENT_DOWN))
+    return trace
 
 
 def describe_icmp_error(replies: Iterable[Match]) -> tuple[Text, ...]:
-    """A sentence about the first ICMP error among the replies, if there is one."""
+    """Return one caveat that describes the first ICMP error among the replies, or an empty tuple if there is no error."""
     for reply in found_packets(replies):
         if reply.is_icmp_error:
-            error = phrase(f"icmp_error.{_ICMP_ERRORS.get(reply.icmp_type_and_code, 'other')}", mtu=str(reply.next_hop_mtu))
+            error_key = _ICMP_ERRORS.get(reply.icmp_type_and_code, "other")
+            error = phrase(f"icmp_error.{error_key}", mtu=str(reply.next_hop_mtu))
             return (phrase("trace_answer.icmp_error", sender=reply.source, error=error),)
     return ()

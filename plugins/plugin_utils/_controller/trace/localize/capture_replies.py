@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the receiver does with the captured packets that were delivered to it."""
+"""Check how the receiver responds to the captured packets that were delivered to it."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from .localization import Localization, Lost, lost
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace
 
-_EXPLAIN_SILENCE = (LossReason.ARP_UNANSWERED, LossReason.WRONG_SOURCE_IP)  # these say why a VM sends no reply
+_REASONS_FOR_SILENCE = (LossReason.ARP_UNANSWERED, LossReason.WRONG_SOURCE_IP)  # more specific than "the VM does not reply"
 
 
 class _RequestAndReply(Struct, frozen=True):
-    """A delivered packet that expects a reply, and the reply that it got."""
+    """A delivered packet that expects a reply, with that reply, or with None if there provably was none."""
 
     request: PacketTrace
     reply: CapturedPacket | None
@@ -46,7 +46,11 @@ class _RequestAndReply(Struct, frozen=True):
         return self.reply is not None and self.reply.is_reset
 
     def is_accepted(self, any_reset_refuses: bool) -> bool:
-        """Whether the reply is positive. A reset refuses a SYN; with `any_reset_refuses`, it refuses data too."""
+        """Return whether the request got a reply that is neither an ICMP error nor a refusal by TCP reset.
+
+        Args:
+            any_reset_refuses: Treat every reset as a refusal. Otherwise only a reset in reply to a SYN is one.
+        """
         if self.reply is None or self.reply.is_icmp_error:
             return False
         is_refused = self.is_reset and (any_reset_refuses or self.request.packet.is_syn)
@@ -54,11 +58,19 @@ class _RequestAndReply(Struct, frozen=True):
 
 
 def find_unanswered(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> Iterator[Localization]:
-    """One loss if the receiver ignores or refuses enough of the packets that were delivered to it; else nothing."""
+    """Yield one result if the receiver ignores or refuses a significant share of the delivered requests, else nothing.
+
+    The result is marked `may_be_one_way` if the only symptom is that replies are missing for services which may not need any.
+
+    Args:
+        return_paths: The measurements of the return direction, one entry per uplink if an endpoint is outside the cloud.
+    """
     accepted, failed = _split_by_outcome(_pair_with_replies(requests, return_paths))
     if not failed:
         return
-    sample = PacketSample(failed[0].request.measured, [pair.request.packet for pair in failed], [pair.request.packet for pair in accepted])
+    failed_packets = [pair.request.packet for pair in failed]
+    accepted_packets = [pair.request.packet for pair in accepted]
+    sample = PacketSample(failed[0].request.measured, failed_packets, accepted_packets)
     if sample.failure_share() < MIN_CAPTURED_SHARE:
         return
     trace = summarize_packet_traces(delivered_packets(traces_via(requests, sample.measured)))
@@ -73,20 +85,23 @@ def find_unanswered(requests: Sequence[PacketTrace], return_paths: Sequence[Meas
 
 
 def _split_by_outcome(pairs: Sequence[_RequestAndReply]) -> tuple[list[_RequestAndReply], list[_RequestAndReply]]:
-    """The accepted requests, and the failed ones."""
+    """Split delivered requests into (accepted, failed), where a failed request was refused or got no reply."""
     # Some applications end their connections with a reset, so resets of data count only if most data gets one.
-    with_data = [pair for pair in pairs if pair.request.packet.payload_size]
-    any_reset_refuses = 2 * sum(pair.is_reset for pair in with_data) > len(with_data)
+    data_pairs = [pair for pair in pairs if pair.request.packet.payload_size]
+    any_reset_refuses = 2 * sum(pair.is_reset for pair in data_pairs) > len(data_pairs)
     accepted = [pair for pair in pairs if pair.is_accepted(any_reset_refuses)]
     failed = [pair for pair in pairs if not pair.is_accepted(any_reset_refuses)]
-    # Beside other traffic that works, UDP without a reply is no failure.
+    # UDP may be one-way. If other traffic works and nothing is refused, missing UDP replies are not a failure.
     if accepted and not any(pair.reply for pair in failed):
         failed = [pair for pair in failed if not pair.request.service.may_be_one_way]
     return accepted, failed
 
 
 def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[_RequestAndReply]:
-    """Each answerable request with its reply. A request is left out if a capture may have missed the reply."""
+    """Pair each delivered request that expects a reply with the captured reply, or with None if there provably was none.
+
+    A request is left out if a capture may have missed its reply.
+    """
     by_receiver = group_by(_answerable_requests(packet_traces), lambda request: request.measured.receiver)
     pairs = []
     for receiver, requests in by_receiver.items():
@@ -101,25 +116,41 @@ def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Seque
 
 
 def _answerable_requests(packet_traces: Sequence[PacketTrace]) -> Iterator[PacketTrace]:
-    """The delivered packets that expect a reply. None is due for a packet that lacks a fragment, or on a connection that lost data."""
+    """Yield the delivered packets to which the receiver should reply.
+
+    No reply is expected to a datagram that lost a fragment, or to data on a TCP connection that lost other data.
+    """
     lost_packets = [traced.packet for traced in packet_traces if traced.is_lost]
     incomplete_ip_ids = {packet.ip_id for packet in lost_packets if packet.later_fragment}
     stalled_connections = {packet.ports for packet in lost_packets if packet.payload_size}
     for traced in delivered_packets(packet_traces):
         packet = traced.packet
-        is_stalled = packet.payload_size and packet.ports in stalled_connections
+        is_stalled = packet.payload_size > 0 and packet.ports in stalled_connections
         if packet.expects_reply and packet.ip_id not in incomplete_ip_ids and not is_stalled:
             yield traced
 
 
 def _find_replies(return_path: Measurements, requests: Sequence[CapturedPacket], window: Sequence[float]) -> Sequence[Match]:
-    """For each request, its reply in the capture on the replying tap or uplink; None for all if there is no capture."""
+    """Look up the reply to each request in the capture on the replying tap or uplink.
+
+    Args:
+        window: The (start, end) times between which all captures were running.
+
+    Returns:
+        For each request: the reply, False if there provably was none, or None if that is unknown, as it is without a capture.
+    """
     capture = tap_capture(return_path, return_path.sender)
     return capture.find_replies(requests, window) if capture else [None] * len(requests)
 
 
 def _localize_refusal(trace: Trace, sample: PacketSample, refusals: Sequence[CapturedPacket]) -> Lost:
-    """The loss of requests that got resets or ICMP errors."""
+    """Build the result for delivered requests that were refused.
+
+    Args:
+        trace: The forward path, up to the receiver's tap.
+        sample: The failed and the accepted requests.
+        refusals: The TCP resets and ICMP errors that came back. An ICMP error takes precedence.
+    """
     icmp_error = describe_icmp_error(refusals)
     trace = trace.with_caveats(*icmp_error, *sample.describe_affected())
     if not icmp_error:
@@ -128,19 +159,27 @@ def _localize_refusal(trace: Trace, sample: PacketSample, refusals: Sequence[Cap
 
 
 def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths: Sequence[Measurements]) -> Localization:
-    """The loss of requests that got nothing back."""
+    """Explain why requests that were captured on the receiver's tap or uplink got no reply.
+
+    Specific reasons are tried first: a wrong MAC address, drops in the tap's queue, ignored SYNs, and a receiver that gets no ARP reply or
+    uses the wrong source address. Otherwise the receiving VM, or the external network, is blamed.
+
+    Args:
+        trace: The forward path, up to the receiver's tap.
+        sample: The failed and the accepted requests.
+    """
     measured = trace.measured
     is_outside = measured.receiver.outside
     if measured.wrong_destination_mac:
         return lost(trace, Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
-    queue = check_tap_queue_drops(measured, unanswered=len(sample.failed))
-    if queue.loss:
-        return lost(trace.extend(queue), queue.loss)
+    queue_hop = check_tap_queue_drops(measured, unanswered=len(sample.failed))
+    if queue_hop.loss:
+        return lost(trace.extend(queue_hop), queue_hop.loss)
     if sample.only_syns_fail and not is_outside:
         return lost(trace, Loss(LossReason.NEW_CONNECTIONS_IGNORED))
-    silence = None if sample.is_partial_loss else explain_missing_replies(trace, return_paths, measured.service)
-    if silence and (is_outside or silence.reason in _EXPLAIN_SILENCE):
-        return silence
+    explanation = None if sample.is_partial_loss else explain_missing_replies(trace, return_paths, measured.service)
+    if explanation and (is_outside or explanation.reason in _REASONS_FOR_SILENCE):
+        return explanation
     if sample.only_large_fail:
         trace = trace.with_caveats(*sample.describe_affected())
     reason_in_vm = LossReason.VM_REPLIES_TO_SOME if sample.is_partial_loss else LossReason.VM_DOES_NOT_REPLY
@@ -149,20 +188,30 @@ def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths:
 
 
 def check_tap_queue_drops(measured: Measurements, unanswered: int) -> HopResult:
-    """Whether the receiver's tap dropped the `unanswered` packets after tcpdump saw them, as it does when the VM is not reading."""
+    """Check whether the receiver's tap dropped packets after tcpdump saw them, as it does when the VM is not reading.
+
+    Args:
+        unanswered: The number of packets that got no reply. The tap's drop counter must account for at least half of them.
+
+    Returns:
+        A hop with a loss, or NOT_APPLICABLE if the tap has no counters, dropped too few packets, or delivered nearly all.
+    """
     counters = measured.receiver.counters
     if counters is None or counters["dropped_out"] < max(MIN_CAPTURED_PACKETS, unanswered / 2):
         return NOT_APPLICABLE
-    ours_got_through = counters[TO_VM] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
-    if ours_got_through:
+    tap_delivered_packets = counters[TO_VM] >= _count_offered_to_tap(measured) - MIN_COUNTED_PACKETS
+    if tap_delivered_packets:
         return NOT_APPLICABLE
     detail = phrase("drop.counted", n=counters["dropped_out"], total=counters["dropped_out"] + counters[TO_VM])
     return taps.missed_at_tap(measured, measured.receiver, Loss(LossReason.RECEIVER_TAP_DROPS, detail=detail))
 
 
 def _count_offered_to_tap(measured: Measurements) -> int:
-    """How many packets were handed to the receiver's tap, at least. Both tcpdump and the flows count them before the tap drops any."""
+    """Return a lower bound on the number of packets handed to the receiver's tap while its counters were sampled.
+
+    Both tcpdump and the datapath flows count a packet before the tap can drop it, so the higher of their counts is used.
+    """
     receiver = measured.receiver
     captured = tap_capture_or_empty(measured, receiver).packets
-    ours = [packet for packet in captured if receiver.is_in_window(packet.time) and is_traced_packet(measured, packet)]
-    return max(len(ours), receiver.tap_packets_in_flows(TO_VM))
+    traced_packets = [packet for packet in captured if receiver.is_in_window(packet.time) and is_traced_packet(measured, packet)]
+    return max(len(traced_packets), receiver.tap_packets_in_flows(TO_VM))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Choose between what captures and counters say."""
+"""Combine the evidence of packet captures and of counters into one result."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .localization import Delivered, Localization, lost
 from .loss_reason import SENDER_SILENT, LossReason
 from .trace import Trace
 
-# Losses that counters can prove where a capture was too short or too uniform to show them.
+# Losses that counters can prove where a capture was too short, or its packets too alike, to show them.
 _PROVEN_BY_COUNTERS = (
     LossReason.SENDER_AGENT_DROPS,
     LossReason.NEW_CONNECTIONS_IGNORED,
@@ -25,7 +25,7 @@ _PROVEN_BY_COUNTERS = (
     LossReason.RECEIVER_TAP_DROPS,
     LossReason.SENDER_TAP_DROPS,
 )
-# Losses before the receiver's tap that say nothing about it.
+# Losses that occur before the receiver's tap, and so may hide a second fault there.
 _BEFORE_RECEIVER_TAP = (
     *SENDER_SILENT,
     LossReason.SENDER_TAP_DROPS,
@@ -40,9 +40,17 @@ _BEFORE_RECEIVER_TAP = (
 
 
 def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
-    """Where requests or replies are lost, by all that was measured. Each sequence has one entry for every uplink."""
+    """Find where requests or replies are lost, using all measurements of a trace.
+
+    Args:
+        forward_paths: The measurements from source to destination: one entry, or one per uplink if an endpoint is outside the cloud.
+        return_paths: The same for the opposite direction.
+
+    Returns:
+        Lost with the place and the reason, Delivered if no loss was found, or Inconclusive.
+    """
     forward = forward_paths[0]
-    # Whatever else was measured follows from a guest that is down.
+    # If either VM is down, all other symptoms follow from that.
     vm_down = taps.find_vm_down(forward, forward.sender) or taps.find_vm_down(forward, forward.receiver)
     if vm_down and vm_down.loss:
         return lost(Trace(forward).extend(vm_down), vm_down.loss)
@@ -51,20 +59,27 @@ def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[
 
 
 def _choose_captures_or_counters(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:
-    """What the captures say. Counters decide if the captures cannot tell, or show only a delivery and may have missed a loss."""
+    """Locate the loss from the packet captures, falling back on flows and counters if the captures give no result.
+
+    Counters are also consulted if the captures show a clean delivery but may have missed a loss. They then overrule the captures only with
+    a loss that counters can prove.
+    """
     by_captures = localize_by_captures(forward_paths, return_paths)
     shows_only_delivery = isinstance(by_captures, Delivered) and by_captures.is_proven
     if by_captures and (not shows_only_delivery or captures_are_reliable(forward_paths)):
         return by_captures
     by_counters = localize_by_counters(forward_paths, return_paths, forward_paths[0].service)
-    return by_counters if by_captures is None or by_counters.reason in _PROVEN_BY_COUNTERS else by_captures
+    if by_captures is None or by_counters.reason in _PROVEN_BY_COUNTERS:
+        return by_counters
+    return by_captures
 
 
 def _add_receiver_fault(located: Localization, forward: Measurements) -> Localization:
-    """Add a broken tap of the receiver as a further fault, if packets are lost before they get that far."""
+    """Add a second fault to the result if the receiver's tap is broken too, but requests are lost before they get that far."""
     if located.reason not in _BEFORE_RECEIVER_TAP or not ends_on_forward_path(located.observations):
         return located
     tap = taps.find_receiver_fault(forward)
     if tap is None or tap.loss is None:
         return located
-    return replace(located, further_faults=(*located.further_faults, lost(Trace(forward).extend(tap), tap.loss)))
+    tap_fault = lost(Trace(forward).extend(tap), tap.loss)
+    return replace(located, further_faults=(*located.further_faults, tap_fault))

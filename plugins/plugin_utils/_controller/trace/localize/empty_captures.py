@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Why the captures hold none of a direction's packets."""
+"""Explain why the captures contain none of the traced packets of one direction."""
 
 from __future__ import annotations
 
@@ -24,21 +24,39 @@ from .uplinks import choose_uplink
 
 
 def explain_missing_requests(forward_paths: Sequence[Measurements]) -> Localization | None:
-    """Why the sender sends nothing to the receiver; None if the captures do not prove that it sends nothing."""
+    """Explain why the sender sends nothing to the receiver.
+
+    Args:
+        forward_paths: The measurements from source to destination: one entry, or one per uplink if an endpoint is outside the cloud.
+
+    Returns:
+        None unless complete captures prove that no request was sent during the sampling window. An Inconclusive result if requests were
+        captured only outside that window.
+    """
     if not _have_complete_captures(forward_paths):
         return None
-    first = forward_paths[0]
-    sent = [(path.sender, packet) for path in forward_paths for packet in captured_at_sender(path, is_traced_packet)]
+    first_path = forward_paths[0]
+    sent = []
+    for path in forward_paths:
+        sent += [(path.sender, packet) for packet in captured_at_sender(path, is_traced_packet)]
     if any(sender.is_in_window(packet.time) for sender, packet in sent):
         return None
-    if sent:  # it sends, but only while some captures were not running
-        return Inconclusive(why=phrase("trace_answer.sparse", a=first.sender.name, b=first.receiver.name), observations=())
-    trace = _trace_silent_direction(forward_paths, first.service)
+    if sent:  # packets were sent, but only while some captures were not running
+        return Inconclusive(why=phrase("trace_answer.sparse", a=first_path.sender.name, b=first_path.receiver.name), observations=())
+    trace = _trace_silent_direction(forward_paths, first_path.service)
     return localize_forward_loss(trace, trace.loss) if trace.loss else None
 
 
 def explain_missing_replies(forward: Trace, return_paths: Sequence[Measurements], service: Service) -> Localization | None:
-    """Why the receiver sends no replies of a service; None if the captures do not prove that it sends none."""
+    """Explain why the receiver sends no replies for a service, after the caller has found none in the captures.
+
+    Args:
+        forward: The trace of the requests.
+        return_paths: The measurements of the return direction, one entry per uplink if an endpoint is outside the cloud.
+
+    Returns:
+        None if a capture is missing or stopped early, so that the absence of replies is not proven.
+    """
     if not _have_complete_captures(return_paths):
         return None
     back = _trace_silent_direction(return_paths, service)
@@ -46,13 +64,17 @@ def explain_missing_replies(forward: Trace, return_paths: Sequence[Measurements]
 
 
 def _have_complete_captures(paths: Sequence[Measurements]) -> bool:
-    """Whether each sending tap or uplink has a capture that did not stop early."""
+    """Return whether every sending tap or uplink has a capture that did not stop at its packet limit."""
     captures = [tap_capture(path, path.sender) for path in paths]
     return all(capture and not capture.hit_limit for capture in captures)
 
 
 def _trace_silent_direction(paths: Sequence[Measurements], service: Service) -> Trace:
-    """The trace of a direction that is proven to have no packets, with the reason that the sender's other packets suggest."""
+    """Trace a direction in which the captures prove that no packets of the service are sent.
+
+    If the hops show only that a VM sends nothing, its other captured packets are searched for the reason: unanswered ARP requests, or a
+    wrong source address.
+    """
     trace = choose_uplink([trace_by_flows(replace(path, proven_silent=True, service=service)) for path in paths])
     measured = trace.measured
     if trace.reason not in (*SENDER_SILENT, LossReason.SENDER_TAP_DROPS) or measured.sender.outside:
@@ -66,23 +88,26 @@ def _trace_silent_direction(paths: Sequence[Measurements], service: Service) -> 
 
 
 def _packets_from_sender(measured: Measurements) -> list[CapturedPacket]:
-    """All captured packets that have the MAC address of the sender's port as their source."""
+    """Return all packets captured on the sender's tap whose source MAC address is that of the sender's port."""
     sender = measured.sender
     return [packet for packet in tap_capture_or_empty(measured, sender).packets if packet.from_mac == sender.endpoint["mac"]]
 
 
 def _find_unanswered_arp(measured: Measurements) -> str:
-    """The next hop towards the receiver that the sender repeatedly asks for by ARP, without a reply; else empty."""
-    replied = {packet.source for packet in tap_capture_or_empty(measured, measured.sender).packets if packet.is_arp_reply}
+    """Return the next hop towards the receiver that the sender repeatedly fails to resolve by ARP, or an empty string."""
+    resolved = {packet.source for packet in tap_capture_or_empty(measured, measured.sender).packets if packet.is_arp_reply}
     requests = (packet for packet in _packets_from_sender(measured) if packet.is_arp_request)
-    # A VM that asks for its own address only announces it.
-    asked = Counter(packet.destination for packet in requests if packet.source != packet.destination)
-    unresolved = _possible_next_hops(measured) - replied
-    return next((address for address, count in asked.items() if address in unresolved and count >= MIN_CAPTURED_PACKETS), "")
+    # Gratuitous ARP expects no reply.
+    request_counts = Counter(packet.destination for packet in requests if packet.source != packet.destination)
+    unresolved = _possible_next_hops(measured) - resolved
+    for address, count in request_counts.items():
+        if address in unresolved and count >= MIN_CAPTURED_PACKETS:
+            return address
+    return ""
 
 
 def _possible_next_hops(measured: Measurements) -> set[str | None]:
-    """The receiver's addresses and, for routed traffic, the gateways of the sender's network."""
+    """Return the addresses that the sender may need to resolve: the receiver's and, for routed traffic, its own gateways'."""
     addresses: set[str | None] = {*measured.receiver.addresses}
     if not measured.is_bridged:
         addresses.update(subnet.gateway for subnet in measured.context.subnets if subnet.bridge == measured.sender.endpoint["network"])
@@ -90,7 +115,7 @@ def _possible_next_hops(measured: Measurements) -> set[str | None]:
 
 
 def _find_foreign_source(measured: Measurements) -> str:
-    """A source address other than its own with which the sender sends to the receiver; else empty."""
+    """Return the source IP address of a captured packet to the receiver if it is not the sender's own, else an empty string."""
     for packet in _packets_from_sender(measured):
         is_for_receiver = not packet.is_arp and measured.may_be_addresses_of([packet.destination], measured.receiver)
         if is_for_receiver and not measured.may_be_addresses_of([packet.source], measured.sender):

@@ -15,31 +15,34 @@ from . import agent_drops, taps, tunnels
 from .loss_reason import Loss, LossReason
 from .trace import NOT_APPLICABLE, HopResult, Trace, missed, passed, unchecked
 
-# How the loss of a frame looks whose destination MAC address is not the receiver's.
-_MISDIRECTED = (
+# Losses that may really be caused by a destination MAC address that is not the receiver's.
+_WRONG_MAC_SYMPTOMS = (
     LossReason.SENDER_AGENT_DROPS,
     LossReason.TUNNELLED_TO_WRONG_HOST,
     LossReason.RECEIVER_AGENT_DROPS,
     LossReason.OUTPUT_TO_WRONG_PORT,
 )
-# How a filter on the sender's tap looks: the tap counts packets before its filters do, a flow after them.
-_BEHIND_THE_FILTER = (
+# Losses that may really be caused by a filter on the sender's tap. The tap counts packets before filtering, and flows count them after.
+_TAP_FILTER_SYMPTOMS = (
     LossReason.NOTHING_SENT_TO_RECEIVER,
     LossReason.NOTHING_FROM_OUTSIDE,
     LossReason.SENDER_AGENT_DROPS,
     LossReason.ALL_LOST_IN_TUNNEL,
 )
-TAP_OBSERVATIONS = 2  # the interface, and its port in the datapath
+TAP_OBSERVATIONS = 2  # a trace begins with two observations of the sender's tap: the interface, and its datapath port
 
 
 def _check_vm_sends(measured: Measurements) -> HopResult:
-    """Whether the VM sends anything."""
+    """Check that the tap of the sending VM counted any packets from the VM, whatever their destination.
+
+    The hop is skipped for an uplink, and for a tap whose datapath port is unknown.
+    """
     sender = measured.sender
     if sender.port is None or sender.outside:
         return NOT_APPLICABLE
     component = phrase("hop.from", vm=sender.name)
     if sender.counters is None:
-        # The readings of the two rounds can be a second apart, which proves no silence.
+        # Fall back on the datapath port's counter in the two collection rounds. They can be just a second apart, so 0 proves nothing.
         delta = sender.port["delta"]
         packets = delta["rx_packets"] if delta else None
         return passed(measured, sender, component, DATAPATH, packets) if packets else NOT_APPLICABLE
@@ -49,27 +52,31 @@ def _check_vm_sends(measured: Measurements) -> HopResult:
 
 
 def _check_datapath_entry(measured: Measurements) -> HopResult:
-    """Whether a flow on the sender's host takes the packets from the tap."""
+    """Check that a datapath flow on the sender's host picks up the traced packets from the tap.
+
+    Pings that the agent forwards itself create no such flow. They pass this hop if the receiver's host counted all of them, and leave it
+    unchecked otherwise.
+    """
     sender = measured.sender
     if measured.flowless_pings_all_arrive:
         return passed(measured, sender, phrase("hop.datapath_in"), FLOWS, measured.arrived_packets)
     if measured.sender_flows_prove_nothing:
-        return unchecked(measured, sender, phrase("hop.datapath_in"), FLOWS, _why_unobserved(measured))
+        return unchecked(measured, sender, phrase("hop.datapath_in"), FLOWS, _explain_unchecked_entry(measured))
     component = phrase("hop.datapath_for", vm=measured.receiver.name)
     if measured.entering_flows:
         return passed(measured, sender, component, FLOWS, count_packets(measured.entering_flows))
-    return missed(measured, sender, component, FLOWS, _why_nothing_enters(measured), 0)
+    return missed(measured, sender, component, FLOWS, _explain_missing_flow(measured), 0)
 
 
-def _why_unobserved(measured: Measurements) -> Text:
-    """Why the flows of the sender's host cannot show the packets."""
+def _explain_unchecked_entry(measured: Measurements) -> Text:
+    """Explain why the sender's flows cannot show the packets: the flows were not read, or the traffic may be pings that create none."""
     if not measured.may_be_flowless_pings:
         return measured.sender.why_no_flows()
     return phrase("unseen.no_flow_or_capture" if measured.context.captured else "unseen.no_flow")
 
 
-def _why_nothing_enters(measured: Measurements) -> Loss:
-    """The most likely reason why no flow has the packets."""
+def _explain_missing_flow(measured: Measurements) -> Loss:
+    """Return the most likely reason why the sender's host has no active flow for the traced packets."""
     if measured.sender.outside:
         return Loss(LossReason.NOTHING_FROM_OUTSIDE)
     if measured.asks_by_arp:
@@ -80,14 +87,14 @@ def _why_nothing_enters(measured: Measurements) -> Loss:
 
 
 def _check_agent_trace(measured: Measurements) -> HopResult:
-    """Whether mm-trace saw the agent drop packets that no flow shows."""
+    """Check whether mm-trace saw the sender's agent drop the packets, in cases where datapath flows cannot show it."""
     if measured.sender_flows_prove_nothing and measured.mm_trace_results.drop_reason:
         return missed(measured, measured.sender, phrase("hop.through_agent"), TOOL_OUTPUT, agent_drops.explain_agent_drop(measured))
     return NOT_APPLICABLE
 
 
 def _check_sender_forwards(measured: Measurements) -> HopResult:
-    """Whether the flows of the sender's host forward the packets."""
+    """Check that the flows on the sender's host forward the packets rather than drop them; skip the hop if no flow has them."""
     if not measured.entering_flows:
         return NOT_APPLICABLE
     component = phrase("hop.datapath_out")
@@ -100,7 +107,7 @@ def _check_sender_forwards(measured: Measurements) -> HopResult:
 
 
 def _check_receiver_forwards(measured: Measurements) -> HopResult:
-    """Whether the flows of the receiver's host forward the packets."""
+    """Check that the flows on the receiver's host forward the packets rather than drop them; skip the hop if no flow has them."""
     if not measured.arrived_flows:
         return NOT_APPLICABLE
     component = phrase("hop.datapath_out")
@@ -110,7 +117,7 @@ def _check_receiver_forwards(measured: Measurements) -> HopResult:
 
 
 def _check_output_port(measured: Measurements) -> HopResult:
-    """Whether the flows of the receiver's host output the packets to its tap, and not to another port."""
+    """Check that the flows on the receiver's host output the packets to the receiver's tap, and not to another port."""
     receiver = measured.receiver
     if not measured.arrived_flows or receiver.port is None:
         return NOT_APPLICABLE
@@ -136,7 +143,11 @@ _HOP_CHECKS: tuple[Callable[[Measurements], HopResult], ...] = (
 
 
 def trace_by_flows(measured: Measurements) -> Trace:
-    """Check each hop in turn, until one loses the packets."""
+    """Follow one direction hop by hop, using flows and counters, and stop at the first hop that loses the packets.
+
+    Returns:
+        The observations of the hops so far. The trace's `loss` is None if no hop lost the packets.
+    """
     trace = Trace(measured)
     for check_hop in _HOP_CHECKS:
         trace = trace.extend(check_hop(measured))
@@ -146,17 +157,24 @@ def trace_by_flows(measured: Measurements) -> Trace:
 
 
 def _refine_loss(trace: Trace) -> Trace:
-    """The trace with a more exact loss, if a wrong MAC address, a filter on the tap or the uplink explains it."""
+    """Replace the trace's loss with its underlying cause, if that is a wrong MAC address, a tap filter or drops on the uplink."""
     measured = trace.measured
-    if trace.reason in _MISDIRECTED and measured.wrong_destination_mac:
+    if trace.reason in _WRONG_MAC_SYMPTOMS and measured.wrong_destination_mac:
         return trace.with_loss(Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
-    if trace.reason in _BEHIND_THE_FILTER and not measured.active_sender_flows:
+    if trace.reason in _TAP_FILTER_SYMPTOMS and not measured.active_sender_flows:
         trace = check_drops_at_sender_tap(trace, all_missing=True)
     return _check_uplink_drops(trace) if trace.reason is LossReason.NOTHING_FROM_OUTSIDE else trace
 
 
 def check_drops_at_sender_tap(trace: Trace, all_missing: bool) -> Trace:
-    """The trace, cut off at the sender's tap if that drops the packets. `all_missing`: none of them was seen in the datapath."""
+    """Check the filters on the sender's tap if the tap counted more packets from the VM than reached the datapath flows.
+
+    Args:
+        all_missing: True if none of the traced packets was seen in the datapath; False to look for partial loss.
+
+    Returns:
+        The trace, cut off at the tap with a loss if drops are proven, with a caveat if they are possible, and otherwise unchanged.
+    """
     min_unexplained = 1 if all_missing else MIN_COUNTED_PACKETS
     if trace.measured.sender.tap_count_minus_flows(FROM_VM) < min_unexplained:
         return trace
@@ -165,7 +183,10 @@ def check_drops_at_sender_tap(trace: Trace, all_missing: bool) -> Trace:
 
 
 def _check_uplink_drops(trace: Trace) -> Trace:
-    """The trace with its loss at the uplink, if that drops incoming packets. The outside is then not blamed for sending none."""
+    """Move the trace's loss to the uplink if the uplink's counters show dropped incoming packets.
+
+    This is called when nothing seems to arrive from outside, so that the external network is not blamed by mistake.
+    """
     uplink = trace.measured.sender
     if uplink.link is None or uplink.counters is None or uplink.counters["refused"] < MIN_LOST_PACKETS:
         return trace

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What counters and captures both report: the packets are lost, are delivered, or the evidence is inconclusive."""
+"""The possible results of locating a loss: packets are lost, packets are delivered, or the evidence is inconclusive."""
 
 from __future__ import annotations
 
@@ -16,19 +16,22 @@ from .uplinks import refine_reason_at_uplink
 
 
 class _Located(Struct, frozen=True, kw_only=True):
+    """The fields that all three kinds of result share."""
+
     observations: Observations  # of both directions
-    only_service: Service | None = None  # it is about this traffic alone, and other traffic gets through
-    further_faults: tuple[Localization, ...] = ()  # later on the path
+    only_service: Service | None = None  # set if only this service is affected, and other traffic gets through
+    further_faults: tuple[Localization, ...] = ()  # additional faults later on the path
 
     @property
     def reason(self) -> LossReason | None:
+        """The reason why packets are lost; None unless the result is Lost."""
         return None
 
 
 class Lost(_Located, frozen=True, kw_only=True):
-    """Packets are lost. `loss` says why, and `trace` how far they get."""
+    """The result when packets are lost: `loss` gives the reason, and `trace` shows how far they get."""
 
-    trace: Trace  # of the direction that loses them
+    trace: Trace  # the direction in which packets are lost
     loss: Loss
     forward_works: bool = False  # the requests are known to arrive, even if not every hop saw them
     only_new_connections: bool = False
@@ -40,20 +43,21 @@ class Lost(_Located, frozen=True, kw_only=True):
 
 
 class Delivered(_Located, frozen=True, kw_only=True):
-    """No hop missed the requests or their replies."""
+    """The result when no hop missed the requests or their replies."""
 
     forward: Trace
     back: Trace
     caveats: tuple[Text, ...]
-    answer_key: str  # the entry of trace_answer in en.yml that says how far the evidence reaches
+    answer_key: str  # the key under trace_answer in en.yml whose message says how much was proven
 
     @property
     def is_proven(self) -> bool:
+        """Whether every hop could be checked, and no caveat warns of a possible loss."""
         return not self.caveats and all_checked(self.observations)
 
 
 class Inconclusive(_Located, frozen=True, kw_only=True):
-    """The measurements show neither a loss nor a delivery."""
+    """The result when the measurements show neither a loss nor a delivery; `why` explains this to the user."""
 
     why: Text
 
@@ -62,17 +66,27 @@ Localization = Lost | Delivered | Inconclusive
 
 
 def lost(trace: Trace, loss: Loss, observations: Observations = (), forward_works: bool = False) -> Lost:
-    """A loss at the end of a trace. If the receiver is outside, the reason is replaced by its counterpart for an uplink.
+    """Build the result for packets that are lost at the end of a trace.
 
-    observations   those of both directions, if they are more than the trace's own
-    forward_works  the requests are known to arrive
+    If the receiver is outside the cloud, the loss reason is replaced by its counterpart for an uplink, where there is one.
+
+    Args:
+        observations: The observations to report, for example of both directions. Defaults to the trace's own.
+        forward_works: The requests are known to arrive, even if not every hop saw them.
     """
     refined = replace(loss, reason=refine_reason_at_uplink(loss, trace.measured.receiver))
     return Lost(trace=trace, loss=refined, observations=observations or trace.observations, forward_works=forward_works)
 
 
 def delivered(forward: Trace, back: Trace, caveats: list[Text], answer_key: str) -> Delivered:
-    """A delivery in both directions. On a host without an agent, only the flows that exist already carry the packets."""
+    """Build the result for packets that are delivered in both directions.
+
+    A caveat is added if either host has no agent, because only the existing flows then carry traffic.
+
+    Args:
+        caveats: Warnings about losses that could not be ruled out.
+        answer_key: The key of the result's message under trace_answer in en.yml, such as "works".
+    """
     attachments = (forward.measured.sender, forward.measured.receiver)
     without_agent = [attachment for attachment in attachments if attachment.has_no_agent]
     if without_agent:

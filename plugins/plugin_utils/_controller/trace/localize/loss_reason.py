@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The reasons for which packets can be lost, and a loss for one of them."""
+"""The reasons why packets can be lost, and the record that describes one loss."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from msgspec import Struct
 from ..expected import Expectation
 from ..phrases import Text
 
-# Checks are named by the beginning of their IDs. These cover what a VM's traffic needs on its own host.
+# These tuples hold prefixes of check IDs. AGENT_CHECKS covers what a VM's traffic needs on its own host.
 AGENT_CHECKS = ("agent.", "nsdb.", "topology.", "vm.", "overlay.datapath", "overlay.flow")
 TUNNEL_CHECKS = (
     "underlay.link",
@@ -36,21 +36,26 @@ ROUTING_CHECKS = ("bgp.", "topology.router", "topology.port.admin", "agent.proce
 
 
 class LossReason(Enum):
-    """Where and why packets are lost: its key in trace_answer and trace_fix of en.yml, and the checks that can explain it."""
+    """The place and cause of a packet loss.
+
+    Attributes:
+        key: The key of its messages under trace_answer and trace_fix in en.yml.
+        checks: The ID prefixes of the checks whose findings can explain such a loss.
+    """
 
     # At a tap or uplink.
     PORT_UNBOUND = "unbound", AGENT_CHECKS
-    VM_IDLE = "guest_idle", ()  # no fault: it is stopped or paused
+    VM_IDLE = "guest_idle", ()  # not a fault: the VM is stopped or paused
     VM_BROKEN = "guest_broken", ()
     TAP_MISSING = "no_tap", AGENT_CHECKS
     TAP_DOWN = "tap_down", AGENT_CHECKS
     TAP_NOT_IN_DATAPATH = "not_plugged", AGENT_CHECKS
-    PORT_INACTIVE = "inactive", AGENT_CHECKS  # the API says so, and the host did not answer
+    PORT_INACTIVE = "inactive", AGENT_CHECKS  # according to the API; the host itself did not respond
     UPLINK_DOWN = "uplink_down", ROUTING_CHECKS + AGENT_CHECKS
 
     # In the virtual topology.
     PORT_DOWN = "port_down", ()
-    BLOCKED_BY_TOPOLOGY = "blocked", ()  # its wording is the simulation's
+    BLOCKED_BY_TOPOLOGY = "blocked", ()  # the simulation supplies the message
 
     # In the sender, or on its host.
     VM_SENDS_NOTHING = "silent", ()
@@ -58,14 +63,14 @@ class LossReason(Enum):
     SENDER_TAP_DROPS = "tap_filter", ()
     WRONG_SOURCE_IP = "wrong_address", ()
     WRONG_DESTINATION_MAC = "wrong_mac", ()
-    SENDER_AGENT_DOWN = "no_agent", AGENT_CHECKS  # it sends packets, and its agent has no session
+    SENDER_AGENT_DOWN = "no_agent", AGENT_CHECKS  # the VM sends packets, but its agent has no session
     SENDER_AGENT_DOWN_UNTRACED = "agent_gone", AGENT_CHECKS  # the same, when no traffic was followed
     ARP_UNANSWERED = "no_answer_to_arp", AGENT_CHECKS
     SENDER_AGENT_DROPS = "dropped", ("overlay.zone", *AGENT_CHECKS)
     TUNNELLED_TO_WRONG_HOST = "wrong_host", AGENT_CHECKS
     NO_FLOW_STATE = "no_flow_state", ()
     LOST_IN_SENDER_HOST = "stuck", ("underlay.firewall", "underlay.route", "underlay.link", *AGENT_CHECKS)
-    DETOUR_VIA_GATEWAY = "detour", ()  # no fault: packets take a path that is not followed
+    DETOUR_VIA_GATEWAY = "detour", ()  # not a fault: packets take a path that is not followed
 
     # Between the hosts.
     NOT_ON_WIRE = "not_sent", TUNNEL_CHECKS  # into the tunnel, but never onto the wire
@@ -78,14 +83,14 @@ class LossReason(Enum):
     # On the receiver's host.
     RECEIVER_AGENT_DOWN = "no_agent_there", TUNNEL_CHECKS + AGENT_CHECKS
     NOT_REASSEMBLED = "not_reassembled", MTU_CHECKS
-    LOST_IN_RECEIVER_HOST = "not_delivered", ("underlay.firewall", *AGENT_CHECKS)  # they reach its interface, but not the tap
+    LOST_IN_RECEIVER_HOST = "not_delivered", ("underlay.firewall", *AGENT_CHECKS)  # packets reach the host, not the tap
     RECEIVER_AGENT_DROPS = "dropped_there", AGENT_CHECKS
     OUTPUT_TO_WRONG_PORT = "wrong_port", AGENT_CHECKS
     RECEIVER_TAP_DROPS = "tap_drops", ("vm.",)
     TAP_MTU_EXCEEDED = "tap_mtu", ()
 
     # In a VM.
-    VM_DOES_NOT_REPLY = "no_answer", ()  # the tap proves that they went into the VM
+    VM_DOES_NOT_REPLY = "no_answer", ()  # the tap proves that the requests went into the VM
     VM_OR_TAP_SILENT = "no_answer_seen", ()  # the same, but a filter on the tap cannot be ruled out
     PROBES_UNANSWERED = "no_reply", ()
     VM_REPLIES_TO_SOME = "few_answers", ()
@@ -98,7 +103,7 @@ class LossReason(Enum):
     # At the edge of the cloud, or outside.
     NOT_ANNOUNCED = "not_announced", ROUTING_CHECKS
     NO_BGP_ROUTES = "no_prefixes", ROUTING_CHECKS
-    NOT_SENT_BY_UPLINK = "not_out", ROUTING_CHECKS  # they reach the gateway, but do not leave its uplink
+    NOT_SENT_BY_UPLINK = "not_out", ROUTING_CHECKS  # packets reach the gateway, but do not leave its uplink
     UPLINK_DROPS_OUTGOING = "uplink_drops", ()
     NOTHING_FROM_OUTSIDE = "never_came", ROUTING_CHECKS
     UPLINK_DROPS_INCOMING = "at_uplink", ROUTING_CHECKS  # nothing enters the datapath, and the uplink counts drops
@@ -115,7 +120,7 @@ class LossReason(Enum):
 
     @property
     def is_between_hosts(self) -> bool:
-        """Whether the tunnel may be what loses the packets, so that both hosts must be looked at."""
+        """Whether the packets may be lost in the tunnel, so that the fault can be on either host."""
         return self.checks == TUNNEL_CHECKS
 
 
@@ -134,17 +139,17 @@ PARTIAL_LOSSES = (LossReason.SOME_LOST_IN_TUNNEL, LossReason.SOME_PINGS_LOST, Lo
 
 
 class Loss(Struct, frozen=True):
-    """A loss of packets. The fields besides `reason` are set where the wording of that reason needs them."""
+    """A loss of packets. The fields other than `reason` are set only if that reason's message needs them."""
 
     reason: LossReason
-    at_receiver: bool = False  # it is the receiver's tap or port that is at fault
-    detail: Text = ""  # such as the rule that drops them
-    fix: Text = ""  # more exact than the reason's usual one; the detail is then certain
-    expected: Expectation | None = None  # of these packets, if it explains or contradicts their loss
+    at_receiver: bool = False  # the faulty tap or port is the receiver's, not the sender's
+    detail: Text = ""  # the specific cause, such as the rule that drops the packets
+    fix: Text = ""  # replaces the reason's generic remedy; set only if the cause is certain
+    expected: Expectation | None = None  # the simulation result, if it explains or contradicts the loss
     is_large: bool = False  # the lost packets could exceed an MTU
     address: str = ""  # the IP or MAC address that is wrong, unanswered or not announced
     peers: tuple[str, ...] = ()  # the hosts that get the packets instead
     mtu: int = 0
-    percent: int = 0  # of the sample that is lost
-    sample: int = 0  # packets
-    answered: int = 0  # packets of the sample
+    percent: int = 0  # the percentage of the sampled packets that were lost
+    sample: int = 0  # the number of sampled packets
+    answered: int = 0  # how many of the sampled packets got a reply

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a hop that missed all packets proves, given the hops that could not be checked."""
+"""Decide how precisely a loss of all packets can be located, given that some hops could not be checked."""
 
 from __future__ import annotations
 
@@ -26,47 +26,60 @@ _INFERRED_FROM_ABSENCE = (
 
 
 def localize_forward_loss(trace: Trace, loss: Loss) -> Localization:
-    """Localize a loss of all packets on the forward path."""
+    """Build the result for a trace that ends with the loss of all requests.
+
+    Returns:
+        Inconclusive if the packets take a detour through a gateway, or if the sender ignores the injected probes. Otherwise Lost, with the
+        reason UNLOCATED if the packets may have vanished at an earlier hop that could not be checked.
+    """
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
         return _inconclusive_after_detour(trace.measured, loss, trace.observations)
     if loss.reason in SENDER_SILENT and trace.measured.context.probed:
         # A sender that ignores our probes may still be able to reach the receiver.
         return _inconclusive_without_probe_replies(trace, trace.observations)
-    if loss.reason in _INFERRED_FROM_ABSENCE and _unchecked_hop_may_lose_them(trace, trace.observations):
+    if loss.reason in _INFERRED_FROM_ABSENCE and _may_be_lost_at_unchecked_hop(trace, trace.observations):
         return lost(trace, replace(loss, reason=LossReason.UNLOCATED))
     return lost(trace, loss)
 
 
 def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localization:
-    """Localize a loss of all packets on the return path."""
+    """Build the result for a trace in which no request was found to be lost, but all replies are missing.
+
+    A loss that is inferred only from missing packets is reported as unlocated if an unchecked hop may have caused it.
+
+    Args:
+        forward: The trace of the requests.
+        back: The trace of the replies, whose sender is the destination of the requests.
+        loss: The loss at the end of `back`.
+    """
     observations = forward.observations + back.observations
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
         return _inconclusive_after_detour(back.measured, loss, observations)
     if loss.reason in SENDER_SILENT:
         return _localize_missing_replies(forward, back)
     if loss.reason in _INFERRED_FROM_ABSENCE:
-        hidden = _loss_at_unchecked_hop(forward, back, loss, requests_seem_to_arrive=bool(forward.measured.arrived_flows))
-        if hidden:
-            return hidden
+        unlocated_loss = _loss_at_unchecked_hop(forward, back, loss, requests_seem_to_arrive=bool(forward.measured.arrived_flows))
+        if unlocated_loss:
+            return unlocated_loss
     may_be_one_way = loss.reason is LossReason.NOTHING_FROM_OUTSIDE and _sends_only_one_way_traffic(forward.measured)
     return replace(lost(back, loss, observations), may_be_one_way=may_be_one_way)
 
 
 def _inconclusive_after_detour(measured: Measurements, loss: Loss, observations: Observations) -> Inconclusive:
-    """Packets between two VMs go to a gateway, and the trace does not follow them from there."""
+    """Build the result for packets between two VMs that go to a gateway (`loss.peers[0]`), where the trace stops following them."""
     sender, receiver = measured.sender, measured.receiver
     why = phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
     return Inconclusive(why=why, observations=observations)
 
 
 def _inconclusive_without_probe_replies(trace: Trace, observations: Observations) -> Inconclusive:
-    """The sender of this direction does not reply to our probes, so there are no packets to follow."""
+    """Build the result for a direction that has no packets to follow, because its sender ignores the injected probes."""
     why = phrase("trace_answer.maybe_no_reply", a=trace.measured.sender.name)
     return Inconclusive(why=(why, *trace.caveats), observations=observations)
 
 
-def _unchecked_hop_may_lose_them(trace: Trace, observations: Observations) -> bool:
-    """Whether packets may have been lost at a hop that could not be checked."""
+def _may_be_lost_at_unchecked_hop(trace: Trace, observations: Observations) -> bool:
+    """Return whether the observations include an unchecked hop that may be the real place of the trace's loss."""
     missing_evidence = {observation.evidence for observation in unchecked_observations(observations)}
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
     if trace.reason is LossReason.ALL_LOST_IN_TUNNEL and trace.measured.sent_flows:
@@ -75,11 +88,17 @@ def _unchecked_hop_may_lose_them(trace: Trace, observations: Observations) -> bo
 
 
 def _loss_at_unchecked_hop(forward: Trace, back: Trace, loss: Loss, requests_seem_to_arrive: bool) -> Lost | None:
-    """A loss without an exact place, if hops that could not be checked leave open where the replies are lost; else None."""
+    """Return an unlocated loss if a hop that could not be checked may explain the missing replies, else None.
+
+    Unchecked hops on the forward path are ignored if the requests provably arrive.
+
+    Args:
+        requests_seem_to_arrive: Attribute the loss to the return path, even without proof that the forward path works.
+    """
     observations = forward.observations + back.observations
     forward_works = _requests_provably_arrive(forward.measured)
-    relevant = back.observations if forward_works else observations
-    if not _unchecked_hop_may_lose_them(back, relevant):
+    relevant_observations = back.observations if forward_works else observations
+    if not _may_be_lost_at_unchecked_hop(back, relevant_observations):
         return None
     is_on_return_path = forward_works or requests_seem_to_arrive or all_seen(forward.observations)
     reason = LossReason.UNLOCATED if is_on_return_path else LossReason.UNLOCATED_EITHER_DIRECTION
@@ -87,14 +106,23 @@ def _loss_at_unchecked_hop(forward: Trace, back: Trace, loss: Loss, requests_see
 
 
 def _requests_provably_arrive(requests: Measurements) -> bool:
-    """Whether the receiver's host saw this sender's packets go to the tap, so that earlier hops no longer matter."""
+    """Return whether the receiver's host saw this sender's packets go to the tap, so that earlier hops no longer matter.
+
+    The proof is either the arrival of pings that the sender's agent forwarded without a flow, or a flow that matches the sender's address
+    together with the tap's counter.
+    """
     if requests.some_flowless_pings_arrive:
         return True
     return bool(flows_with_source(requests.arrived_flows)) and requests.tap_confirms_delivery
 
 
 def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
-    """Localize the loss when the receiver sends nothing back."""
+    """Build the result for a trace in which the receiver sends nothing back.
+
+    If probes were injected, the receiver is blamed only if its tap delivered them. Probes are written straight into the tap, so they show
+    up as packets that the tap counted but no flow did. Without probes, the receiver is blamed unless an unchecked hop may have lost the
+    packets.
+    """
     if forward.measured.context.probed:
         observations = forward.observations + back.observations
         probes_were_delivered = back.measured.sender.tap_count_minus_flows(TO_VM) >= MIN_LOST_PACKETS
@@ -102,12 +130,12 @@ def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
             return lost(back, Loss(LossReason.PROBES_UNANSWERED), observations)
         return _inconclusive_without_probe_replies(back, observations)
     forward = mark_shared_flows_unchecked(forward)
-    hidden = _loss_at_unchecked_hop(forward, back, Loss(LossReason.UNLOCATED), requests_seem_to_arrive=False)
-    return hidden or _blame_silent_receiver(forward, forward.observations + back.observations)
+    unlocated_loss = _loss_at_unchecked_hop(forward, back, Loss(LossReason.UNLOCATED), requests_seem_to_arrive=False)
+    return unlocated_loss or _blame_silent_receiver(forward, forward.observations + back.observations)
 
 
 def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
-    """The requests reach the receiver's host, and no reply leaves the receiver."""
+    """Build the result for requests that reach the receiver's host but get no reply, blaming the VM or possibly its tap."""
     requests = forward.measured
     if _some_seem_lost_in_tunnel(requests):
         hosts = {"x": requests.sender.host_label, "y": requests.receiver.host_label}
@@ -119,7 +147,7 @@ def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
 
 
 def _some_seem_lost_in_tunnel(measured: Measurements) -> bool:
-    """Whether clearly fewer packets arrive than were sent, and fewer bytes a second too."""
+    """Return whether the receiver's host counted clearly fewer packets, and fewer bytes per second, than the sender's host."""
     packets_are_missing = measured.sent_packets - measured.arrived_packets >= MIN_LOST_PACKETS
     arrival_rate = measured.arrived_bytes / measured.receiver.seconds
     lowest_normal_rate = (1 - MIN_LOSS_SHARE) * measured.sent_bytes / measured.sender.seconds
@@ -127,6 +155,6 @@ def _some_seem_lost_in_tunnel(measured: Measurements) -> bool:
 
 
 def _sends_only_one_way_traffic(measured: Measurements) -> bool:
-    """Whether all that the sender sends is of protocols that need no reply, such as most UDP."""
+    """Return whether the sender has traffic, and all of it belongs to services that may need no reply, such as most UDP."""
     flows = measured.sent_flows
     return bool(flows) and all(flow["protocol"] is not None and narrow_service(measured.service, flow).may_be_one_way for flow in flows)

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The observations of one direction, up to the point where packets are lost.
 
-Packets are lost before the first point that provably did not see them. A point that could not be checked widens the answer, and is never
-named as the place of a loss.
+Packets are lost before the first point that provably did not see them. A point that could not be checked makes the location less precise,
+and is never named as the place of a loss.
 """
 
 from __future__ import annotations
@@ -30,24 +30,42 @@ NOT_APPLICABLE = HopResult()
 
 
 def passed(measured: Measurements, attachment: Attachment, component: Text, evidence: str, packets: int | None = None) -> HopResult:
-    """A hop on the attachment's host that saw the packets."""
+    """Build the result for a hop on the attachment's host that saw the packets.
+
+    Args:
+        component: The label of the hop in the report.
+        evidence: The ID of the command whose output shows this.
+        packets: The number of packets, or None if the hop does not count them.
+    """
     return HopResult((Observation(measured.direction, attachment.host_label, component, True, evidence, packets),))
 
 
 def missed(
     measured: Measurements, attachment: Attachment, component: Text, evidence: str, loss: Loss, packets: int | None = None
 ) -> HopResult:
-    """A hop on the attachment's host that provably did not see the packets."""
+    """Build the result for a hop on the attachment's host that provably missed the packets.
+
+    Args:
+        component: The label of the hop in the report.
+        evidence: The ID of the command whose output shows this.
+        packets: The number of packets that did get through, or None if that is unknown.
+    """
     return HopResult((Observation(measured.direction, attachment.host_label, component, False, evidence, packets),), loss)
 
 
 def unchecked(measured: Measurements, attachment: Attachment, component: Text, evidence: str, why: Text) -> HopResult:
-    """A hop on the attachment's host that could not be checked."""
+    """Build the result for a hop on the attachment's host that could not be checked.
+
+    Args:
+        component: The label of the hop in the report.
+        evidence: The ID of the command whose output is missing or insufficient.
+        why: The explanation for the user.
+    """
     return HopResult((Observation(measured.direction, attachment.host_label, component, None, evidence, why_unchecked=why),))
 
 
 def suspected(caveat: Text) -> HopResult:
-    """A hop that may lose packets."""
+    """Build the result for a hop that may lose packets: it has a warning for the user, but no observation and no loss."""
     return HopResult(caveats=(caveat,))
 
 
@@ -61,27 +79,30 @@ class Trace(Struct, frozen=True):
 
     @property
     def reason(self) -> LossReason | None:
-        """Why packets are lost; None if they get through."""
+        """The reason why packets are lost; None if no loss has been found."""
         return self.loss.reason if self.loss else None
 
     def extend(self, hop: HopResult) -> Trace:
+        """Return a copy with the hop's observations and caveats appended. The hop's loss, if any, replaces the trace's."""
         return Trace(self.measured, self.observations + hop.observations, hop.loss or self.loss, self.caveats + hop.caveats)
 
     def with_loss(self, loss: Loss) -> Trace:
+        """Return a copy with the loss set or replaced."""
         return replace(self, loss=loss)
 
     def with_caveats(self, *caveats: Text) -> Trace:
+        """Return a copy with additional caveats, which warn the user of losses that are possible but not proven."""
         return replace(self, caveats=self.caveats + caveats)
 
     def truncate(self, length: int) -> Trace:
-        """The trace with only its first observations, and without its loss."""
+        """Return a copy with no loss and only the first `length` observations. A negative length counts from the end."""
         return replace(self, observations=self.observations[:length], loss=None)
 
     def replace_last(self, hop: HopResult) -> Trace:
-        """The trace with a more exact hop in place of its last observation."""
+        """Return a copy in which a more specific hop replaces the last observation and the loss."""
         return self.truncate(-1).extend(hop)
 
     def was_seen_on_host(self, attachment: Attachment, *evidence: str) -> bool:
-        """Whether one of these commands saw the packets on the attachment's host."""
+        """Return whether the packets were seen on the attachment's host by one of the commands whose IDs are in `evidence`."""
         on_host = (observation for observation in self.observations if observation.host == attachment.host_label)
         return any(observation.seen and observation.evidence in evidence for observation in on_host)
