@@ -1,10 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What flows, counters, captures and mm-trace show. Nothing here knows a LossReason or the outcome of a trace.
+"""Gather the evidence of a trace from flows, counters, captures and mm-trace. Start at measurements.py.
 
-attachment     a tap or uplink, with the facts of its host
-measurements   everything that was measured of one direction; flows has the sums, and frame_sizes the guesses
-capture        captured headers; packet_traces follows each packet from one capture to the next
-tool_plan      which opt-in tools run where, with the frames of probes; tool_results and mm_trace read their output
-observation    the record of what one point of the path saw
+Nothing here decides why packets are lost, or knows the outcome of a trace.
+
+measurements   holds everything measured in one direction; flows sums the counters, and frame_sizes infers packet types
+attachment     represents a tap or uplink, with the facts of its host
+capture        parses captured headers; packet_traces follows each packet from one capture to the next
+tool_plan      plans the opt-in tools, with frames from probes; tool_results and mm_trace parse their output
+observation    records whether one point of the path saw the packets
 """

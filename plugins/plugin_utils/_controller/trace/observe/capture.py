@@ -50,11 +50,11 @@ class CapturedPacket(Struct, frozen=True):
     protocol: int  # the IP protocol, or the EtherType of ARP
     size: int  # bytes, without the Ethernet header
     ip_id: int
-    later_fragment: bool  # it has no transport header
+    later_fragment: bool  # an IP fragment other than the first, which has no transport header
     words: tuple[int, ...]  # the first seven 16-bit words of the transport header; only the properties below read them
     tunnel_from: str = ""
     tunnel_to: str = ""
-    outer_fragmented: bool = False  # the tunnel packet around it is fragmented
+    outer_fragmented: bool = False  # the encapsulating tunnel packet is fragmented
 
     # ARP
 
@@ -74,10 +74,12 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def icmp_type_and_code(self) -> tuple[int, int]:
+        """The first two bytes of the transport header, which are the type and code if the packet is ICMP."""
         return divmod(self.words[0], 256)
 
     @property
     def icmp_type(self) -> int | None:
+        """The ICMP type; None for other protocols, and for fragments after the first."""
         return self.icmp_type_and_code[0] if self.protocol == ICMP and not self.later_fragment else None
 
     @property
@@ -94,15 +96,17 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def echo_id(self) -> int:
+        """The identifier of an ICMP echo request or reply: the third 16-bit word of the header."""
         return self.words[2]
 
     @property
     def echo_sequence(self) -> int:
+        """The sequence number of an ICMP echo request or reply: the fourth 16-bit word of the header."""
         return self.words[3]
 
     @property
     def next_hop_mtu(self) -> int:
-        """In bytes, of the error "fragmentation needed" (RFC 1191)."""
+        """The MTU in bytes that an ICMP "fragmentation needed" error reports (RFC 1191)."""
         return self.words[3]
 
     @property
@@ -114,17 +118,19 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def ports(self) -> tuple[int, int]:
-        """Source and destination port; the identifier of a ping as both; zeros if it has neither."""
+        """The (source, destination) ports of TCP or UDP. A ping has its identifier as both, and other packets have (0, 0)."""
         if self.is_echo_request or self.is_echo_reply:
             return self.echo_id, self.echo_id
         return (self.words[0], self.words[1]) if self.protocol in (TCP, UDP) else (0, 0)
 
     @property
     def reverse_ports(self) -> tuple[int, int]:
+        """The (source, destination) ports that a reply to this packet has."""
         return self.ports[::-1]
 
     @property
     def udp_length(self) -> int:
+        """The length field of a UDP header: its third 16-bit word."""
         return self.words[2]
 
     @property
@@ -133,16 +139,17 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def tcp_flags(self) -> int:
+        """The six TCP flags from FIN to URG as a bit mask; 0 without a TCP header."""
         return self.words[6] & 0x3F if self._has_tcp_header else 0
 
     @property
     def has_syn_flag(self) -> bool:
-        """Whether it is a SYN or a SYN-ACK."""
+        """Whether the packet is a SYN or a SYN-ACK."""
         return bool(self.tcp_flags & _SYN)
 
     @property
     def is_syn(self) -> bool:
-        """Whether it asks for a new TCP connection: SYN without ACK."""
+        """Whether the packet opens a TCP connection: SYN without ACK."""
         return self.tcp_flags & (_SYN | _ACK) == _SYN
 
     @property
@@ -151,33 +158,35 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def sequence_number(self) -> int:
+        """The TCP sequence number, assembled from two 16-bit words of the header."""
         return self.words[2] << 16 | self.words[3]
 
     @property
     def ack_number(self) -> int:
+        """The TCP acknowledgement number, assembled from two 16-bit words of the header."""
         return self.words[4] << 16 | self.words[5]
 
     @property
     def payload_size(self) -> int:
-        """Bytes of TCP payload; 0 for other protocols."""
+        """The size of the TCP payload in bytes; 0 without a TCP header."""
         if not self._has_tcp_header:
             return 0
         tcp_header = 4 * (self.words[6] >> 12)
         return max(0, self.size - _IP_HEADER - tcp_header)
 
     def contains_start_of(self, other: CapturedPacket) -> bool:
-        """Whether the data of another TCP segment begins within this one's data, after its first byte."""
+        """Return whether another TCP segment starts inside this segment's data, after the first byte. Sequence numbers may wrap."""
         return 0 < (other.sequence_number - self.sequence_number) % _SEQUENCE_SPACE < self.payload_size
 
     def acknowledges(self, other: CapturedPacket) -> bool:
-        """Whether it acknowledges at least the first byte of another TCP segment."""
+        """Return whether this packet acknowledges at least the first byte of another TCP segment. Sequence numbers may wrap."""
         return 0 < (self.ack_number - other.sequence_number) % _SEQUENCE_SPACE < _SEQUENCE_SPACE // 2
 
     # Any protocol
 
     @property
     def wire_size(self) -> int:
-        """The size, but no more than that of a full TCP segment: offloading splits larger ones before they are sent."""
+        """The size on the wire in bytes. TCP is capped at a full segment, because offloading splits larger packets after capture."""
         return min(self.size, _FULL_SEGMENT) if self.protocol == TCP else self.size
 
     @property
@@ -188,26 +197,27 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def is_reply_or_established(self) -> bool:
-        """Whether it is an echo reply, or a part of a TCP connection other than its first packet."""
+        """Whether the packet is an echo reply, or any TCP packet other than the opening SYN."""
         return self.is_echo_reply or (self.protocol == TCP and not self.is_syn)
 
     @property
     def is_probe(self) -> bool:
-        """Whether it is one of our probes, or the reply to one."""
+        """Whether the packet is an injected probe or a reply to one. Probes use PROBE_ID as a port or ICMP identifier."""
         return PROBE_ID in self.ports
 
     @property
     def flow(self) -> Hashable:
+        """The key that identifies one direction of the packet's connection."""
         return self.protocol, self.source, self.destination, self.ports
 
     @property
     def reverse_flow(self) -> Hashable:
-        """The flow of its replies."""
+        """The `flow` key that replies to this packet have."""
         return self.protocol, self.destination, self.source, self.reverse_ports
 
     @property
     def identity(self) -> Hashable:
-        """The fields by which it is recognised in another capture. NAT changes none of them."""
+        """The header fields by which the packet is recognised in another capture. NAT changes none of them."""
         if self.later_fragment:
             return self.protocol, self.ip_id
         if self.protocol == TCP:
@@ -217,26 +227,31 @@ class CapturedPacket(Struct, frozen=True):
         return self.protocol, self.ip_id, self.icmp_type, sequence_or_length
 
 
-# The result of searching a capture: the packet that was found; False: it provably has none; None: it may have missed it.
+# The result of searching a capture: the packet, False if it is provably absent, or None if the capture may have missed it.
 Match = CapturedPacket | Literal[False] | None
 _Finder = Callable[[CapturedPacket], CapturedPacket | None]
 
 
 def found_packets(matches: Iterable[Match]) -> list[CapturedPacket]:
+    """Return the packets among the results of a capture search, dropping False (absent) and None (unknown)."""
     return [match for match in matches if match]
 
 
 class Capture(Struct, frozen=True):
-    """What one tcpdump saw."""
+    """The packets that one tcpdump process captured."""
 
     packets: list[CapturedPacket] = field(default_factory=list)
-    hit_limit: bool = False  # it reached its limit of packets and stopped early
+    hit_limit: bool = False  # tcpdump reached its packet limit and stopped early
 
     def filter(self, is_wanted: Callable[[CapturedPacket], bool]) -> Capture:
+        """Return a copy of the capture with only the packets that satisfy `is_wanted`."""
         return Capture(list(filter(is_wanted, self.packets)), self.hit_limit)
 
     def select_with_fragments(self, is_wanted: Callable[[CapturedPacket], bool]) -> list[CapturedPacket]:
-        """The wanted packets and their later fragments. Those have no ports, so they get the transport header of the first."""
+        """Return the packets that satisfy `is_wanted`, together with their remaining IP fragments.
+
+        Fragments after the first have no ports, so they are given the transport header (`words`) of the first.
+        """
         first_fragments: dict[Hashable, CapturedPacket] = {}
         selected = []
         for packet in self.packets:
@@ -249,26 +264,41 @@ class Capture(Struct, frozen=True):
         return selected
 
     def find_copies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
-        """For each packet, the same packet in this capture. No captured packet is matched twice, unless it holds several segments.
+        """Find packets from another capture point in this capture.
 
-        packets  from one other capture
-        window   two times by that capture's clock, between which all captures were running
+        No captured packet is matched twice, unless it consists of several merged TCP segments.
+
+        Args:
+            packets: Packets that all come from one capture.
+            window: The (start, end) times between which all captures were running, by the clock of `packets`.
+
+        Returns:
+            For each packet: its copy, False if it is provably absent, or None if this capture may not have been running.
         """
         unmatched = group_by(self.packets, lambda captured: captured.identity)
         segments = [captured for captured in self.packets if captured.payload_size]
 
         def find_copy(packet: CapturedPacket) -> CapturedPacket | None:
+            """Take the next unmatched packet with the same identity, or else find a merged TCP segment that contains the packet."""
             if unmatched.get(packet.identity):
                 return unmatched[packet.identity].pop(0)
             if not packet.payload_size:
                 return None
-            # A receiving card may have merged it with the TCP segment before it.
+            # Receive offload may have merged the packet into the preceding TCP segment.
             return next((segment for segment in segments if segment.contains_start_of(packet)), None)
 
         return self._match_each(packets, window, find_copy)
 
     def find_replies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
-        """For each packet, its reply or ICMP error in this capture. The arguments are those of find_copies()."""
+        """Find the reply to each packet in this capture, or else an ICMP error about the packet.
+
+        Args:
+            packets: Packets that all come from one capture.
+            window: The (start, end) times between which all captures were running, by the clock of `packets`.
+
+        Returns:
+            For each packet: the reply or error, False if there provably was none, or None if this capture may not have been running.
+        """
         by_answered_flow = group_by(self.packets, lambda captured: captured.reverse_flow)
         errors = {(captured.destination, captured.quoted_ip_id): captured for captured in self.packets if captured.is_icmp_error}
 
@@ -279,32 +309,54 @@ class Capture(Struct, frozen=True):
         return self._match_each(packets, window, find_reply)
 
     def _match_each(self, packets: Sequence[CapturedPacket], window: Sequence[float], find: _Finder) -> list[Match]:
-        """Call `find` for each packet. One that is not found is False if this capture provably ran when it was sent, else None."""
+        """Search this capture for each packet with `find`, and decide whether each miss is conclusive.
+
+        Args:
+            packets: Packets that all come from one capture.
+            window: The (start, end) times between which all captures were running, by the clock of `packets`.
+
+        Returns:
+            For each packet, the match. Without one, False if this capture was provably running when the packet was sent, else None.
+        """
         start, end = window
-        # `find` may use up a match, and identical packets compete for it. Those sent within the window must not lose out.
+        # `find` may use up a match, and identical packets compete for it. Packets sent within the window go first.
         in_window_first = sorted(range(len(packets)), key=lambda index: not start <= packets[index].time <= end)
         found = {index: find(packets[index]) for index in in_window_first}
-        running_from, running_until = self._proven_running_time(packets, [packets[index] for index in found if found[index]], window)
+        matched = [packets[index] for index in found if found[index]]
+        running_from, running_until = self._proven_running_time(packets, matched, window)
 
-        def not_found(packet: CapturedPacket) -> Match:
+        def classify_miss(packet: CapturedPacket) -> Match:
+            """Return False (provably absent) if the capture was running when the packet was sent, else None (unknown)."""
             return False if running_from <= packet.time <= running_until else None
 
-        return [found[index] or not_found(packet) for index, packet in enumerate(packets)]
+        return [found[index] or classify_miss(packet) for index, packet in enumerate(packets)]
 
     def _proven_running_time(
         self, sent: Sequence[CapturedPacket], matched: Sequence[CapturedPacket], window: Sequence[float]
     ) -> tuple[float, float]:
-        """From when until when this capture provably ran: the window, widened to the unique packets that it has a match for."""
+        """Return the (start, end) times between which this capture was provably running.
+
+        This is the window, widened to include every matched packet. Packets with identical headers are ignored, because the match may
+        belong to any of them.
+
+        Args:
+            sent: The packets that were searched for.
+            matched: The packets in `sent` for which this capture has a match.
+            window: The (start, end) times between which all captures were running, unless they hit their packet limit.
+        """
         start, end = window
         times_sent = Counter(packet.identity for packet in sent)
         proven_times = [packet.time for packet in matched if times_sent[packet.identity] == 1]
-        if self.hit_limit:  # it may have stopped before the end of the window
+        if self.hit_limit:  # the capture may have stopped before the end of the window
             return min([start, *proven_times]), max(proven_times, default=0)
         return min([start, *proven_times]), max([end, *proven_times])
 
 
 def _is_reply_to(reply: CapturedPacket, request: CapturedPacket) -> bool:
-    """Whether a packet with the reverse addresses and ports answers this request, and not another one of its flow."""
+    """Return whether a packet answers this particular request, given that its addresses and ports are the request's reversed.
+
+    Only ICMP and TCP have sequence numbers, so for other protocols any such packet counts.
+    """
     if request.protocol == ICMP:
         return reply.is_echo_reply and reply.echo_sequence == request.echo_sequence
     if request.protocol != TCP:
@@ -315,7 +367,14 @@ def _is_reply_to(reply: CapturedPacket, request: CapturedPacket) -> bool:
 
 
 def parse_captures(text: str) -> tuple[dict[str, Capture], dict[str, str]]:
-    """By capture point, the captures that ran, and tcpdump's error for the others. `text` is from vm.undo; other lines are ignored."""
+    """Parse the capture section in the output of the command vm.undo.
+
+    Each line starts with a capture point, such as "from:tap0". The rest is "ready" (tcpdump started), "full" (it reached its packet limit),
+    an error from tcpdump, or a packet's headers. Other lines are ignored.
+
+    Returns:
+        Two dicts by capture point: the captures that ran, and tcpdump's error message for the ones that failed.
+    """
     errors = dict(re.findall(r"^(\S+) (tcpdump: .*)", text, re.MULTILINE))
     started = re.findall(r"^(\S+) ready$", text, re.MULTILINE)
     hit_limit = set(re.findall(r"^(\S+) full$", text, re.MULTILINE))
@@ -330,6 +389,7 @@ def parse_captures(text: str) -> tuple[dict[str, Capture], dict[str, str]]:
 
 
 def _parse_packet(row: re.Match[str]) -> CapturedPacket:
+    """Build a packet from a line that matched _ROW, padding the 16-bit words of a short transport header with zeros."""
     words = [int(word) for word in row["words"].split(",")]
     return CapturedPacket(
         time=float(row["time"]),

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Everything that was measured of one direction of a trace."""
+"""The measurements of one direction of a trace: datapath flows, interface counters and tool results."""
 
 from __future__ import annotations
 
@@ -42,28 +42,31 @@ from .tool_results import ToolResults
 LinkRule = Callable[[Mapping[str, Any], str, Mapping[str, Any]], tuple[str, bool]]
 MacField = Literal["from_mac", "to_mac"]
 
-# Multicast, broadcast, DHCP and the metadata service: not the outside.
+# The addresses of multicast, broadcast, DHCP and the metadata service never count as external.
 _LOCAL_NETWORKS = ("224.0.0.0/3", "0.0.0.0/8", "169.254.0.0/16")
 
 
 class TraceContext(Struct, frozen=True, eq=False, dict=True):
-    """What all directions of a trace share."""
+    """The topology, host names and tool results that all paths of a trace share."""
 
     topology: Topology
     simulator: PathSimulator
-    hosts: Mapping[str | None, str]  # by UUID, the inventory name where that is known
+    hosts: Mapping[str | None, str]  # host names by UUID; the inventory name where it is known
     tools: Mapping[str, ToolResults]  # by inventory name
     link_rule: LinkRule | None
 
     @property
     def probed(self) -> bool:
+        """Whether probe injection was requested on any host."""
         return any(results.probed for results in self.tools.values())
 
     @property
     def captured(self) -> bool:
+        """Whether a packet capture was requested on any host."""
         return any(results.captured for results in self.tools.values())
 
     def tools_at(self, attachment: Attachment) -> ToolResults:
+        """Return the results of the opt-in tools (captures, mm-trace, probes) on the attachment's host; empty if none ran there."""
         return self.tools.get(attachment.host, ToolResults())
 
     @cached_property
@@ -72,25 +75,25 @@ class TraceContext(Struct, frozen=True, eq=False, dict=True):
 
     @cached_property
     def own_networks(self) -> Networks:
-        """The IPv4 networks whose addresses are the cloud's own."""
+        """The IPv4 networks that are not external: the cloud's subnets, and special ranges such as multicast and link-local."""
         return Networks(filter(is_ipv4, [*_LOCAL_NETWORKS, *(subnet.network for subnet in self.subnets)]))
 
     @cached_property
     def gateway_addresses(self) -> set[str | None]:
         """The tunnel addresses of the hosts with an uplink."""
         gateways = {port.host_id for port in self.topology.router_ports if port.is_uplink}
-        return {address for address, host in self._members.items() if host in gateways}
+        return {address for address, host in self._host_ids_by_tunnel_address.items() if host in gateways}
 
     @cached_property
-    def _members(self) -> dict[str | None, str | None]:
+    def _host_ids_by_tunnel_address(self) -> dict[str | None, str | None]:
         return {member.address: member.host_id for member in self.topology.zone_members.known}
 
     def host_with_address(self, tunnel_address: str) -> str:
-        """The name of the host that has this tunnel address; the address itself if that is unknown."""
-        return self.hosts.get(self._members.get(tunnel_address, ""), tunnel_address)
+        """Return the name of the host that has this tunnel address, or the address itself if the host is unknown."""
+        return self.hosts.get(self._host_ids_by_tunnel_address.get(tunnel_address, ""), tunnel_address)
 
     def gateways_of(self, router: str) -> tuple[str, ...]:
-        """The names of the hosts that have a router's uplinks."""
+        """Return the distinct names of the hosts that have uplinks of the router with this UUID; a host's UUID if it has no name."""
         uplinks = self.topology.uplinks.get(router, ())
         return tuple(dict.fromkeys(self.hosts.get(port.host_id, str(port.host_id)) for port in uplinks))
 
@@ -98,7 +101,8 @@ class TraceContext(Struct, frozen=True, eq=False, dict=True):
 class Measurements(Struct, frozen=True, eq=False, dict=True):
     """The flows, counters and captures of one service, from one tap or uplink to another.
 
-    On the return path, the sender is the destination of the trace. With several uplinks there is one of these for each.
+    On the return path, the sender is the destination of the trace. For an external endpoint there is one instance per uplink. "Flowless"
+    pings are forwarded by the agent itself, without a kernel flow on the sender's host: see `may_leave_no_flow`.
     """
 
     direction: Direction
@@ -123,45 +127,55 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @property
     def is_bridged(self) -> bool:
-        """Whether packets pass no router, which might translate their addresses."""
+        """Whether the packets stay on one bridge, and so pass no router that might translate their addresses.
+
+        If the user specified an endpoint by its floating IP, the traffic is routed even within one network.
+        """
         endpoints = (self.sender.endpoint, self.receiver.endpoint)
         by_floating_address = any(endpoint["asked"] in endpoint["floating"] for endpoint in endpoints)
         return self.sender.endpoint["network"] == self.receiver.endpoint["network"] and not by_floating_address
 
     @property
     def is_on_link(self) -> bool:
-        """Whether both are in one subnet of one bridge, so that the sender addresses its frames to the receiver itself."""
-        own, others = self.sender.endpoint["addresses"], self.receiver.endpoint["addresses"]
-        if not (self.is_bridged and own and others):
+        """Whether both endpoints are in one subnet of one bridge, so that frames go directly to the receiver's MAC address."""
+        sources = self.sender.endpoint["addresses"]
+        destinations = self.receiver.endpoint["addresses"]
+        if not (self.is_bridged and sources and destinations):
             return False
-        return any(is_in_network(subnet.network, own[0]) and is_in_network(subnet.network, others[0]) for subnet in self.context.subnets)
+        return any(is_in_network(subnet.network, sources[0]) and is_in_network(subnet.network, destinations[0]) for subnet in self.context.subnets)
 
     def may_be_addresses_of(self, addresses: list[str], attachment: Attachment) -> bool:
-        """Whether the source or destination addresses of a flow or packet can be those of an endpoint. An empty list is a wildcard."""
+        """Return whether the source or destination of a flow or packet may be the attachment's endpoint.
+
+        Args:
+            addresses: The IP address and, if a flow applies NAT, its translation. An empty list is a wildcard.
+        """
         if attachment.addresses:
             return not addresses or not attachment.addresses.isdisjoint(addresses)
         if not attachment.outside:  # a VM whose addresses are unknown may have any
             return True
-        # "The outside" has every address that is not the cloud's.
+        # An external endpoint without a specific address matches every address that is not the cloud's.
         floating = {*self.sender.endpoint["floating"], *self.receiver.endpoint["floating"]}
         return floating.isdisjoint(addresses) and not any(address in self.context.own_networks for address in addresses)
 
     def is_between_endpoints(self, sources: list[str], destinations: list[str]) -> bool:
-        """Whether a flow or packet with these addresses may go from the sender to the receiver."""
+        """Return whether a flow or packet with these IP addresses may go from the sender to the receiver. Empty lists match any."""
         return self.may_be_addresses_of(sources, self.sender) and self.may_be_addresses_of(destinations, self.receiver)
 
     def _is_traced_flow(self, flow: PathFlow) -> bool:
+        """Return whether a datapath flow's addresses, protocol and port are compatible with the traced traffic."""
         return self.is_between_endpoints(flow["sources"], flow["destinations"]) and can_carry_service(flow, self.service, self.direction)
 
-    def _flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
+    def _traced_flows_at(self, attachment: Attachment) -> Iterable[PathFlow]:
+        """Return the datapath flows on the attachment's host that may carry the traced traffic."""
         return filter(self._is_traced_flow, attachment.flows or ())
 
-    # The sender's host. Its flows are narrowed step by step: sender, active, entering, sent.
+    # The sender's host. Its flows are narrowed step by step: sender_flows, active_sender_flows, entering_flows, sent_flows.
 
     @cached_property
     def sender_flows(self) -> Flows:
         """The flows that take the traced packets from the sender's tap, active or idle."""
-        return list(filter(self.sender.is_flow_from_tap, self._flows_at(self.sender)))
+        return list(filter(self.sender.is_flow_from_tap, self._traced_flows_at(self.sender)))
 
     @cached_property
     def active_sender_flows(self) -> Flows:
@@ -170,31 +184,35 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @property
     def entering_flows(self) -> Flows:
-        """The flows that show the traced packets entering the datapath. A capture that proves silence overrules them."""
+        """The active flows that pick up the traced packets from the sender's tap; empty if a capture proves that none are sent."""
         return [] if self.proven_silent else self.active_sender_flows
 
     @cached_property
     def active_sender_flows_of_any_service(self) -> Flows:
+        """The active flows from the sender's tap to the receiver, whatever their protocol and port."""
         return replace(self, service=ANY).active_sender_flows
 
     @cached_property
     def sent_flows(self) -> Flows:
-        """The flows that forward the packets on the sender's host. For pings that leave none there, the receiver's flows stand in."""
+        """The flows that forward the traced packets on the sender's host.
+
+        Pings that the agent forwards itself have no flow there. If all of them arrive, the receiver's flows are used instead.
+        """
         return self.arrived_flows if self.flowless_pings_all_arrive else forwarding_flows(self.entering_flows)
 
     @property
     def sent_packets(self) -> int:
-        """How many packets the sender's host forwarded between the two samples; a lower bound."""
+        """A lower bound on the traced packets that the sender's host forwarded between the two samples."""
         return count_packets(self.sent_flows)
 
     @property
     def sent_bytes(self) -> int:
-        """The bytes of `sent_packets`."""
+        """The bytes of traced traffic that the sender's host forwarded between the two samples."""
         return count_bytes(self.sent_flows)
 
     @property
     def sends_only_large(self) -> bool:
-        """Whether every flow's frames are large enough to exceed the MTU of a path."""
+        """Whether the sender has forwarding flows, and each one's mean frame size may exceed a path MTU once encapsulated."""
         return min((flow["mean_bytes"] for flow in self.sent_flows), default=0) >= LARGE_BYTES
 
     @property
@@ -204,47 +222,61 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @cached_property
     def foreign_source_ip(self) -> str:
-        """An address other than its own with which the sender's port sends to the receiver; empty if there is none."""
+        """A source IP address that the sending VM uses towards the receiver but that is not its own; empty if there is none."""
         if self.sender.outside:
             return ""
         for flow in filter(self.sender.is_flow_from_tap, active_ip_flows(self.sender.flows or ())):
-            is_foreign = flow["sources"] and self.sender.addresses.isdisjoint(flow["sources"])
+            is_foreign = bool(flow["sources"]) and self.sender.addresses.isdisjoint(flow["sources"])
             if is_foreign and self.may_be_addresses_of(flow["destinations"], self.receiver):
                 return flow["sources"][0]
         return ""
 
     def macs_in_frames(self, field: MacField) -> set[str | None]:
-        """The MAC addresses in the sender's frames; None stands for a flow that matches any."""
+        """Return the source or destination MAC addresses of the sender's frames.
+
+        They come from the captured lost packets if possible, and otherwise from the active flows. The set includes None if a flow matches
+        any MAC address.
+        """
         captured = {getattr(packet, field) for packet in self.lost_packets} - {UNKNOWN_MAC}
         return captured or {flow[field] for flow in self.active_sender_flows}
 
     def unexpected_mac(self, field: MacField, attachment: Attachment) -> str:
-        """The MAC address that the sender's frames have in place of the attachment's own; empty if some may have the right one."""
+        """Return the MAC address that the sender's frames have in `field` instead of the address of the attachment's port.
+
+        Returns:
+            An empty string if the port's address is unknown, if there are no frames, or if some may have the right address, as in a flow
+            that matches any (None). Of several wrong addresses, the lowest.
+        """
         macs = self.macs_in_frames(field)
-        if attachment.endpoint["mac"] and macs.isdisjoint((attachment.endpoint["mac"], None)):
-            return min(map(str, macs), default="")
-        return ""
+        port_mac = attachment.endpoint["mac"]
+        if not port_mac or port_mac in macs or None in macs:
+            return ""
+        return min(map(str, macs), default="")
 
     @property
     def wrong_destination_mac(self) -> str:
-        """The MAC address that the sender uses for a neighbour in its subnet, if it is not that of the neighbour's port."""
+        """The wrong MAC address to which the sender sends frames for a receiver in its own subnet; empty if there is none."""
         return self.unexpected_mac("to_mac", self.receiver) if self.is_on_link else ""
 
     @property
     def mm_trace_results(self) -> ToolResults:
-        """The tool results with mm-trace's account of these packets. Only the forward path has a tracer."""
+        """The tool results of the sender's host, which include mm-trace's verdict; empty on the return path, which has no tracer."""
         return self.context.tools_at(self.sender) if self.is_forward else ToolResults()
 
     # What the topology should do with the packets
 
     @property
     def expected(self) -> Expectation:
-        """What the virtual topology should do with this traffic: both with the request and with its reply."""
+        """The result of simulating this traffic, both request and reply, in the virtual topology."""
         return self.context.simulator.simulate(self._traffic_to_simulate)
 
     @cached_property
     def _traffic_to_simulate(self) -> Traffic:
-        """The traffic to simulate: a lost packet, else that of the busiest flow, else the service that was asked for."""
+        """The traffic to simulate, as close to the observed packets as possible.
+
+        It is taken from a captured lost packet, or else from the busiest flow. The traced service is used unchanged if there is no flow, or
+        if the user specified more than a protocol and port.
+        """
         if self.lost_packets:
             return self._traffic_with_addresses(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
         flows = filter(self._may_carry_requests, self.sent_flows) if self.sent_flows else self.entering_flows
@@ -255,89 +287,118 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         return self._traffic_with_addresses(service, busiest["sources"], busiest["destinations"])
 
     def _may_carry_requests(self, flow: PathFlow) -> bool:
-        """Whether a flow may carry the sender's requests. Its replies to the receiver's connections go from a lower to a higher port."""
+        """Return whether a flow may carry the sender's requests, rather than its replies to the receiver's connections.
+
+        Unless a specific port is traced, a flow from a lower to a higher port is taken to carry replies to an ephemeral port.
+        """
         return bool(self.service.port) or (flow["to_port"] or 0) <= (flow["from_port"] or 0)
 
     def _traffic_with_addresses(self, service: Service, sources: list[str], destinations: list[str]) -> Traffic:
-        """The traffic with these addresses. Each list has an address as it was sent and, after NAT, as it was translated."""
+        """Build the traffic to simulate from the addresses of an observed flow or packet.
+
+        The simulation needs the address of the external endpoint or, between two VMs, the address that the requests are sent to.
+
+        Args:
+            sources: The source address as it was sent and, after NAT, as it was translated. Empty if a flow matches any.
+            destinations: The same for the destination address.
+        """
         if self.sender.outside:
-            return Traffic(service, outside=next(iter(sources), ""))
+            return Traffic(service, outside=sources[0] if sources else "")
         if self.receiver.outside:
-            return Traffic(service, outside=next(iter(destinations), ""))
+            return Traffic(service, outside=destinations[0] if destinations else "")
+        if not self.is_forward or not destinations:
+            return Traffic(service)
         floating = [address for address in destinations if address in self.receiver.endpoint["floating"]]
-        return Traffic(service, target_address=next(iter(floating or destinations), "") if self.is_forward else "")
+        return Traffic(service, target_address=floating[0] if floating else destinations[0])
 
     # Pings that leave no flow
 
     @property
     def may_leave_no_flow(self) -> bool:
-        """Whether the packets may be pings that the agent forwards itself, without a flow in the kernel.
+        """Whether the traffic may be pings that the agent forwards itself, without installing a kernel flow.
 
-        It does so behind connection tracking or NAT: both read the ICMP identifier, which the kernel cannot match.
+        The agent does so behind connection tracking (a filtered port) or NAT (a router), because both read the ICMP identifier, which the
+        kernel cannot match. An existing ICMP flow shows that this does not apply here.
         """
-        earlier_pings_left_one = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding_flows(self.sender_flows))
-        if earlier_pings_left_one or self.service.protocol not in (None, ICMP):
+        has_icmp_flow = any(flow["protocol"] == ICMP and not flow["arp"] for flow in forwarding_flows(self.sender_flows))
+        if has_icmp_flow or self.service.protocol not in (None, ICMP):
             return False
         return self.sender.endpoint["filtered"] or self.receiver.endpoint["filtered"] or not self.is_bridged
 
     @property
     def _flowless_pings_ruled_out(self) -> bool:
-        """Whether flows explain nearly all that the sender's tap counted, and nothing reached the other host."""
+        """Whether the counters rule out pings that the agent forwards without a kernel flow.
+
+        They do if nothing reached the other host, and flows account for everything that the sender's tap counted. On the return path,
+        unexplained packets are tolerated if they could answer at most half of the pending requests.
+        """
         if self.sender.counters is None or active_ip_flows(self._tunnel_flows):
             return False
-        too_few = self.pending_requests / 2 if self.pending_requests >= MIN_LOST_PACKETS else 0
-        return self.sender.tap_count_minus_flows(FROM_VM) <= too_few
+        tolerance = self.pending_requests / 2 if self.pending_requests >= MIN_LOST_PACKETS else 0
+        return self.sender.tap_count_minus_flows(FROM_VM) <= tolerance
 
     @cached_property
     def may_be_flowless_pings(self) -> bool:
-        """Whether no flow shows the packets on the sender's host, and yet they may be pings that the agent forwards."""
+        """Whether the sender's host has no active flow for the traffic, but its agent may be forwarding pings without one."""
         if self.proven_silent or self.sender.flows is None or self.active_sender_flows:
             return False
         return self.may_leave_no_flow and not self._flowless_pings_ruled_out and not self.foreign_source_ip
 
     @property
     def sender_flows_prove_nothing(self) -> bool:
-        """Whether the flows of the sender's host cannot tell anything about the packets."""
+        """Whether the lack of a flow on the sender's host is inconclusive: the flows are unknown, or pings may bypass them."""
         return self.may_be_flowless_pings or (self.sender.flows is None and not self.proven_silent)
 
     @cached_property
     def some_flowless_pings_arrive(self) -> bool:
-        """Whether pings reach the receiver's host, although they left no flow on the sender's."""
+        """Whether the receiver's host counts several pings that the sender's agent must have forwarded without a kernel flow.
+
+        If the sender has an active flow to the receiver for any service, the arriving packets may belong to that flow instead.
+        """
         if not self.may_be_flowless_pings or self.active_sender_flows_of_any_service:
             return False
         return count_packets(self._active_receiver_flows) > MIN_COUNTED_PACKETS and self.arrivals_are_from_sender
 
     @cached_property
     def flowless_pings_all_arrive(self) -> bool:
-        """Whether all pings that left no flow on the sender's host arrive. The tunnel's flow on the receiver's host does count them."""
+        """Whether all pings that the sender's agent forwards without a kernel flow reach the receiver's host.
+
+        The tunnel flow on the receiver's host does count them. Its count must match the sender's tap, or the number of pending requests.
+        """
         if not self.some_flowless_pings_arrive:
             return False
         arrived = count_packets(self._active_receiver_flows)
         tap_agrees = self.sender.counters is not None and abs(self.sender.estimate_flowless_packets() - arrived) < MIN_COUNTED_PACKETS
-        # On the return path. One ping may be under way when the flows are sampled.
+        # This applies to the return path. One ping may be in flight when the flows are sampled.
         every_request_has_a_reply = abs(self.pending_requests - arrived) <= 1
         return tap_agrees or every_request_has_a_reply
 
     # The receiver's host
 
     def _is_senders_tunnel_flow(self, flow: PathFlow) -> bool:
-        """Whether a flow of the receiver's host takes the packets from the tunnel."""
-        from_sender = flow["tunnel_from"] in self.sender.tunnel_addresses
+        """Return whether a flow on the receiver's host picks up the sender's packets from a tunnel.
+
+        The caller has already compared the flow's IP addresses, which is enough to identify a VM. External traffic can enter through any
+        gateway, so it must also come from this uplink's host.
+        """
+        from_sender_host = flow["tunnel_from"] in self.sender.tunnel_addresses
         if flow["sources"] or flow["destinations"]:
-            return from_sender if self.sender.outside else flow["tunnel_from"] is not None
-        # A flow for any address serves one host and one port.
-        for_another_port = self.receiver.port and flow["out_ports"] and not self.receiver.flows_to_tap([flow])
-        return from_sender and not for_another_port
+            return from_sender_host if self.sender.outside else flow["tunnel_from"] is not None
+        # A flow that matches no addresses is identified by the sending host and the output port.
+        if self.receiver.port and flow["out_ports"] and not self.receiver.flows_to_tap([flow]):
+            return False
+        return from_sender_host
 
     @cached_property
     def _tunnel_flows(self) -> Flows:
-        return list(filter(self._is_senders_tunnel_flow, self._flows_at(self.receiver)))
+        """The flows on the receiver's host that pick up the traced packets from a tunnel, active or idle."""
+        return list(filter(self._is_senders_tunnel_flow, self._traced_flows_at(self.receiver)))
 
     @cached_property
     def receiver_flows(self) -> Flows:
         """The flows that take the traced packets on the receiver's host, active or idle."""
         if self.is_same_host:
-            return [flow for flow in self._flows_at(self.receiver) if not flow["tunnel_from"]]
+            return [flow for flow in self._traced_flows_at(self.receiver) if not flow["tunnel_from"]]
         return self._tunnel_flows
 
     @cached_property
@@ -346,7 +407,7 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @cached_property
     def arrived_flows(self) -> Flows:
-        """The receiver's flows that IP packets used between the two samples."""
+        """The flows on the receiver's host that carried traced IP packets between the two samples."""
         flows = self._active_receiver_flows
         if not self.flowless_pings_all_arrive:
             return flows
@@ -356,24 +417,31 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @property
     def arrived_packets(self) -> int:
-        """How many packets the receiver's host counted between the two samples; a lower bound."""
+        """A lower bound on the packets that the traced flows on the receiver's host counted between the two samples."""
         return count_packets(self.arrived_flows)
 
     @property
     def arrived_bytes(self) -> int:
-        """The bytes of `arrived_packets`."""
+        """The bytes that the traced flows on the receiver's host counted between the two samples."""
         return count_bytes(self.arrived_flows)
 
     @property
     def counts_are_comparable(self) -> bool:
-        """Whether both hosts counted at one time, and the receiver's flows existed before its first sample. A newer one has missed some."""
+        """Whether the packet counts of the two hosts can be compared to detect loss.
+
+        The sampling windows must overlap, and the receiver's flows must predate its first sample, as a newer flow has missed some packets.
+        """
         if self.sender.was_sampled_apart_from(self.receiver):
             return False
         return all(flow["more"] < flow["packets"] for flow in self.arrived_flows)  # packets between the samples < packets ever
 
     @property
     def arrivals_are_from_sender(self) -> bool:
-        """Whether the packets that arrived are the sender's: their flows say so, or its host's other taps received too few."""
+        """Whether the packets counted on the receiver's host come from the sender, rather than from other VMs on the sender's host.
+
+        That is certain if the flows match the source address. Otherwise the other taps on the sender's host must have received too few
+        packets to account for half of the arrivals.
+        """
         if not any_wildcard_source(self._active_receiver_flows):
             return True
         if not (self.sender.datapath_ports and self.sender.counters) or self.sender.outside:
@@ -382,15 +450,16 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
 
     @property
     def tap_confirms_delivery(self) -> bool:
-        """Whether the packets provably pass the receiver's tap.
+        """Whether the counter of the receiver's tap proves that the traced packets pass it.
 
-        Of what the tap counted, apart from the packets of other flows, there must be some, and ours must be about half or more.
+        After subtracting the packets of other flows from the counter, some must remain. The traced packets must make up about half of this
+        remainder or more, since unexplained traffic could otherwise hide their loss.
         """
         if self.receiver.counters is None:
             return False
-        ours_and_unexplained = self.arrived_packets + self.receiver.tap_count_minus_flows(TO_VM)
-        mostly_ours = ours_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
-        return ours_and_unexplained > 0 and mostly_ours
+        traced_and_unexplained = self.arrived_packets + self.receiver.tap_count_minus_flows(TO_VM)
+        is_mostly_traced = traced_and_unexplained <= 2 * self.arrived_packets + MIN_COUNTED_PACKETS
+        return traced_and_unexplained > 0 and is_mostly_traced
 
     @property
     def protocols(self) -> set[int | None]:

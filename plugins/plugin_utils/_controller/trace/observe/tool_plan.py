@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which opt-in tools of a trace (roles/vm/commands.yml) run on which host, with which parameters."""
+"""Plan which opt-in tools of a trace (roles/vm/commands.yml) run on which host, and with which parameters."""
 
 from __future__ import annotations
 
@@ -23,11 +23,18 @@ from ..vm_prerequisites import simulate_prerequisites
 from .attachment import Attachment
 from .probes import PROBE_ID, build_probe_frame, build_vm_probes, can_probe
 
-_MAX_PACKETS = 1000  # of one capture
+_MAX_PACKETS = 1000  # per capture
 
 
 class ToolTask(Struct, frozen=True):
-    """One tool on one host."""
+    """A request to run one tool on one host.
+
+    Attributes:
+        host: The inventory name.
+        command: The command ID, such as "vm.capture".
+        params: The values of the command's parameters, by name.
+        description: The text that tells the user what the tool does.
+    """
 
     host: str
     command: str
@@ -36,10 +43,16 @@ class ToolTask(Struct, frozen=True):
 
 
 def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, options: Mapping[str, Any]) -> list[ToolTask]:
-    """The tasks that the options ask for. Raises ValueError, with one line for the user, if they do not suit these endpoints.
+    """Plan the tasks for the opt-in tools that the options enable, skipping hosts that are not in the inventory.
 
-    endpoints  one (locate) or two (trace), each as its attachments: the VM's taps, or all uplinks
-    options    debug_minutes, mm_trace, capture, probe
+    Debug logging is enabled on the first VM's host. The other tools need two endpoints.
+
+    Args:
+        endpoints: One endpoint (locate) or two (trace), each as a list of attachments: the VM's taps, or all uplinks.
+        options: The values of "debug_minutes", "mm_trace", "capture" and "probe".
+
+    Raises:
+        ValueError: An enabled tool needs IPv4, and a VM has no IPv4 address. The message is one line for the user.
     """
     vms = [attachment for attachment in chain.from_iterable(endpoints) if not attachment.outside]
     tasks = []
@@ -56,14 +69,18 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
 
 
 def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
-    """One task for each host, which asks the guests on these ports for their addresses and services."""
+    """Yield one task per host that probes whether the VMs on these ports respond on their addresses and services.
+
+    The task's "probe_packets" is a flat list in which tap names alternate with hexadecimal frames. A port is skipped if its host is not in
+    the inventory, or if its tap's name is not safe as a command argument.
+    """
     probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for port in ports:
-        # An inactive port, such as a stopped server's, fails at an earlier stage and often has no tap.
+        # An inactive port, such as a stopped VM's, fails at an earlier stage and often has no tap.
         may_have_vm = not port.outside and port.endpoint["active"] is not False
         if port.host and may_have_vm and is_word(port.interface):
-            needs = simulate_prerequisites(topology, port.endpoint, service, NullExplainer(topology))
-            for frame in build_vm_probes(port.endpoint, needs):
+            prerequisites = simulate_prerequisites(topology, port.endpoint, service, NullExplainer(topology))
+            for frame in build_vm_probes(port.endpoint, prerequisites):
                 probes_by_host[port.host].append((port.interface, frame))
     for host, probes in probes_by_host.items():
         description = t("tool.ask", n=len(probes), taps=", ".join(dict(probes)))
@@ -71,7 +88,10 @@ def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Ser
 
 
 def _plan_mm_trace(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
-    """One tracer on each host where the packets may enter. The agent handles a packet once, there, and matches it before any NAT."""
+    """Yield a task that starts mm-trace on each host where the packets may enter the cloud.
+
+    The agent processes a packet only once, on that host, and the tracer matches the headers before any NAT.
+    """
     sender, receiver = senders[0].endpoint, receivers[0].endpoint
     match = {
         "ip-src": next(iter(ipv4_addresses(sender)), None),
@@ -80,51 +100,63 @@ def _plan_mm_trace(senders: Sequence[Attachment], receivers: Sequence[Attachment
         "ip-protocol": service.protocol if service.protocol in range(128) else None,
         "dst-port": service.port,
     }
-    words = []
+    match_arguments = []
     for name, value in match.items():
         if value:
-            words += [name, str(value)]
+            match_arguments += [name, str(value)]
     for host in dict.fromkeys(attachment.host for attachment in senders):
-        yield ToolTask(host, "vm.mm_trace", {"tracer_match": words}, t("tool.tracer", match=" ".join(words)))
+        yield ToolTask(host, "vm.mm_trace", {"tracer_match": match_arguments}, t("tool.tracer", match=" ".join(match_arguments)))
 
 
 def _likely_destinations(sender: ResolvedEndpoint, receiver: ResolvedEndpoint) -> list[str]:
-    """The addresses that the sender may send to, the most likely first."""
+    """Return the receiver's addresses, starting with the one that the sender most likely uses.
+
+    That is a floating IP for an external sender, and otherwise the address that the user specified.
+    """
     if sender["outside"]:
         return [*receiver["floating"], *ipv4_addresses(receiver)]
     return sorted(ipv4_addresses(receiver), key=lambda address: address != receiver["asked"])
 
 
 def _plan_captures(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
-    """One task for each host, with all of its capture points."""
-    points: dict[str, set[str]] = {}
-    for role, attachments, others in (("from", senders, receivers), ("to", receivers, senders)):
+    """Yield one packet capture task for each host of the two endpoints, covering all capture points on that host."""
+    points_by_host: dict[str, set[str]] = {}
+    for role, attachments, peers in (("from", senders, receivers), ("to", receivers, senders)):
         for attachment in attachments:
-            points.setdefault(attachment.host, set()).update(_capture_points(role, attachment, others))
+            points_by_host.setdefault(attachment.host, set()).update(_capture_points(role, attachment, peers))
     params = _capture_filter(senders[0].endpoint, receivers[0].endpoint, service)
-    for host, on_host in points.items():
-        description = t("tool.capture", points=", ".join(map(label_capture_point, sorted(on_host))), n=_MAX_PACKETS)
-        yield ToolTask(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, on_host))}, description)
+    for host, host_points in points_by_host.items():
+        description = t("tool.capture", points=", ".join(map(label_capture_point, sorted(host_points))), n=_MAX_PACKETS)
+        yield ToolTask(host, "vm.capture", {**params, "capture_points": sorted(filter(is_word, host_points))}, description)
 
 
-def _capture_points(role: str, attachment: Attachment, others: Sequence[Attachment]) -> Iterator[str]:
-    """The labels of the captures for one attachment, whose role is "from" or "to".
+def _capture_points(role: str, attachment: Attachment, peers: Sequence[Attachment]) -> Iterator[str]:
+    """Yield the labels of the points at which to capture for one tap or uplink.
 
-    A VM has ROLE:TAP, and an uplink has uplink:LINK and bgp:LINK. Both have tunnel:PEER if the other endpoint is on another host.
+    A VM has ROLE:TAP, and an uplink has uplink:LINK and bgp:LINK. Both also have one tunnel:PEER_ADDRESS if the other endpoint is on
+    another host.
+
+    Args:
+        role: "from" for the source of the trace, or "to" for its destination.
+        peers: The attachments of the other endpoint.
     """
     if attachment.outside:
         yield f"uplink:{attachment.interface}"
         yield f"bgp:{attachment.interface}"
     else:
         yield f"{role}:{attachment.interface}"
-    for other in others:
-        if other.host != attachment.host and other.tunnel_addresses:
-            yield f"tunnel:{min(other.tunnel_addresses)}"
+    for peer in peers:
+        if peer.host != attachment.host and peer.tunnel_addresses:
+            yield f"tunnel:{min(peer.tunnel_addresses)}"
             return
 
 
 def _capture_filter(sender: ResolvedEndpoint, receiver: ResolvedEndpoint, service: Service) -> dict[str, Any]:
-    """The parameters of vm.capture that select the traced packets, both before and after NAT."""
+    """Build the filter parameters of the command vm.capture so that they match the traced packets both before and after NAT.
+
+    A VM without a floating IP may be behind SNAT, so any source must match if it may be sending to an external or floating address. If the
+    user specified the receiver's fixed IP, the receiver's floating IPs are left out instead. A protocol or port of 0 matches any.
+    """
     sources, destinations = ipv4_addresses(sender), ipv4_addresses(receiver)
     may_use_snat = not sender["outside"] and not sender["floating"]
     sends_to_fixed_address = not receiver["outside"] and receiver["asked"] in receiver["addresses"]
@@ -140,23 +172,29 @@ def _capture_filter(sender: ResolvedEndpoint, receiver: ResolvedEndpoint, servic
 
 
 def label_capture_point(point: str) -> str:
-    """What the screen calls a capture point."""
+    """Return the display name of a capture point: "from:tap0" gives "tap0", and "bgp:eth1" gives "eth1 (BGP)"."""
     kind, _colon, link = point.partition(":")
-    return {"tunnel": t("tool.tunnel"), "bgp": f"{link} (BGP)"}.get(kind, link)
+    if kind == "tunnel":
+        return t("tool.tunnel")
+    return f"{link} (BGP)" if kind == "bgp" else link
 
 
 def _plan_probe_injection(senders: Sequence[Attachment], receivers: Sequence[Attachment], service: Service) -> Iterator[ToolTask]:
-    """One task for each host, which writes a probe into the tap of each VM so that it replies to the other."""
+    """Yield one task per host that injects probes into the two VMs' taps; nothing if the traffic cannot be probed.
+
+    Each probe seems to come from the other VM, so the reply travels the real path and gives the trace packets to follow.
+    """
     sender, receiver = senders[0], receivers[0]
     if not can_probe(sender.endpoint, receiver.endpoint, service):
         return
     port = service.port if service.protocol == TCP else None
     # The ports are chosen so that the sender's reply goes to the traced port, and the receiver's comes from it.
-    to_sender, to_receiver = ((port, PROBE_ID), (PROBE_ID, port)) if port else (None, None)
+    to_sender = (port, PROBE_ID) if port else None
+    to_receiver = (PROBE_ID, port) if port else None
     probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for vm, peer, tcp_ports in ((sender, receiver, to_sender), (receiver, sender, to_receiver)):
         mac = (vm.endpoint["mac"] or "").replace(":", "")
-        # Never a tunnel port, an uplink, or a trunk to a physical network.
+        # Inject only into a VM's tap, never into a tunnel port, an uplink, or a trunk to a physical network.
         if re.fullmatch(r"tap[\w-]+", vm.interface, re.ASCII) and re.fullmatch(r"[0-9a-f]{12}", mac):
             frame = build_probe_frame(mac, ipv4_addresses(peer.endpoint)[0], ipv4_addresses(vm.endpoint)[0], tcp_ports)
             probes_by_host[vm.host].append((vm.interface, frame))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the opt-in tools of a trace saw, and whether they were undone."""
+"""Parse the results of a trace's opt-in tools, and check that the tools were cleaned up afterwards."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ from .capture import Capture, CapturedPacket, parse_captures
 from .probes import VmProbe, parse_vm_probes
 from .tool_plan import label_capture_point
 
-# The rounds under which a record keeps the start of the tools and their undo. The start comes before round 2.
+# The round numbers under which a record stores the output of starting and of undoing the tools.
+# Despite its number, the start runs before round 2.
 START_ROUND, UNDO_ROUND = 3, 4
 
 
@@ -26,43 +27,50 @@ class _Leftover(Struct, frozen=True):
     """A tool that was still in place when vm.undo ended."""
 
     directory: str
-    has_timer: bool  # seen running, in a later call than the one that armed it
+    has_timer: bool  # its undo timer was seen running, in a later call than the one that armed it
 
 
 class ToolResults(Struct):
-    """What the tools saw on one host."""
+    """The results of the opt-in tools on one host: captures, mm-trace, probes and debug logging."""
 
-    lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, text for people)
+    lines: list[tuple[str, str]] = field(default_factory=list)  # (tool, line for the report)
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
     drop_reason: str = ""  # why the agent dropped the traced packets
-    fix: str = ""  # what to do about that, if the tracer's log shows it
-    captured: bool = False  # captures were asked for
-    probed: bool = False  # probes were asked for
+    fix: str = ""  # the remedy for the drop, if the tracer's log shows it
+    captured: bool = False  # captures were requested
+    probed: bool = False  # probes were requested
     vm_probes: list[VmProbe] = field(default_factory=list)
 
     @property
     def a_capture_hit_its_limit(self) -> bool:
-        """Whether a capture stopped early."""
+        """Whether any capture reached its packet limit and stopped early."""
         return any(capture.hit_limit for capture in self.captures.values())
 
 
 def read_tool_results(
     outputs: Mapping[tuple[str, int], Output], endpoints: Sequence[ResolvedEndpoint], names: Mapping[str, str]
 ) -> ToolResults:
-    """The results in the evidence of one host; empty if no tool was started there. `names` replace UUIDs in the tracer's log."""
+    """Parse the results of the opt-in tools from one host's output; they are empty if no tool was started there.
+
+    Args:
+        outputs: The host's command outputs, by (command ID, round number).
+        endpoints: The source and the destination, whose addresses select the packets in mm-trace's log.
+        names: Display names by UUID, for the objects in mm-trace's log.
+    """
     # The command vm.undo stops all tools, and prints a section with the output of each.
     undo = outputs.get(("vm.undo", UNDO_ROUND))
     sections = _split_sections(undo.stdout if undo else "")
-    started = {command_id.removeprefix("vm."): output for (command_id, number), output in sorted(outputs.items()) if number == START_ROUND}
-    results = ToolResults(captured="capture" in started, probed="probe" in started)
-    leftovers = _parse_leftovers(sections, started)
-    for tool, output in started.items():
+    started_tools = {command_id.removeprefix("vm."): output for (command_id, round_number), output in sorted(outputs.items()) if round_number == START_ROUND}
+    results = ToolResults(captured="capture" in started_tools, probed="probe" in started_tools)
+    leftovers = _parse_leftovers(sections, started_tools)
+    for tool, output in started_tools.items():
         if output.state != "ok":
             lines = [t("tool.not_started", why=_first_error(output))]
         elif tool == "debug":
             lines = [_describe_debug_logging(leftovers)]
         elif tool == "ask":
-            results.vm_probes, lines = parse_vm_probes(output.stdout), []
+            results.vm_probes = parse_vm_probes(output.stdout)
+            lines = []
         elif tool not in sections:
             lines = [t("tool.no_result")]
         elif tool == "capture":
@@ -76,27 +84,39 @@ def read_tool_results(
         else:  # "probe"
             lines = [_describe_probe(sections[tool].strip())]
         results.lines += [(tool, line) for line in lines]
-    results.lines += [("undo", line) for line in _undo_lines(leftovers, started.keys() - {"ask"})]
+    results.lines += [("undo", line) for line in _describe_cleanup(leftovers, started_tools.keys() - {"ask"})]
     return results
 
 
 def _split_sections(text: str) -> dict[str, str]:
-    """The text after each line "### NAME", by that name."""
+    """Split text at lines of the form "### NAME", and return each section's text by its name."""
     _before, *names_and_texts = re.split(r"^### (\w+)\n", text, flags=re.MULTILINE)
     return dict(zip(names_and_texts[::2], names_and_texts[1::2], strict=True))
 
 
-def _parse_leftovers(sections: Mapping[str, str], started: Collection[str]) -> dict[str, _Leftover] | None:
-    """By tool, what vm.undo found still in place when it ended. None if it was cut off before that."""
+def _parse_leftovers(sections: Mapping[str, str], started_tools: Collection[str]) -> dict[str, _Leftover] | None:
+    """Find the started tools that were still in place when the cleanup command, vm.undo, ended.
+
+    Args:
+        sections: The sections of that command's output, by name. In "left", each line is "timer" (a timer will undo the tool) or
+            "abandoned", followed by the tool's directory, which ends in ".TOOL".
+
+    Returns:
+        The leftovers by tool name, or None if the output was cut off, so that they are unknown.
+    """
     if "end" not in sections:
         # Older records only confirm that the other tools were undone.
-        return {} if "undone" in sections and "debug" not in started else None
+        return {} if "undone" in sections and "debug" not in started_tools else None
     lines = re.findall(r"^(timer|abandoned) (\S+\.(\w+))$", sections.get("left", ""), flags=re.MULTILINE)
-    return {tool: _Leftover(directory, state == "timer") for state, directory, tool in lines if tool in started}
+    return {tool: _Leftover(directory, state == "timer") for state, directory, tool in lines if tool in started_tools}
 
 
 def _describe_debug_logging(leftovers: Mapping[str, _Leftover] | None) -> str:
-    """Whether debug logging has ended, is running with its timer, or was only switched on."""
+    """Describe the agent's debug logging: already ended, running with a timer to end it, or enabled with no confirmed timer.
+
+    Args:
+        leftovers: The tools that were still in place after the cleanup, by name, or None if that is unknown.
+    """
     if leftovers is None:
         return t("tool.debug_set")
     if "debug" not in leftovers:
@@ -104,40 +124,47 @@ def _describe_debug_logging(leftovers: Mapping[str, _Leftover] | None) -> str:
     return t("tool.debugging" if leftovers["debug"].has_timer else "tool.debug_set")
 
 
-def _undo_lines(leftovers: Mapping[str, _Leftover] | None, started: Collection[str]) -> list[str]:
-    """How the undo went. Debug logging is meant to outlast the run, so it only gets a line if its timer was not seen."""
+def _describe_cleanup(leftovers: Mapping[str, _Leftover] | None, started_tools: Collection[str]) -> list[str]:
+    """Return the report lines that say whether the started tools were cleaned up.
+
+    Debug logging is meant to outlast the run, so it gets a line only if the timer that ends it was not seen.
+
+    Args:
+        leftovers: The tools that were still in place after the cleanup, by name, or None if that is unknown.
+    """
     if leftovers is None:
-        return [t("tool.not_undone")] if started else []
+        return [t("tool.not_undone")] if started_tools else []
     lines = []
     for tool, leftover in leftovers.items():
         if not leftover.has_timer:
             lines.append(t("tool.abandoned", tool=tool, directory=leftover.directory))
         elif tool != "debug":
             lines.append(t("tool.undoing", tool=tool))
-    if not lines and set(started) - {"debug"}:
+    if not lines and set(started_tools) - {"debug"}:
         return [t("tool.undone")]
     return lines
 
 
 def _first_error(output: Output) -> str:
-    """The first line of a command's error output, apart from Java's logging noise."""
+    """Return the first line of a command's stderr that is not log4j noise, or else the command's failure reason or state."""
     errors = (line for line in output.stderr.splitlines() if line and not line.startswith("log4j:"))
     return next(errors, output.reason or output.state)
 
 
 def _describe_probe(error: str) -> str:
+    """Return the report line for probe injection, which succeeded if `error` is empty."""
     return t("tool.failed", why=error) if error else t("tool.sent")
 
 
 def _read_captures(text: str) -> tuple[dict[str, Capture], list[str]]:
-    """The captures that ran without an error, and a line about every capture."""
+    """Parse one host's capture output into (successful captures by capture point, a report line for every capture)."""
     captures, errors = parse_captures(text)
     summaries = {point: _summarize_capture(capture) for point, capture in captures.items()}
     return captures, [f"{label_capture_point(point)}: {text}" for point, text in {**summaries, **errors}.items()]
 
 
 def _summarize_capture(capture: Capture) -> str:
-    """One line with the packet counts of the busiest address pairs."""
+    """Summarise a capture in one line: the packet counts of the four busiest address pairs, and whether it stopped early."""
     pairs = Counter(_outer_addresses(packet) for packet in capture.packets if not packet.is_arp)
     parts = [t("tool.packets", n=count, a=source, b=destination) for (source, destination), count in pairs.most_common(4)]
     if not parts:
@@ -148,5 +175,5 @@ def _summarize_capture(capture: Capture) -> str:
 
 
 def _outer_addresses(packet: CapturedPacket) -> tuple[str, str]:
-    """Source and destination of the tunnel packet around it, or its own if there is none."""
+    """Return a packet's outermost (source, destination) addresses: the tunnel's if it is encapsulated, else its own."""
     return (packet.tunnel_from, packet.tunnel_to) if packet.tunnel_from else (packet.source, packet.destination)
