@@ -40,18 +40,27 @@ from .base import BaseAction
 from .current_run import chosen_cloud
 from .inventory import Inventory
 
-_SLOW_HOSTS = 200  # print a progress message above this size
+_SLOW_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
 _BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
 
 
 @loaders.as_user_error()
 def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> Invocation:
-    """Describe the run that the action plan is to begin. Raises UserError for anything wrong that can be seen without a host."""
+    """Gather the options, hosts and Ansible settings that the planner needs to start a run.
+
+    Args:
+        arguments: The arguments of the `plan` action: "playbook", "role" for a standalone role, and optionally "record".
+
+    Raises:
+        UserError: For any mistake that can be detected without contacting a host.
+    """
     playbook = playbook_named(str(arguments["playbook"]))
     if "record" in arguments:
         task_vars = {**task_vars, "midonet_record": arguments["record"]}
     settings = Settings(action, task_vars)
-    options, inventory, task = settings.options, settings.inventory, action._task
+    options = settings.options
+    inventory = settings.inventory
+    task = action._task
     _validate_options(playbook, settings)
     criteria = settings.criteria()
     default_groups: Sequence[str] = ()
@@ -61,15 +70,16 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         criteria.roles = [arguments["role"]]
         default_groups = layers.ROLES[arguments["role"]][:1]
         public.validate_fail_on(task_vars, action.template, criteria.roles)
-    hosts, is_tested = {}, False
+    hosts = {}
+    tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
         if len(inventory.available) > _SLOW_HOSTS:
             action.say(t("progress.inventory", n=len(inventory.available)))
         hosts = _hosts_to_collect(playbook, settings, default_groups)
-        is_tested = _wants_connectivity(playbook, settings, criteria)
-    given = command_line_options(settings.extra_vars, task) | settings.given_thresholds()
-    if is_tested and not task.check_mode:
-        given["midonet_connectivity"] = "true"
+        tests_connectivity = _wants_connectivity(playbook, settings, criteria)
+    command_options = command_line_options(settings.extra_vars, task) | settings.given_thresholds()
+    if tests_connectivity and not task.check_mode:
+        command_options["midonet_connectivity"] = "true"
     return Invocation(
         playbook=playbook,
         options=options,
@@ -80,25 +90,28 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         default_groups=default_groups,
         available=inventory.available,
         members={**inventory.members, "all": set(task_vars.get("groups", {}).get("all", ()))},
-        given=given,
+        given=command_options,
         thresholds=settings.thresholds,
         cloud=chosen_cloud(),
         forks=int(task_vars.get("ansible_forks") or C.DEFAULT_FORKS),
         width=display.width(),
         is_coloured=display.coloured(options.color),
         is_verbose=Display().verbosity > 0,
-        tests_connectivity=is_tested,
+        tests_connectivity=tests_connectivity,
         has_limit=bool(inventory.limit),
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,
         has_live_host=inventory.has_live_host,
-        is_under_runner=is_in_worker(),
+        is_under_runner=is_under_runner(),
     )
 
 
 def _validate_options(playbook: Playbook, settings: Settings) -> None:
-    """Raise UserError for an option that the playbook lacks, or would ignore."""
+    """Raise UserError if an option is set that the playbook would ignore, or if a required option is missing.
+
+    A run that only analyses an existing record is validated against the options of the `analyse` playbook.
+    """
     options = settings.options
     if options.dry_run and ("dry_run" not in playbook.options or options.handover):
         raise UserError(dry_run.UNSUPPORTED)
@@ -113,10 +126,11 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
 
 
 def _hosts_to_collect(playbook: Playbook, settings: Settings, default_groups: Sequence[str]) -> Hosts:
-    """Return the hosts of a new record: the play's, or a slice or a role's batch of them."""
-    options, inventory = settings.options, settings.inventory
+    """Return the hosts to collect from: all hosts of the run, this job's slice, or a standalone role's `serial` batch."""
+    options = settings.options
+    inventory = settings.inventory
     if options.handover and not playbook.splits:
-        # AWX cuts the inventory without regard to groups, so any of them may be empty.
+        # This job is one slice of a run. AWX slices the inventory without regard to groups, so any group may be empty.
         number, total = options.slice or (1, 1)
         return slices.slice_of(inventory.hosts_of_play(), number, total)
     hosts = inventory.hosts_of_run(settings.extra_vars, default_groups)
@@ -124,11 +138,16 @@ def _hosts_to_collect(playbook: Playbook, settings: Settings, default_groups: Se
 
 
 def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> bool:
-    """Tell whether the run includes a connectivity test. Raises UserError if its options conflict or would be ignored."""
+    """Return whether the run includes a connectivity test.
+
+    Raises:
+        UserError: If the test's options conflict, or are set for a playbook run that has no test.
+    """
     options = settings.options
-    is_wanted = (playbook.can_test and options.connectivity) or (playbook.is_role and criteria.roles == ["connectivity"])
+    is_connectivity_role = playbook.is_role and criteria.roles == ["connectivity"]
+    is_wanted = (playbook.can_test and options.connectivity) or is_connectivity_role
     for name in ("connectivity", "external_address", "external_target"):
-        if settings.is_asked_for(name) and not is_wanted and not playbook.is_role:
+        if settings.is_set_on_command_line(name) and not is_wanted and not playbook.is_role:
             raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")
     if is_wanted:
         _validate_connectivity(playbook, settings, criteria)
@@ -136,6 +155,7 @@ def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criter
 
 
 def _validate_connectivity(playbook: Playbook, settings: Settings, criteria: Criteria) -> None:
+    """Raise UserError if the connectivity test cannot run with these settings, or if its results would not be checked."""
     options = settings.options
     if playbook.is_role and settings.inventory.has_other_batches:
         raise UserError("the role connectivity needs all of its hosts at once: use it in a play without serial")
@@ -148,7 +168,11 @@ def _validate_connectivity(playbook: Playbook, settings: Settings, criteria: Cri
 
 
 def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
-    """The roles selected by midonet_layers, --tags and --skip-tags. The report role is always included."""
+    """Return the roles selected by midonet_layers, --tags and --skip-tags. The report role is always included.
+
+    Raises:
+        UserError: If a tag looks like a misspelt layer.
+    """
     tags = set(task_vars.get("ansible_run_tags") or ())
     for tag in sorted(tags - set(layers.LAYERS) - _BUILTIN_TAGS):
         # Unknown tags may belong to an importing playbook, so only likely typos are rejected.
@@ -163,34 +187,43 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
     return [role for role in layers.ROLES if role in chosen or role == "report"]
 
 
-# Options that select records and only apply to one run.
+# Options that apply to one run only, such as the choice of record. Suggested commands do not repeat them.
 _SINGLE_RUN_OPTIONS = (
     *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "handover", "minutes", "wait")),
     public.SECRET,
 )
 
 
-def is_in_worker() -> bool:
-    """Whether ansible-runner runs this job. Under AWX, its files are gone when it ends."""
+def is_under_runner() -> bool:
+    """Return whether this job was started by ansible-runner. Under AWX, a job's files are deleted when it ends."""
     return "AWX_ISOLATED_DATA_DIR" in os.environ
 
 
 def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str, Any]:
-    """Return the connection and collection options of this run, including a login that the user's play or -e sets."""
+    """Return the options of this run that a suggested follow-up command has to repeat.
+
+    Returns:
+        The non-empty values by name, both of Ansible's options ("inventory", "become", ...) and of the midonet_* options set with -e.
+        "remote_user" and "become" also reflect the user's play and -e.
+    """
     options = {name: context.CLIARGS.get(name) for name in ANSIBLE_OPTIONS}
     variables = {**task.get_play().vars, **extra_vars}
-    # Our tasks on the controller turn become off, so ask what they would inherit from the play or role.
-    becomes = (options["become"], task.become, task._get_parent_attribute("become", omit=True), variables.get("ansible_become"))
-    options["become"] = any(str(value).lower() in BOOLEANS_TRUE for value in becomes)
+    # Our tasks on the controller turn become off, so look up what they would inherit from the play or role.
+    become_settings = (options["become"], task.become, task._get_parent_attribute("become", omit=True), variables.get("ansible_become"))
+    options["become"] = any(str(value).lower() in BOOLEANS_TRUE for value in become_settings)
     options["remote_user"] = variables.get("ansible_user") or task.remote_user or options["remote_user"]
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
-    short_lived = ("inventory", "private_key_file", *public.OF_FILES) if is_in_worker() else ()
+    # Under AWX, files are deleted when the job ends, so a later command cannot use their paths.
+    short_lived = ("inventory", "private_key_file", *public.OF_FILES) if is_under_runner() else ()
     return {name: value for name, value in options.items() if value and name not in short_lived}
 
 
 def _inventory_sources(sources: Sequence[str] | None) -> list[str]:
-    """The values of -i with short paths; empty for the default inventory. A source with a comma is a list of hosts."""
+    """Return the values of -i with shortened paths, or an empty list for the default inventory.
+
+    A value with a comma is a list of hosts rather than a path, and is left as it is.
+    """
     if not sources or sources == C.DEFAULT_HOST_LIST:
         return []
     return [source if "," in source else short_path(Path(source)) for source in sources]
@@ -200,6 +233,7 @@ class Settings:
     """A run's options and the files they refer to. Methods raise UserError, or FileError for an invalid file."""
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
+        """Read the options, thresholds and inventory from the task's variables, and reject unknown options in -e."""
         self._vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
         self._default_thresholds = loaders.default_thresholds()
@@ -210,23 +244,26 @@ class Settings:
         self.thresholds = public.given(task_vars, action.template, self._default_thresholds)
         self.inventory = Inventory(task_vars, self.options, action.template)
 
-    def is_asked_for(self, field: str) -> bool:
-        """Whether -e sets this option to something other than its default. An inventory's value may be meant for other playbooks."""
+    def is_set_on_command_line(self, field: str) -> bool:
+        """Return whether -e sets this field of Options to something other than its default.
+
+        Values from the inventory do not count, because they may be meant for other playbooks.
+        """
         return public.variable_of(field) in self.extra_vars and getattr(self.options, field) != getattr(Options(), field)
 
-    def refuse_unused(self, playbook: Playbook, fields: Sequence[str], ending: str = "") -> None:
-        """Raise UserError if -e sets one of these options and the playbook would ignore it. `ending` is appended to the message."""
+    def refuse_unused(self, playbook: Playbook, fields: Sequence[str], message_suffix: str = "") -> None:
+        """Raise UserError if -e sets one of these fields of Options although the playbook would ignore it."""
         for field in fields:
-            if self.is_asked_for(field) and field not in playbook.options:
-                takers = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
-                raise UserError(f"{public.variable_of(field)} only works with {takers}{ending}")
+            if self.is_set_on_command_line(field) and field not in playbook.options:
+                supporting_playbooks = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
+                raise UserError(f"{public.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
 
     def given_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""
         return {name: value for name, value in self.extra_vars.items() if name in self._default_thresholds}
 
     def waivers(self) -> list[dict[str, Any]]:
-        """The waivers as written, validated before the run."""
+        """Validate the file in midonet_waivers and return its entries as written, with the "until" date as a string."""
         if not self.options.waivers:
             return []
         path = loaders.file_option("midonet_waivers", self.options.waivers)
@@ -246,18 +283,22 @@ class Settings:
                 raise UserError(f"{path}: waiver {number}: there is no check {waiver.check}{suggestion}")
 
     def maintenance(self) -> list[str]:
-        """The names and patterns of midonet_maintenance, with the hosts of each inventory group in its place."""
+        """Return the host names and patterns in midonet_maintenance, with inventory groups expanded to their hosts."""
         groups = self._vars.get("groups", {})
-        return [str(pattern) for name in self.options.maintenance for pattern in groups.get(name, [name])]
+        patterns: list[str] = []
+        for name in self.options.maintenance:
+            patterns.extend(map(str, groups.get(name, [name])))
+        return patterns
 
     def checks(self) -> list[dict[str, Any]]:
-        """The custom checks as written, validated before the run."""
+        """Validate the custom check files and return the content of each, with its file name added under "file"."""
         files = self._custom_check_files()
         if files:
-            with_own_checks(files)
+            with_own_checks(files)  # raises FileError if a check is invalid
         return [{"file": file.name, **yaml.safe_load(file.read_text("utf-8"))} for file in files]
 
     def _custom_check_files(self) -> list[Path]:
+        """List the files in midonet_check_paths, expanding each directory to the YAML files in it."""
         files: list[Path] = []
         for name in self.options.check_paths:
             path = loaders.file_option("midonet_check_paths", name)
@@ -268,7 +309,10 @@ class Settings:
         return files
 
     def criteria(self) -> Criteria:
-        """The criteria from this run's options and files, ignoring any record."""
+        """Build the criteria for evaluating this run (thresholds, waivers, custom checks, ...) from its options and files.
+
+        Criteria that are stored in an existing record are not taken into account.
+        """
         return Criteria(
             limits=with_given(self._default_thresholds, self.thresholds),
             waivers=self.waivers(),

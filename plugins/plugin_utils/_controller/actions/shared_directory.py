@@ -15,33 +15,42 @@ from .base import BaseAction
 
 
 class SharedDirectory:
-    """place: HOST:/DIRECTORY. The action's task must be delegated to that host. Methods raise AnsibleError or OSError."""
+    """A remote directory that is accessed over a task's connection. Methods raise AnsibleError or OSError.
 
-    def __init__(self, action: BaseAction, place: str) -> None:
+    Args:
+        action: The running action plugin. Its task must be delegated to the directory's host.
+        location: "HOST:/DIRECTORY".
+    """
+
+    def __init__(self, action: BaseAction, location: str) -> None:
         self._action = action
-        self._directory = place.partition(":")[2]
+        self._directory = location.partition(":")[2]
 
-    def fetch(self, wanted: re.Pattern[str], inbox: Path) -> None:
-        """Copy the files with such names to the inbox."""
+    def fetch(self, name_pattern: re.Pattern[str], inbox: Path) -> None:
+        """Download the files whose whole name matches the pattern into the local directory `inbox`."""
         names = self._run("ls", "-1", f"{self._directory}/").splitlines()
-        for name in filter(wanted.fullmatch, names):
+        for name in filter(name_pattern.fullmatch, names):
             self._action._connection.fetch_file(f"{self._directory}/{name}", str(inbox / name))
 
     def store(self, file: Path) -> None:
-        """Add or replace a file. No other job sees a part of it, and no other account can read it."""
+        """Upload a file, replacing any file of the same name.
+
+        The file is moved into place once it is complete, so other jobs never see a partial upload. Only its owner can read it.
+        """
         scratch = f"{self._directory}/.part-{secrets.token_hex(8)}"
-        part = f"{scratch}/{file.name}"
+        partial_file = f"{scratch}/{file.name}"
         self._run("mkdir", "-p", "-m", "700", scratch)
         try:
-            self._action._connection.put_file(str(file), part)
-            self._run("chmod", "600", part)
-            self._run("mv", "-f", part, f"{self._directory}/{file.name}")
+            self._action._connection.put_file(str(file), partial_file)
+            self._run("chmod", "600", partial_file)
+            self._run("mv", "-f", partial_file, f"{self._directory}/{file.name}")
         finally:
             self._run("rm", "-rf", scratch)
 
-    def _run(self, *words: str) -> str:
+    def _run(self, *argv: str) -> str:
+        """Run a command on the directory's host and return its standard output. Raise AnsibleError if it fails."""
         # Ansible transfers files as the account that logs in, even with --become.
-        result = self._action._low_level_execute_command(shlex.join(words), sudoable=False)
+        result = self._action._low_level_execute_command(shlex.join(argv), sudoable=False)
         if result["rc"]:
-            raise AnsibleError(result["stderr"] or f"{words[0]} ended with {result['rc']}")
+            raise AnsibleError(result["stderr"] or f"{argv[0]} ended with {result['rc']}")
         return str(result["stdout"])

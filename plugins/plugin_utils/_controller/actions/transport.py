@@ -32,7 +32,7 @@ from . import interrupted_call
 # Extra time after the host deadline for connecting, privilege escalation and transfer.
 GRACE_S = 5.0
 
-# The collector measures its own time in hundredths of a second, at both ends.
+# The collector measures its start and end times in hundredths of a second.
 _CLOCK_RESOLUTION_S = 0.01
 
 _NEEDS_TERMINAL = re.compile(r"must have a tty|no tty present|must be run from a terminal|you must have a terminal", re.IGNORECASE)
@@ -45,7 +45,7 @@ _SSH_NOISE = re.compile(
 
 
 class TransportError(Exception):
-    """The host gave no answer. The message is one line for the user."""
+    """No output could be collected from the host. The message is one line for the user."""
 
 
 class NotReached(TransportError):
@@ -61,7 +61,7 @@ class HostFailed(HostSlow):
 
 
 class _Alarm(BaseException):
-    """Our own alarm. Not an Exception, because connection plugins catch those and try again."""
+    """Raised by SIGALRM when the time is up. It is not an Exception, because connection plugins catch those and retry."""
 
 
 class _Reply(Struct, frozen=True):
@@ -75,10 +75,11 @@ class _Reply(Struct, frozen=True):
 
 
 class Transport:
-    """Runs the collector over a task's connection.
+    """A runner for the collector script, using a task's connection.
 
-    action     the running action plugin: its connection, become, delegate_to and environment are those of the task
-    task_vars  its variables
+    Args:
+        action: The running action plugin. Its task determines the connection, become, delegate_to and environment.
+        task_vars: The variables of that task.
     """
 
     def __init__(self, action: Any, task_vars: Mapping[str, Any]) -> None:
@@ -88,12 +89,22 @@ class Transport:
     def run(
         self, commands: Sequence[Command], params: Params | None, deadline_s: float, round_number: int = 1, token_key: str = ""
     ) -> CollectorOutput:
-        """Run these commands on the host.
+        """Run the commands on the host and return their decoded output.
 
-        token_key   the pseudonym key; only ever sent on standard input
-        The answer has `clock`: {skew_s, skew_error_s}, the host's clock minus the controller's, in seconds.
-        A host that overruns the deadline, or whose connection breaks, keeps the output that has arrived.
-        Raises NotReached, HostSlow (also HostFailed).
+        If the host overruns the deadline or the connection breaks, the output that has already arrived is returned.
+
+        Args:
+            params: The values for commands that take parameters.
+            deadline_s: The time limit for all commands together. The call is interrupted GRACE_S seconds later.
+            round_number: The collection round that the output belongs to.
+            token_key: The pseudonym key. It is only ever sent on standard input.
+
+        Returns:
+            The output. Its `clock` has "skew_s" and "skew_error_s": the host's clock minus the controller's, and the margin of error.
+
+        Raises:
+            NotReached: If the connection failed before any output arrived.
+            HostSlow: If no output arrived in time, or (as HostFailed) if the collector could not start.
         """
         nonce = secrets.token_hex(16)
         replies: list[_Reply] = []
@@ -104,32 +115,37 @@ class Transport:
                 if self._supports_stdin():
                     reply = self._run_from_stdin(script.compile_script(commands, nonce, deadline_s, params, token_key=token_key), nonce)
                 if reply is None:
-                    is_in_time = self._run_as_arguments(commands, nonce, params, deadline_s, replies)
+                    met_deadline = self._run_as_arguments(commands, nonce, params, deadline_s, replies)
                 else:
                     replies.append(reply)
-                    is_in_time = True
+                    met_deadline = True
         except (_Alarm, NotReached) as error:
-            is_in_time = isinstance(error, NotReached)
+            met_deadline = isinstance(error, NotReached)
+            # Salvage whatever the interrupted call had received. "hello" marks the start of the collector's output.
             if received := interrupted_call.received_text(error.__cause__ or error, f"=={nonce} hello"):
                 replies.append(_Reply(0, received, "", sent, time.time()))
-            if not replies and is_in_time:
+            if not replies and met_deadline:
                 raise
             if not replies:
                 raise HostSlow(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
         collected = self._decode(replies, nonce, commands, round_number)
-        return collected if is_in_time else _ended_by_deadline(collected)
+        return collected if met_deadline else _ended_by_deadline(collected)
 
     def _supports_stdin(self) -> bool:
+        """Return whether both the connection plugin and the become plugin can pass standard input to a remote command."""
         connection = self._action._connection
         become = connection.become
         # ansible-core before 2.19 has no such attribute and special-cases "su".
         become_passes_stdin = become is None or getattr(become, "pipelining", become.name.rpartition(".")[2] != "su")
         return bool(connection.has_pipelining and become_passes_stdin)
 
-    def _run_from_stdin(self, text: str, nonce: str) -> _Reply | None:
-        """Send the script on standard input. Returns None if privilege escalation insists on a terminal."""
+    def _run_from_stdin(self, script_text: str, nonce: str) -> _Reply | None:
+        """Run the collector script by sending it on standard input, or return None if privilege escalation requires a terminal.
+
+        The collector marks its output with the random string `nonce`, so a failure without that string means that it never started.
+        """
         try:
-            reply = self._call(script.invocation(nonce), text.encode("utf-8", "surrogateescape"))
+            reply = self._call(script.invocation(nonce), script_text.encode("utf-8", "surrogateescape"))
         except HostFailed as failure:
             if _NEEDS_TERMINAL.search(str(failure)):
                 return None
@@ -142,26 +158,34 @@ class Transport:
     def _run_as_arguments(
         self, commands: Sequence[Command], nonce: str, params: Params | None, deadline_s: float, replies: list[_Reply]
     ) -> bool:
-        """Send the commands in several calls, and append to `replies`. Return False if the deadline left no time for some."""
+        """Run the collector without standard input, in batches that are small enough for a command line.
+
+        Args:
+            nonce: The random string with which the collector marks its output.
+            replies: Receives the reply to each batch, so that the caller keeps them even if a later batch raises.
+
+        Returns:
+            False if batches were skipped because the deadline had been reached.
+        """
         end = time.monotonic() + deadline_s
         for positions in script.split(commands, params):
-            left_s = end - time.monotonic()
-            if replies and left_s < 1:
+            remaining_s = end - time.monotonic()
+            if replies and remaining_s < 1:
                 return False
-            chosen = [commands[position] for position in positions]
-            command_line = script.compile_argument(chosen, nonce, max(left_s, 1.0), params, numbers=positions)
+            batch = [commands[position] for position in positions]
+            command_line = script.compile_argument(batch, nonce, max(remaining_s, 1.0), params, numbers=positions)
             try:
                 replies.append(self._call(command_line, None))
             except HostFailed:
                 if not replies:
                     raise
                 break
-            if f"=={nonce} hello" not in replies[-1].stdout:  # the next call would be refused too
+            if f"=={nonce} hello" not in replies[-1].stdout:  # the collector did not start, so the next call would fail too
                 break
         return True
 
     def _call(self, command_line: str, stdin: bytes | None) -> _Reply:
-        """Run one remote command. Raises NotReached or HostFailed."""
+        """Run one remote command with the task's environment and become settings. Raise NotReached or HostFailed if Ansible cannot."""
         environment = self._action._compute_environment_string()
         sent = time.time()
         started = time.monotonic()
@@ -175,33 +199,38 @@ class Transport:
         return _Reply(result["rc"], result["stdout"], result["stderr"], sent, received)
 
     def _translate(self, error: AnsibleError) -> TransportError:
-        """Our own exception for an error of the connection or of privilege escalation."""
-        text = _message(error)
+        """Convert an Ansible error to NotReached if the connection or login failed, and otherwise to HostFailed.
+
+        sudo-rs is recognised by the way it wraps Ansible's password prompt in its own, and gets a specific message.
+        """
+        text = _error_message(error)
         if _SUDO_RS_PROMPT in text or interrupted_call.received_text(error, _SUDO_RS_PROMPT):
             return HostFailed(f"{self._become_name()}: {SUDO_RS_PROMPT}")
-        about_become = "privilege escalation" in text or "become" in text
-        if about_become or not isinstance(error, AnsibleConnectionFailure):
+        is_become_error = "privilege escalation" in text or "become" in text
+        if is_become_error or not isinstance(error, AnsibleConnectionFailure):
             return HostFailed(_become_reason(self._become_name(), text))
         if isinstance(error, AnsibleAuthenticationFailure):
-            text = "ssh: the password is wrong"  # not tried twice: accounts get locked
-        elif "censored" in text:
+            text = "ssh: the password is wrong"  # never retried, because that could lock the account
+        elif "censored" in text:  # no_log has hidden ssh's message
             text = interrupted_call.standard_error(error) or "ssh could not connect"
         return NotReached(_last_line(_ANSIBLE_PREAMBLE.sub("", text)))
 
     def _become_name(self) -> str:
+        """Return the name of the become method for an error message, or "the connection" if become is off."""
         become = self._action._connection.become
         return str(become.name) if become is not None else "the connection"
 
     def _decode(self, replies: Sequence[_Reply], nonce: str, commands: Sequence[Command], round_number: int) -> CollectorOutput:
+        """Decode the replies into one output per command, and add the clock skew. Raise TransportError if the collector never started."""
         stream = "\n".join(reply.stdout for reply in replies)
         collected = decode(stream, nonce, commands, round_number)
         never_started = collected.host_epoch_s is None and all(output.state == "not_run" for output in collected.outputs)
         if never_started:
-            raise self._why_not_started(replies[0])
+            raise self._startup_error(replies[0])
         return replace(collected, clock=_clock_skew(collected, replies[0]))
 
-    def _why_not_started(self, reply: _Reply) -> TransportError:
-        """The exception for a reply that has no output of the collector."""
+    def _startup_error(self, reply: _Reply) -> TransportError:
+        """Return the exception that explains why a reply contains no collector output: ssh, become or the shell failed."""
         message = _last_line(reply.stderr) or _last_line(reply.stdout)
         if reply.code == 255:  # ssh's own failure
             return NotReached(message or "the connection ended with code 255 and no output")
@@ -234,7 +263,11 @@ class Transport:
 
     @contextlib.contextmanager
     def _alarm(self, deadline_s: float) -> Iterator[None]:
-        """Time out hangs that the script's own deadline cannot catch. A task timeout takes precedence."""
+        """Interrupt the block with _Alarm, and close the connection, if it overruns the deadline by GRACE_S.
+
+        This catches hangs that the script's own deadline cannot. No alarm is set if the task has a `timeout`, which uses the same signal,
+        or outside the main thread, where Python cannot set signal handlers.
+        """
         if getattr(self._action._task, "timeout", 0) or threading.current_thread() is not threading.main_thread():
             yield
             return
@@ -257,14 +290,21 @@ class Transport:
 
 
 def _ended_by_deadline(collected: CollectorOutput) -> CollectorOutput:
-    """Name the deadline as the reason for the output that has not arrived."""
+    """Return a copy of the output that is marked incomplete, with the deadline as the reason for each killed or unstarted command."""
     reason = f"{DEADLINE_PASSED} before the output had arrived"
     outputs = [replace(output, reason=reason) if output.state in ("killed", "not_run") else output for output in collected.outputs]
     return replace(collected, outputs=outputs, complete=False, reason=reason)
 
 
 def _clock_skew(collected: CollectorOutput, reply: _Reply) -> dict[str, float] | None:
-    """The host's clock minus the controller's, bounded by the send time and by the receive time less the script's duration."""
+    """Estimate how far the host's clock is ahead of the controller's.
+
+    The script reads the host's clock when it starts. That was after the call was sent, and no later than the time of the reply minus the
+    script's duration. The estimate uses the middle of this window.
+
+    Returns:
+        "skew_s" and its margin of error "skew_error_s", or None if the host did not report its time.
+    """
     if collected.host_epoch_s is None:
         return None
     script_duration_s = (collected.after_hello_ms or 0) / 1000
@@ -276,21 +316,27 @@ def _clock_skew(collected: CollectorOutput, reply: _Reply) -> dict[str, float] |
     }
 
 
-def _message(error: AnsibleError) -> str:
-    """The error message without the origin that newer Ansible versions add."""
+def _error_message(error: AnsibleError) -> str:
+    """Return the error's message without the origin that newer Ansible versions add."""
     return str(getattr(error, "message", None) or error)
 
 
 def _last_line(text: str) -> str:
-    """Return the last line that is not SSH's debug output. A refusal is preferred to what follows it, as behind a jump host."""
+    """Return the last line of an error text that is not SSH noise, cut to 300 characters, or "" if there is none.
+
+    A line that reports refused access takes precedence, because less useful lines can follow it, as they do behind a jump host.
+    """
     lines = [line.strip() for line in text.splitlines()]
     useful = [line for line in lines if line and not _SSH_NOISE.match(line)]
-    useful = [line for line in useful if access_problem("not_reached", line) in REFUSALS] or useful
-    return printable(useful[-1])[:300] if useful else ""
+    if not useful:
+        return ""
+    refusals = [line for line in useful if access_problem("not_reached", line) in REFUSALS]
+    candidates = refusals or useful
+    return printable(candidates[-1])[:300]
 
 
 def _become_failure(text: str) -> str:
-    """The privilege escalation error in one line; empty if there is none."""
+    """Describe in one line the privilege escalation error in this output, or return "" if none is recognised."""
     lowered = text.lower()
     if re.search(r"incorrect|sorry, try again|authentication fail|duplicate become password", lowered):
         return "the password is wrong"
@@ -299,12 +345,13 @@ def _become_failure(text: str) -> str:
     if _NEEDS_TERMINAL.search(text):
         return "must have a tty, which this connection does not provide"
     refusal = re.compile(r"(sudo|sudo-rs|su|doas|runuser):|.*not (in the sudoers|allowed to)|.*may not run")
-    return _last_line("\n".join(line for line in text.splitlines() if refusal.match(line))).removeprefix("sudo: ")
+    refusals = [line for line in text.splitlines() if refusal.match(line)]
+    return _last_line("\n".join(refusals)).removeprefix("sudo: ")
 
 
-def _become_reason(name: str, text: str) -> str:
-    """The reason for a known privilege escalation failure."""
-    why = _become_failure(text)
-    if not why and re.search(r"timeout|timed out", text, re.IGNORECASE):
-        why = BECOME_TIMEOUT
-    return f"{name}: {why or _last_line(text)}"
+def _become_reason(become_name: str, text: str) -> str:
+    """Format a privilege escalation error, such as "sudo: the password is wrong". An unknown error is quoted by its last line."""
+    reason = _become_failure(text)
+    if not reason and re.search(r"timeout|timed out", text, re.IGNORECASE):
+        reason = BECOME_TIMEOUT
+    return f"{become_name}: {reason or _last_line(text)}"
