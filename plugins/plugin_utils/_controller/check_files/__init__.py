@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read and validate check files, for the steps that each use their own keys of a check."""
+"""Read and validate check files: roles/*/checks.yml and the operator's custom checks.
+
+Start with definition.py, which declares every key. read_check_file() returns the definitions, from which the `checks` package, the `causes`
+package and the report each use their own keys.
+"""
 
 from __future__ import annotations
 
@@ -32,29 +36,30 @@ class ByCheck(Generic[Section]):
         return self._sections.get(check, self._defaults)
 
     def having(self, key: str) -> dict[str, Any]:
-        """The checks that set this key, in their order, with its value."""
+        """Return {check ID: value} for the checks that set this key to a true or non-empty value, in the order of the checks."""
         return {check: getattr(section, key) for check, section in self._sections.items() if getattr(section, key)}
 
 
 class Content(Struct, frozen=True):
-    """The thresholds of a valid check file, and its checks, each after its place ("file:line")."""
+    """The content of a valid check file: its thresholds, and a ("file:line", definition) pair for each check."""
 
     thresholds: Mapping[str, Threshold]
     checks: list[tuple[str, Definition]]
 
 
 class LocatedMapping(dict[Any, Any]):
-    """A mapping that knows at which line of its file it begins."""
+    """A YAML mapping with the number of the line on which it begins, for error messages."""
 
     __slots__ = ("line",)
     line: int
 
 
 class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):  # type: ignore[misc]
-    """A safe loader that refuses a repeated key, and makes LocatedMappings."""
+    """A safe YAML loader that rejects duplicate keys and returns mappings as LocatedMapping."""
 
 
 def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMapping:
+    """Build a dict from a YAML mapping and record its line. Raise MarkedYAMLError for a duplicate key or one of an unsupported type."""
     data = LocatedMapping()
     data.line = node.start_mark.line + 1
     for key_node, value_node in node.value:
@@ -68,7 +73,7 @@ def _construct_mapping(loader: _Loader, node: yaml.MappingNode) -> LocatedMappin
 
 
 def _construct(loader: _Loader, node: yaml.Node) -> Any:
-    """The value of a YAML node. Most nodes are strings, which bypass PyYAML's slow general method."""
+    """Return the Python value of a YAML node. Most nodes are strings, so these bypass PyYAML's slow general method."""
     if isinstance(node, yaml.ScalarNode) and node.tag == yaml.resolver.BaseResolver.DEFAULT_SCALAR_TAG:
         return node.value
     return loader.construct_object(node, deep=True)
@@ -78,7 +83,7 @@ _Loader.add_constructor(yaml.resolver.BaseResolver.DEFAULT_MAPPING_TAG, _constru
 
 
 def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
-    """The content of a YAML file. Raises error_type with one line."""
+    """Parse a YAML file. Raise `error_type` with a one-line message if the file is unreadable or invalid."""
     try:
         return yaml.load(path.read_text(encoding="utf-8"), Loader=_Loader)
     except yaml.MarkedYAMLError as error:
@@ -86,22 +91,25 @@ def read_yaml(path: Path, error_type: type[FileError] = FileError) -> Any:
         line = f":{mark.line + 1}" if mark else ""
         raise error_type(f"{path}{line}: invalid YAML: {error.problem or error.context}") from None
     except (OSError, ValueError, yaml.YAMLError, RecursionError) as error:
-        what = getattr(error, "strerror", None) or type(error).__name__
-        raise error_type(f"{path}: cannot be read: {what}") from None
+        reason = getattr(error, "strerror", None) or type(error).__name__
+        raise error_type(f"{path}: cannot be read: {reason}") from None
 
 
 @cache
 def role_files() -> dict[Path, Any]:
-    """The content of each role's checks.yml, read once per process. Raises FileError."""
+    """Return the parsed checks.yml of every role, by path. Raise FileError if one cannot be read."""
     return {path: read_yaml(path) for path in sorted(COLLECTION.glob("roles/*/checks.yml"))}
 
 
 def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Content:
-    """Read and validate a check file. Raises error_type with one line.
+    """Read and validate a check file.
 
-    A check's `report` gets its defaults from the file, and from the role that its ID begins with.
+    A check's `report` section takes its defaults from the top of the file and, failing that, from the role that its ID begins with.
+
+    Raises:
+        FileError: If the file is unreadable or invalid. It is raised as `error_type`, with a one-line message.
     """
-    document = _with_sections(role_files().get(path) or read_yaml(path, error_type))
+    document = _upgrade_layout(role_files().get(path) or read_yaml(path, error_type))
     if not isinstance(document, dict) or "checks" not in document:
         raise error_type(f'{path}: has no list "checks"')
     file = convert(document, CheckFile, str(path), error_type)
@@ -110,14 +118,17 @@ def read_check_file(path: Path, error_type: type[FileError] = FileError) -> Cont
     for number, entry in enumerate(file.checks, 1):
         place = f"{path}:{entry.line}" if isinstance(entry, LocatedMapping) else str(path)
         name = name_of_entry(entry, f"check {number}")
-        defaults = _merged(defaults_by_role.get(name.partition(".")[0]), document.get("report", {}))
-        complete = _merged({"report": defaults}, _with_sections(entry))
+        defaults = _deep_merge(defaults_by_role.get(name.partition(".")[0]), document.get("report", {}))
+        complete = _deep_merge({"report": defaults}, _upgrade_layout(entry))
         checks.append((place, convert(complete, Definition, f"{place}: {name}", error_type)))
     return Content(file.limits, checks)
 
 
-def _with_sections(entry: Any) -> Any:
-    """Upgrade a check or file from an older record: move top-level keys into `causes` and `report`, and drop `depends_on`."""
+def _upgrade_layout(entry: Any) -> Any:
+    """Convert a check or a check file from the flat layout of older records to the current layout.
+
+    Top-level keys that now belong under `causes` or `report` are moved there, and the obsolete `depends_on` is dropped.
+    """
     if not isinstance(entry, dict):
         return entry
     sections: dict[str, dict[str, Any]] = {}
@@ -127,11 +138,11 @@ def _with_sections(entry: Any) -> Any:
             sections.setdefault(_SECTION_OF_KEY[key], {})[key] = value
         elif key != "depends_on":
             other_keys[key] = value
-    return _merged(sections, other_keys)
+    return _deep_merge(sections, other_keys)
 
 
-def _merged(defaults: Any, given: Any) -> Any:
-    """Mappings are merged key by key, at any depth. Any other value replaces its default."""
-    if not (isinstance(defaults, dict) and isinstance(given, dict)):
-        return given
-    return defaults | {key: _merged(defaults.get(key), value) for key, value in given.items()}
+def _deep_merge(defaults: Any, overrides: Any) -> Any:
+    """Merge two mappings recursively. If either value is not a mapping, return `overrides`."""
+    if not (isinstance(defaults, dict) and isinstance(overrides, dict)):
+        return overrides
+    return defaults | {key: _deep_merge(defaults.get(key), value) for key, value in overrides.items()}

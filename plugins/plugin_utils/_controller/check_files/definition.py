@@ -30,7 +30,7 @@ Join = Literal["same", "pair", "centre", "server", "all", "port", "peer", "zone"
 
 
 class Clause(Strict, frozen=True):
-    """One element of an edge's `when`. causes/declarations.py knows which keys go together."""
+    """One condition in an edge's `when`. causes/declarations.py validates the combination of keys."""
 
     cause: FieldName = ""
     effect: FieldName = ""
@@ -48,7 +48,7 @@ class Clause(Strict, frozen=True):
 
 
 class EdgeEntry(Strict, frozen=True):
-    """The edges between a check and the `checks` at their other end. causes.Edge describes the other fields."""
+    """One entry of `explains` or `explained_by`, which declares an edge for each of `checks`. causes.Edge describes the other fields."""
 
     because: Text
     checks: OneOrMore[CheckId] = []
@@ -56,7 +56,7 @@ class EdgeEntry(Strict, frozen=True):
     through: OneOrMore[Text] = []  # names in causes/mechanisms.yml, in place of checks and join
     when: OneOrMore[Clause] = []
     always: bool = False
-    from_warning: bool | None = None  # by default, only through a mechanism
+    from_warning: bool | None = None  # by default, true only for an entry with `through`
 
 
 # ---- under `causes`
@@ -71,11 +71,15 @@ class OutageTexts(Strict, frozen=True):
 
 
 class ConfirmationRule(Strict, frozen=True):
-    """A check whose failure is only a cause if others confirm it. A silent host may be unreachable only from the controller.
+    """The evidence from other hosts that is needed before an unresponsive host counts as a cause.
 
-    witnesses     check → values that its failing finding towards the host must have
-    at_least      how many different observers; one is enough if confirmed_by fails
-    confirmed_by  a check about the host that must not pass; if it is unknown, the cause is inferred
+    Without it, the host may be unreachable only from the controller.
+
+    Attributes:
+        witnesses: The checks in which other hosts try to reach the host, each with the values that a failure must have to count.
+        at_least: The number of hosts that must fail to reach it. One is enough if `confirmed_by` fails.
+        confirmed_by: A check that must not pass for the host. If its result is unknown, the cause is only inferred.
+        title: The title of the cause.
     """
 
     witnesses: dict[str, AllowedValues]
@@ -87,27 +91,27 @@ class ConfirmationRule(Strict, frozen=True):
 
 
 class PartitionSign(Strict, frozen=True):
-    """The failures of a check that show two groups of hosts to be cut off from each other. The lowest rank is the clearest evidence."""
+    """The values with which a check's failures indicate a network partition. The check with the lowest rank is the clearest evidence."""
 
     rank: float
     values: AllowedValues = {}
 
 
 class Traits(Strict, frozen=True):
-    """What the search for root causes knows about a check besides its edges."""
+    """A check's `causes` section: the properties, other than edges, that guide the root cause analysis."""
 
     effect: bool = False  # a failure shows an effect, and not what caused it
-    seen_directly: bool = False  # despite that, a failure is direct evidence
+    seen_directly: bool = False  # a failure counts as direct evidence even though `effect` is set
     circumstantial: bool = False  # an unusual value counts only if it explains something that nothing else does
     conclusive: bool = False  # the second round can neither refute nor explain a failure
     predicted: bool = False  # a failure predicts harm, and without a symptom ranks with the warnings
-    from_log: bool = False  # it reports what a service logs
+    from_log: bool = False  # its findings are messages from a service's log
     needs_network: bool = False  # a host that is cut off explains its failures
     one_way: bool = False  # a finding about a pair holds only from its host to its peer
     explained_like: OneOrMore[CheckId] = []  # whatever explains those checks explains this one
-    ruled_out_by: OneOrMore[CheckId] = []  # where one of those passes, this one is no possible cause
+    ruled_out_by: OneOrMore[CheckId] = []  # if one of these passes on a host, this check is not a possible cause there
     members_from: CheckId = ""  # a finding about the whole fleet belongs to the hosts of that check
-    except_hosts: FieldName = ""  # but not to the hosts that this field lists
+    except_hosts: FieldName = ""  # the field that lists the hosts to leave out of `members_from`
     served_by: CheckId = ""  # a server on which that check fails does not count as reached
     other_hosts: FieldName = ""  # a finding is also about the hosts that this field lists
     configured_in: Text = ""  # where the subject's name is configured
@@ -126,14 +130,14 @@ _Module = Annotated[str, Meta(pattern=r"^[a-z][a-z0-9_. =,?{}\[\]-]*$", descript
 
 
 class Proof(Strict, frozen=True):
-    """How to show that a check failed. Empty fields do not apply."""
+    """Instructions with which an operator can verify a failure by hand. Empty fields do not apply."""
 
     run: str = ""  # a read-only command for the host of the finding
-    run_legacy: str = ""  # in its place up to 2015.06
+    run_legacy: str = ""  # replaces `run` for MidoNet up to 2015.06
     both_ends: bool = False  # run it on the finding's peer too
     look_for: str = ""  # what the output shows while the fault lasts
     module: _Module = "midonet_facts"  # the module that shows the data, with any arguments, where there is no command
-    group: str = "compute"  # where to prove a finding without a host; "api" always applies
+    group: str = "compute"  # the group to run it on if the finding has no host; "api" is used even if it has one
     output: str = ""  # ID of the collected command whose output is quoted
     section: str = ""  # pattern for the "### section" of that output to quote
     line: str = ""  # pattern for the lines to mark
@@ -152,13 +156,13 @@ class Reporting(Strict, frozen=True):
     label: Text = ""  # a short name for its failures, such as "full disks"
     proof: Proof = Proof()
     impact: Literal["host", "sender", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
-    needed_for: list[Function] = []  # the functions of the cloud that are unknown where it could not be checked
-    breaks: list[Function] | dict[Function, AllowedValues] | None = None  # by default, those that need it
-    redundant: bool = False  # its subjects stand in for each other: it breaks nothing while one of them works
+    needed_for: list[Function] = []  # the cloud functions whose state is unknown if the check has no result
+    breaks: list[Function] | dict[Function, AllowedValues] | None = None  # the functions that a failure breaks; default: `needed_for`
+    redundant: bool = False  # its subjects back each other up, so nothing breaks while one of them works
     stops_service: bool = False  # a failure means that a service is down, which matters even if no VM is affected
     shows: dict[Function, Text] = {}  # the functions that a pass shows to work, and by what means
     rate: bool = False  # it measures a rate or a loss, so only a watch can show that a failure is gone
-    merges_healthy: bool = False  # one finding stands for all healthy subjects of a host
+    merges_healthy: bool = False  # one finding covers all healthy subjects of a host
     volatile: OneOrMore[FieldName] = []  # values that change in normal operation, and are not compared
     note: bool = False  # its first info findings are shown as notes
     probes_peer: bool = False  # a finding shows whether its peer is reachable
@@ -182,13 +186,13 @@ class Sentence(Strict, frozen=True):
     text: Text
 
 
-# Text with expressions in braces. Of a list, the first sentence whose condition holds and whose values are all known is used.
+# Text with expressions in braces. In a list, the first sentence whose condition holds and whose values are all known is used.
 Sentences = Text | OneOrMore[Text | Sentence]
 SentencesByStatus = dict[Literal["fail", "warn", "info", "unknown"], Sentences]
 
 
 class SubjectFields(Strict, frozen=True):
-    """What a subject is called. All but `kind` are expressions over its fields."""
+    """The fields that identify the subject of a finding. All but `kind` are expressions over the subject's facts."""
 
     kind: Annotated[str, Meta(pattern="^[a-z_]+$", description="one word")]
     name: Text = ""
@@ -197,14 +201,14 @@ class SubjectFields(Strict, frozen=True):
 
 
 class FailsWhenAll(Strict, frozen=True):
-    """The warnings become one failure if every subject that is not skipped warns or fails."""
+    """A rule that escalates a check's warnings to one failure if all subjects, apart from skipped ones, warn or fail."""
 
     means: Text  # what the cloud then lacks: the beginning of the cause's title
     condition: Text = field(default="", name="and")  # what must also hold for each subject that warns
 
 
 class Definition(Strict, frozen=True):
-    """One check as it stands in its file, with the defaults of the file and of its role."""
+    """One check as written in its file, with the defaults of the file and of its role applied."""
 
     id: CheckId
     asserts: Text  # one sentence that is true when the check passes
@@ -212,14 +216,15 @@ class Definition(Strict, frozen=True):
     subject: SubjectFields
     message: Sentences | SentencesByStatus
     remedy: Sentences | SentencesByStatus = {}
-    role: Text = ""  # runs it; by default the ID's first word. If that is no role, the report does, and every role that is used alone
+    # The role that runs the check; by default the ID's first word. If there is no such role, the report and every standalone role run it.
+    role: Text = ""
     layer: Layer | None = None  # by default, that of its role
     guide: list[Annotated[str, Meta(pattern="^G[0-9]{2}$", description="G and two digits")]] = []
-    groups: OneOrMore[Group] = []  # of the hosts that it concerns; by default all
+    groups: OneOrMore[Group] = []  # the host groups to check; by default all
     generations: OneOrMore[Literal["legacy", "v5", "A", "B"]] = []
     not_in_trace: bool = False  # it simulates the whole cloud, so a trace leaves it out
     where: Text = ""  # which entries of the list are subjects
-    none_reason: Text = ""  # what it means that there is no subject; the check is then skipped
+    none_reason: Text = ""  # the reason to show if the check is skipped for lack of subjects
     skip_when: Text = ""
     skip_reason: Text = ""
     fails_when: Text = ""
@@ -227,10 +232,11 @@ class Definition(Strict, frozen=True):
     warns_when: Text = ""
     info_when: Text = ""
     unknown_when: Text = ""  # the subject cannot be checked although its facts are known
-    unknown_reason: Text = ""  # what it means that a value is missing although the evidence was read
+    unknown_reason: Text = ""  # the reason to show if a value is missing although the evidence was read
     log: Literal["agent", "api", "bgp", "cassandra", "zookeeper"] | None = None  # this service's last error is reported with a failure
     keeps: list[Text] = []  # fields that become values of a finding although no condition or text reads them
-    rests_on: list[Text] | None = None  # it compares readings, so a second look must show the same values of these fields
+    # For a check that compares data read at different times: the fields that must be unchanged in a confirmation round.
+    rests_on: list[Text] | None = None
     explains: list[EdgeEntry] = []  # the checks that fail because this one does
     explained_by: list[EdgeEntry] = []  # the checks whose failure makes this one fail
     causes: Traits = Traits()
@@ -241,5 +247,5 @@ class CheckFile(Strict, frozen=True):
     """The top of a check file. Its checks are validated one by one, so that an error can name their line and ID."""
 
     checks: list[Any]
-    limits: dict[str, Threshold] = {}  # of an operator's own checks; the roles have theirs in defaults/main.yml
+    limits: dict[str, Threshold] = {}  # the thresholds of custom checks; the roles have theirs in defaults/main.yml
     report: Reporting = Reporting()  # the defaults of its checks
