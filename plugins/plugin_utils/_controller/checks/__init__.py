@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Checks as data: load them, and evaluate them on facts.
+"""Compile the checks that are written in YAML, and evaluate them against facts to produce findings.
 
-``load_checks`` compiles check files, and an ``Evaluator`` makes findings. The language is described in expression.py,
-and the form of a file in check_files/definition.py.
+Start with load_checks() in load.py and Evaluator in evaluate.py. expression.py implements the language of conditions, and template.py the
+messages. The keys of a check file are declared in check_files/definition.py.
 """
 
 from __future__ import annotations

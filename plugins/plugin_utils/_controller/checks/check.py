@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A check as it is used: compiled, immutable."""
+"""The compiled, immutable form of a check."""
 
 from __future__ import annotations
 
@@ -18,17 +18,19 @@ from .template import Template
 class Check(Struct, frozen=True):
     """One check, with its expressions and texts compiled.
 
-    subjects    path of the subjects, split: ("facts", "links"), ("fleet", "agents"), ("facts",)
-    naming      the name, peer and key of a finding's Subject; None leaves that field empty
-    verdicts    status and condition, the worst first
-    messages    by status; remedies likewise
-    escalates_when  the further condition of fails_when_all, if it has one
-    proof_fields  the fields of an entry that its proof needs
-    keeps       the fields of an entry that a finding keeps among its values, although no condition or text reads them
-    paths       every path that its conditions, texts and proof read: "delta.error_ratio", "fleet.agents"
-    limits      thresholds with the values that hold when nobody sets another
-    place       file and line, for messages to its author
-    definition  the check as it stands in its file, for all keys that need no compiling
+    Attributes:
+        subjects: The path to the subjects in the facts, such as ("facts", "links"), ("fleet", "agents") or ("facts",).
+        naming: The expressions for the name, peer and key of a finding's Subject. None leaves that field empty.
+        definition: The check as written in its file, for the keys that need no compiling.
+        verdicts: (status, condition) pairs, the worst status first.
+        messages: The message for each status.
+        remedies: The remedy for each status that has one.
+        escalates_when: The extra condition of `fails_when_all`, if there is one.
+        proof_fields: The subject's fields that are inserted into the proof command.
+        keeps: The subject's fields to store in a finding's values even if no condition or text reads them.
+        paths: Every path that the conditions, texts and proof read, such as "delta.error_ratio" or "fleet.agents".
+        thresholds: The default value of each threshold.
+        place: "file:line", for error messages.
     """
 
     id: str
@@ -53,14 +55,14 @@ class Check(Struct, frozen=True):
 
     @property
     def of_fleet(self) -> bool:
-        """Whether its subjects come from the facts of the fleet, and not from those of one host."""
+        """Whether the check's subjects come from the fleet facts rather than from one host's facts."""
         return self.subjects[0] == "fleet"
 
     @property
     def reads_fleet(self) -> bool:
-        """Whether it reads anything that combines several hosts."""
+        """Whether the check needs fleet facts: for its subjects, for its service's last logged error, or in an expression."""
         return self.of_fleet or bool(self.definition.log) or any(path.startswith("fleet.") for path in self.paths)
 
     def applies_to(self, groups: Iterable[str]) -> bool:
-        """Whether it is evaluated on a host in these groups."""
+        """Return whether the check applies to a host in these groups. A check without `groups` applies to all hosts."""
         return not self.definition.groups or not set(self.definition.groups).isdisjoint(groups)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Errors in check files, each one line that says where and what."""
+"""The exceptions for invalid check files."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from ..schema import FileError
 
 
 class CheckError(FileError):
-    """A check, threshold or waiver file cannot be used. The message is one line for its author: file, check id, what."""
+    """An invalid check, threshold or waiver file. The message is one line with the file, the check ID and the problem."""
 
 
 class ExpressionError(ValueError):
-    """An expression or message cannot be used; column counts from 1."""
+    """An invalid expression or message template. `column` counts from 1, and is 0 if the position is unknown."""
 
-    def __init__(self, what: str, column: int = 0) -> None:
-        super().__init__(what)
+    def __init__(self, message: str, column: int = 0) -> None:
+        super().__init__(message)
         self.column = column

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate checks on facts: one verdict per check and subject, whatever the facts are like."""
+"""Evaluate checks against facts. Every subject of a check gets a verdict, even if its facts are missing or malformed."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ _SCALARS = (str, int, float, type(None))
 
 Facts = Mapping[str, Any]
 
-# Observed traffic overrules what an entry deduces from configuration (fleet/underlay/observed_traffic.py).
-# By deduced status and observed outcome: the final status, and what is added to the message.
+# Observed traffic overrules a status that was deduced from configuration (fleet/underlay/observed_traffic.py).
+# Maps (deduced status, observed outcome) to (final status, suffix for the message).
 _OVERRULED: dict[tuple[Status, Any], tuple[Status, str]] = {
     ("fail", "works"): ("info", "; however, {}"),
     ("warn", "works"): ("info", "; however, {}"),
@@ -37,12 +37,13 @@ _OVERRULED: dict[tuple[Status, Any], tuple[Status, str]] = {
 
 
 class Context(Struct):
-    """What checks look at: the facts of one host, or those of the fleet.
+    """The facts that a check is evaluated against: those of one host, or those of the fleet.
 
-    root      where the path of a check's subjects begins
-    names     what expressions can name besides the fields of an entry
-    host      what the host says about itself; empty for the fleet
-    evidence  where values were read, by host and section of the facts, as far as it has been looked up
+    Attributes:
+        root: The facts in which a check's `subjects` path is looked up.
+        names: The variables that expressions can use besides the subject's fields: "fleet" and, for a host, "facts" and "host".
+        host: The host's name, groups and MidoNet generation. Empty for the fleet.
+        evidence: A cache of the commands that the facts came from, by (host, section).
     """
 
     root: Facts
@@ -51,16 +52,22 @@ class Context(Struct):
     evidence: dict[tuple[str, str], tuple[Evidence, ...]] = field(default_factory=dict)
 
     def about(self, section: str) -> Facts:
-        """Where a section of the facts came from. A section is a subsystem of a host, or a list of the fleet."""
+        """Return the collection state and the source commands of a section of the facts, or {} if they are not recorded.
+
+        A section is a top-level key: a subsystem of a host, or one of the fleet facts.
+        """
         by_section = self.root.get("about") or {}
         return by_section.get(section) or {}
 
 
 class Verdict(Struct):
-    """The status of one subject, before it is put into words. Of 100 subjects 99 pass, and most of those are only counted.
+    """A check's result for one subject, before any text is rendered.
 
-    frame   the subject's entry, and the values that were read. It has no entry if the check found no subjects
-    reason  why it is skipped, unknown or an error
+    99 of 100 subjects pass, and most of those are only counted, so a full Finding is built only on demand.
+
+    Attributes:
+        frame: The subject's entry in the facts, and the values that were read. It has no entry if the check found no subjects.
+        reason: The explanation for the status skipped, unknown or error.
     """
 
     check: Check
@@ -75,10 +82,11 @@ class Verdict(Struct):
         return self.frame.names.get("host") or field_of(self.frame.entry, "host") or ""
 
     def subject(self) -> Subject:
+        """Build the Subject from the check's name, peer and key expressions. Without an entry, only its kind and host are set."""
         fields = [self.check.definition.subject.kind, self.host]
         if self.frame.entry is None:
             return Subject(*fields)
-        # What only names the subject does not belong among its values.
+        # Use a new frame, so that fields that are read only for naming do not end up in the finding's values.
         frame = Frame(self.frame.names, self.frame.thresholds, self.frame.entry)
         for expression in self.check.naming:
             value = expression.run(frame) if expression else None
@@ -86,7 +94,13 @@ class Verdict(Struct):
         return Subject(*fields)
 
     def values(self, paths: Collection[str] | None = None) -> dict[str, Any]:
-        """The values that were read, without records and nested lists. paths: only these."""
+        """Return the scalars and flat lists that the check read, by path.
+
+        Lists are truncated to _MAX_LIST_LENGTH, except for the list of affected ports.
+
+        Args:
+            paths: The paths to include, or None for all.
+        """
         values: dict[str, Any] = {}
         for path, value in self.frame.reads.items():
             if paths is not None and path not in paths:
@@ -98,22 +112,33 @@ class Verdict(Struct):
         return values
 
     def finding(self) -> Finding:
-        """The verdict with its message, remedy, values and evidence."""
+        """Build the full finding, with message, remedy, values and evidence. If that crashes, return a finding with status error."""
         try:
-            return _finding(self)
+            return _build_finding(self)
         except Exception as error:  # the other subjects are still reported
             return crash_finding(self.check, self.host, error)
 
 
 class Evaluation(Struct, frozen=True):
-    """The outcome of one check. quiet: the subjects that passed or were skipped; findings: all others."""
+    """The results of one check.
+
+    Attributes:
+        findings: The findings for the subjects that neither passed nor were skipped.
+        unreported: The verdicts for the subjects that passed or were skipped.
+    """
 
     findings: list[Finding]
     unreported: list[Verdict]
 
 
 class Evaluator:
-    """Evaluates checks on the facts of one run. limits: the operator's thresholds; all others keep their defaults."""
+    """An evaluator of checks against the facts of one run.
+
+    Args:
+        hosts: The facts of each host.
+        fleet: The fleet facts, which combine several hosts.
+        thresholds: The operator's thresholds by name. All others keep their defaults.
+    """
 
     def __init__(self, hosts: Iterable[Facts], fleet: Facts, thresholds: Mapping[str, Any]) -> None:
         self._thresholds = thresholds
@@ -124,7 +149,10 @@ class Evaluator:
             self._hosts.append(Context(facts, {"fleet": fleet, "facts": facts, "host": host.get("name", "")}, host))
 
     def evaluate(self, check: Check) -> Evaluation:
-        """Evaluate one check, in the order of the hosts. Bad facts never raise: a subject on which it crashes gets the status error."""
+        """Evaluate one check for all of its subjects, in host order.
+
+        Malformed facts do not raise: a subject on which the check crashes gets the status error.
+        """
         findings = []
         unreported = []
         for context in self._contexts(check):
@@ -138,22 +166,26 @@ class Evaluator:
         return Evaluation(findings, unreported)
 
     def _contexts(self, check: Check) -> list[Context]:
+        """Return the facts to evaluate the check against: the fleet's, or those of each host in the check's groups."""
         if check.of_fleet:
             return [self._fleet]
         return [context for context in self._hosts if check.applies_to(context.host.get("groups") or ())]
 
     def _verdicts(self, check: Check, context: Context) -> list[Verdict]:
-        """One for each subject; without any, one for the whole host or fleet."""
+        """Return a verdict for each of the check's subjects on one host, or in the fleet.
+
+        If there are no subjects, a single skipped or unknown verdict for the whole host or fleet gives the reason.
+        """
         entries = _entries(check, context)
         if isinstance(entries, _NoEntries):
             return [Verdict(check, context, Frame(context.names, self._thresholds), entries.status, entries.reason)]
         verdicts = []
         for entry in entries:
-            frame = Frame(_names_beside(entry, context), self._thresholds, entry)
+            frame = Frame(_variables_for(entry, context), self._thresholds, entry)
             try:
                 outcome = _decide(check, context, frame)
             except Exception as error:  # the other subjects are still evaluated
-                outcome = "error", _crashed(error)
+                outcome = "error", _crash_reason(error)
             if outcome:
                 verdicts.append(Verdict(check, context, frame, *outcome))
         reason = check.definition.none_reason or NOTHING_TO_CHECK
@@ -168,9 +200,13 @@ def evaluate(
     *,
     with_unreported: bool = True,
 ) -> list[Finding]:
-    """The findings of these checks, in their order.
+    """Evaluate the checks and return their findings, check by check.
 
-    with_quiet  the other findings of each check are followed by those that passed or were skipped
+    Args:
+        hosts: The facts of each host.
+        fleet: The fleet facts, which combine several hosts.
+        thresholds: The operator's thresholds by name. All others keep their defaults.
+        with_unreported: Whether to include passed and skipped findings. They follow the other findings of their check.
     """
     findings = []
     for evaluation in map(Evaluator(hosts, fleet, thresholds or {}).evaluate, checks):
@@ -184,14 +220,17 @@ def evaluate(
 
 
 class _NoEntries(Struct, frozen=True):
-    """Why a check has no entries to look at."""
+    """The status and reason to report when a check does not apply, or the facts with its subjects are missing."""
 
     status: Status
     reason: str
 
 
 def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
-    """The entries that a check looks at, or why there can be none."""
+    """Return the entries at the check's `subjects` path in the facts, such as one entry for each network link.
+
+    Return _NoEntries instead if those facts are missing, or if the host is not known to run a MidoNet generation that the check supports.
+    """
     if check.generations and not check.of_fleet:
         generation = context.host.get("generation")
         if generation is None:
@@ -204,23 +243,30 @@ def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
     value: Any = reduce(field_of, path, context.root)
     if value is not None:
         return value if isinstance(value, list) else [value]
-    about = context.about(path[0])
-    if about.get("state") == "not_applicable":
-        return _NoEntries("skipped", str(about.get("reason") or "does not apply to this host"))
-    return _NoEntries("unknown", str(about.get("reason") or f"nothing is known about {path[-1]}"))
+    source_info = context.about(path[0])
+    if source_info.get("state") == "not_applicable":
+        return _NoEntries("skipped", str(source_info.get("reason") or "does not apply to this host"))
+    return _NoEntries("unknown", str(source_info.get("reason") or f"nothing is known about {path[-1]}"))
 
 
-def _names_beside(entry: Any, context: Context) -> Mapping[str, Any]:
-    """The names that expressions can use besides the entry's fields. An entry's own field "host" overrides the context's host."""
+def _variables_for(entry: Any, context: Context) -> Mapping[str, Any]:
+    """Return the variables that expressions can use besides the entry's fields.
+
+    Variables normally hide fields of the same name, but an entry's own "host" field must override the host that it was collected from.
+    """
     if context.host and isinstance(entry, dict) and "host" in entry:
         return {**context.names, "host": entry["host"]}
     return context.names
 
 
 def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] | None:
-    """The status, with a reason if it is skipped or unknown; None if the entry is no subject of the check.
+    """Evaluate the check's conditions for the entry in the frame.
 
-    The worst condition that holds decides, even if a worse one is null. If none holds and one is null, the status is unknown.
+    A condition evaluates to None if its data is missing. The worst status whose condition is true wins, even if the condition of a worse
+    status is None. If no condition is true and one is None, the status is unknown.
+
+    Returns:
+        (status, reason), or None if `where` filters the entry out. The reason is empty unless the entry is skipped or data is missing.
     """
     is_subject = check.where.run(frame) if check.where else True
     if is_subject is False:
@@ -243,16 +289,20 @@ def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] 
 
 
 def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
-    """The best available reason: from the entry, from its source, or the names of the missing fields."""
-    own_reason = field_of(frame.entry, "reason")
-    if isinstance(own_reason, str) and own_reason:
-        return own_reason
+    """Explain why a subject could not be checked.
+
+    In order of preference, use the entry's own "reason", the reason why its facts were not collected, the check's `unknown_reason`, or the
+    names of the missing fields.
+    """
+    entry_reason = field_of(frame.entry, "reason")
+    if isinstance(entry_reason, str) and entry_reason:
+        return entry_reason
 
     missing = frame.missing()
     for section in _sections(check.subjects, *missing):
-        about = context.about(section)
-        if about.get("reason") and about.get("state") != "known":
-            return str(about["reason"])
+        source_info = context.about(section)
+        if source_info.get("reason") and source_info.get("state") != "known":
+            return str(source_info["reason"])
 
     if check.definition.unknown_reason:
         return check.definition.unknown_reason
@@ -260,20 +310,24 @@ def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
     return f"the evidence does not show {missing_fields}"
 
 
-def _crashed(error: Exception) -> str:
+def _crash_reason(error: Exception) -> str:
     return f"the check crashed: {type(error).__name__}: {error}"
 
 
 def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> None:
-    """Turn warnings with a CONSEQUENCE into failures if they are true of all subjects (fails_when_all).
+    """Apply a check's `fails_when_all` rule in place: turn its warnings into failures if no subject can still be working.
 
-    Otherwise their CONSEQUENCE is removed. That includes a run with an unchecked subject, which may be the one that still works.
+    Findings that meet the rule are marked with the value CONSEQUENCE. The mark is removed if any subject may still work, which includes a
+    subject that could not be checked.
+
+    Args:
+        unreported: The check's passed and skipped verdicts.
     """
     candidates = [finding for finding in findings if CONSEQUENCE in finding.values]
     others = [finding for finding in findings if CONSEQUENCE not in finding.values]
-    one_may_work = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in unreported)
+    some_subject_may_work = any(finding.status != "fail" for finding in others) or any(verdict.status == "pass" for verdict in unreported)
     for finding in candidates:
-        if one_may_work:
+        if some_subject_may_work:
             del finding.values[CONSEQUENCE]
         else:
             finding.status = "fail"
@@ -283,11 +337,16 @@ def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> Non
 
 
 def crash_finding(check: Check, host: str, error: Exception) -> Finding:
-    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.asserts, reason=_crashed(error))
+    """Return a finding with status error for a check that raised an exception. `host` is empty for the whole fleet."""
+    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.asserts, reason=_crash_reason(error))
 
 
-def _finding(verdict: Verdict) -> Finding:
-    """Running an expression notes in the frame what it reads, and all of that becomes the finding's values."""
+def _build_finding(verdict: Verdict) -> Finding:
+    """Build the full finding for a verdict: its message, remedy, values and evidence.
+
+    Expressions record every value that they read in the frame, and these become the finding's values. The proof fields are run only for
+    that side effect.
+    """
     check, frame = verdict.check, verdict.frame
     finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.asserts, reason=verdict.reason)
     _add_message(finding, check, frame)
@@ -320,11 +379,15 @@ def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
 def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
     """Read the fields under `keeps`. Reading records them in the frame, from which the finding gets its values."""
     if finding.status in ("fail", "warn", "info") or finding.is_doubt:
-        for kept in check.keeps:
-            kept.run(frame)
+        for kept_field in check.keeps:
+            kept_field.run(frame)
 
 
 def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
+    """Correct a finding that was deduced from configuration, if the entry's "measured" field shows how real traffic fared.
+
+    For example, a failure becomes an info if the traffic works. The observation is appended to the message.
+    """
     observed = field_of(frame.entry, "measured")
     overruled = _OVERRULED.get((finding.status, field_of(observed, "outcome")))
     if overruled:
@@ -334,7 +397,10 @@ def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
 
 
 def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
-    """Record CONSEQUENCE for a warning or failure that meets the check's fails_when_all. _escalate() looks for that value."""
+    """Mark a warning or failure that meets the check's `fails_when_all` rule, so that _escalate() can find it.
+
+    The mark is the value CONSEQUENCE, which says what the cloud loses if all subjects are affected.
+    """
     rule = check.definition.fails_when_all
     if rule is None or finding.status not in ("warn", "fail"):
         return
@@ -359,13 +425,16 @@ def _add_last_error(finding: Finding, verdict: Verdict) -> None:
 
 
 def _add_blocker(finding: Finding, verdict: Verdict) -> None:
-    """Add to a failure the first stage at which its service fails. That is the present state, so its remedy overrules the log's."""
+    """Add to a service's failure the blocker that keeps the service from working, which is the first stage at which it fails.
+
+    The blocker describes the present state, so its remedy replaces any remedy that came from the log.
+    """
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
         return
     blocker = blocked.obstacle
     if blocker.remedy:
-        # It may name a process, and that name must not pass for a command.
+        # Backticks mark commands to paste. The remedy may contain a process name, which must not be able to pose as one.
         finding.remedy = blocker.remedy.replace("`", "'")
     finding.message += f"; {blocker.reason}"
     finding.values[BLOCKER] = blocker.reason
@@ -373,16 +442,25 @@ def _add_blocker(finding: Finding, verdict: Verdict) -> None:
 
 
 def _entry_of_service(verdict: Verdict, fact: str) -> Any:
-    """The entry for the check's service on the subject's host, from a list of the fleet that is sorted by host; None if it has none."""
+    """Look up the verdict's host and service in a fleet fact, or return None if there is no such entry.
+
+    The service is the one in the check's `log` key. `fact` must name a list that is sorted by host.
+    """
     entries = verdict.context.names["fleet"].get(fact) or ()
     start = bisect_left(entries, verdict.host, key=attrgetter("host"))
     end = bisect_right(entries, verdict.host, key=attrgetter("host"))
-    return next((entry for entry in entries[start:end] if entry.service == verdict.check.definition.log), None)
+    for entry in entries[start:end]:
+        if entry.service == verdict.check.definition.log:
+            return entry
+    return None
 
 
 @lru_cache(maxsize=1024)
 def _sections(subjects: tuple[str, ...], *paths: str) -> list[str]:
-    """The sections of the facts in which the subjects and these paths lie, each once."""
+    """Return the distinct top-level sections of the facts that contain a check's subjects and these dotted paths.
+
+    For example, ("facts", "links") and "fleet.agents" give ["links", "agents"].
+    """
     sections = list(subjects[1:2])
     for path in paths:
         root, *names = path.split(".")
@@ -392,7 +470,7 @@ def _sections(subjects: tuple[str, ...], *paths: str) -> list[str]:
 
 
 def _evidence(verdict: Verdict) -> tuple[Evidence, ...]:
-    """Where the values of a finding can be looked up."""
+    """Return references to the command outputs behind the verdict's subject and the values that the check read."""
     host = verdict.context.host.get("name") or verdict.host
     sections = _sections(verdict.check.subjects, *verdict.frame.reads)
     by_section = [_evidence_of_section(verdict.context, host, section) for section in sections]
@@ -402,12 +480,15 @@ def _evidence(verdict: Verdict) -> tuple[Evidence, ...]:
 
 
 def _evidence_of_section(context: Context, host: str, section: str) -> tuple[Evidence, ...]:
-    """The commands that a section of the facts came from: those on the entry's own host ("evidence") and on other hosts ("shared")."""
+    """Return references to the command outputs that one section of the facts was built from.
+
+    The section lists commands on the subject's own host under "evidence", and commands on other hosts under "shared".
+    """
     if (host, section) not in context.evidence:
-        about = context.about(section)
+        source_info = context.about(section)
         evidence: list[Evidence] = []
         if host:
-            evidence += [Evidence(host, command_id) for command_id in about.get("evidence") or ()]
-        evidence += [Evidence(source["host"], source["item"]) for source in about.get("shared") or ()]
+            evidence += [Evidence(host, command_id) for command_id in source_info.get("evidence") or ()]
+        evidence += [Evidence(source["host"], source["item"]) for source in source_info.get("shared") or ()]
         context.evidence[host, section] = tuple(dict.fromkeys(evidence))
     return context.evidence[host, section]

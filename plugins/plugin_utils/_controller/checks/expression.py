@@ -1,13 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The small expression language of the checks: compare and name, with missing evidence as a value of its own.
+"""Compile the small expression language in which checks are written.
 
-An expression such as ``delta.error_ratio >= limit('underlay_link_error_ratio')`` is read with Python's own grammar, of which
-only the forms below are accepted, and compiled to closures. Every path is looked up in the facts' schema when the check is
-loaded, so that a misspelt one is refused and does not pass for ever.
+An expression such as ``delta.error_ratio >= limit('underlay_link_error_ratio')`` is parsed as Python, restricted to the syntax in
+_COMPILERS, and compiled to closures. Every path is validated against the facts' schema when the check is loaded, so a misspelt path is an
+error rather than a check that always passes.
 
-Values are three-valued. A field without evidence is null, and null stays null through comparison and arithmetic;
-``and`` and ``or`` decide when one side suffices; ``known(path)`` is the only way to ask about null itself.
+The logic is three-valued. A field without evidence is null (None), and null propagates through comparisons and arithmetic. ``and`` and
+``or`` still give a result if one operand decides it. ``known(path)`` is the only way to test for null.
 """
 
 from __future__ import annotations
@@ -28,16 +28,19 @@ from .schema import ValueShape
 
 
 def field_of(record: Any, name: str) -> Any:
-    """A field of a host's facts, which are dictionaries, or of a view of the fleet. None if it has no such field."""
+    """Return a field of a dict (host facts) or of an object (fleet facts), or None if there is no such field."""
     return record.get(name) if isinstance(record, dict) else getattr(record, name, None)
 
 
 class Frame(Struct):
-    """The context of one evaluation: variable bindings, and the values that were read.
+    """The state of one evaluation: the variables, and the values that were read.
 
-    entry    the record whose fields are meant by all names that `names` lacks
-    reads    every path that was looked at, with its value (null if there is no evidence for it)
-    guarded  the paths that were looked at only to ask whether they are known
+    Attributes:
+        names: The variables, such as "facts", "fleet" and "host".
+        thresholds: The thresholds that override the defaults.
+        entry: The subject's entry in the facts. Any name that is not a variable refers to one of its fields.
+        reads: Every path that was read, with its value, which is None if there is no evidence for it.
+        guarded: The paths that were first read by known(), and are therefore allowed to be missing.
     """
 
     names: Mapping[str, Any]
@@ -47,7 +50,7 @@ class Frame(Struct):
     guarded: tuple[str, ...] = ()
 
     def missing(self) -> list[str]:
-        """Paths whose null may have made a result null, in the order in which they were read."""
+        """Return the paths that had no value and were not guarded by known(), in the order in which they were read."""
         return [path for path, value in self.reads.items() if value is None and path not in self.guarded]
 
 
@@ -59,12 +62,19 @@ class Scope(Struct, frozen=True):
 
     names: Mapping[str, ValueShape]
     thresholds: Mapping[str, Any]
-    loop_variable: str = ""  # of the enclosing loop
+    loop_variable: str = ""  # the variable of the enclosing loop; empty outside a loop
     paths: set[str] = field(default_factory=set)  # collects every path that is compiled in this scope
 
 
 class Expression(Struct, frozen=True):
-    """A compiled expression, or a part of one: what it computes and what is known about the result. Empty types means: anything."""
+    """A compiled expression or subexpression.
+
+    Attributes:
+        run: The function that evaluates it in a Frame.
+        types: The JSON types that the result can have. Empty means any type.
+        shape: The field's schema, if the expression is a path.
+        literals: The values, if the expression is a literal or a list of literals.
+    """
 
     run: Closure
     types: frozenset[str]
@@ -91,14 +101,18 @@ _COMPARISONS: dict[type[ast.cmpop], Callable[[Any, Any], Any]] = {
 _ARITHMETIC: dict[type[ast.operator], Callable[[Any, Any], Any]] = {
     ast.Add: operator.add,
     ast.Sub: operator.sub,
-    ast.Mult: lambda left, right: +left * +right,  # the signs raise TypeError for text and lists, which would be repeated
+    ast.Mult: lambda left, right: +left * +right,  # unary + raises TypeError for strings and lists, which * would repeat
     ast.Div: lambda left, right: left / right if right else None,
 }
 _NAMES_OF_TYPES = {"number": "a number", "string": "text", "boolean": "true or false", "array": "a list", "object": "a group of fields"}
 
 
 def compile_condition(text: str, scope: Scope) -> Expression:
-    """An expression that must come out as true, false or null. Raises ExpressionError."""
+    """Compile an expression that evaluates to True, False or None (unknown).
+
+    Raises:
+        ExpressionError: If the expression is invalid, or its result cannot be a boolean.
+    """
     compiled = compile_value(text, scope)
     if compiled.types and "boolean" not in compiled.types:
         raise ExpressionError(f"is {_describe_types(compiled.types)}, not a condition", 1)
@@ -106,7 +120,11 @@ def compile_condition(text: str, scope: Scope) -> Expression:
 
 
 def compile_value(text: str, scope: Scope) -> Expression:
-    """An expression of any type. Raises ExpressionError with the column of the offending word."""
+    """Compile an expression of any type, and add the paths that it uses to scope.paths.
+
+    Raises:
+        ExpressionError: If the expression is invalid. The error has the column of the offending word.
+    """
     source = " ".join(text.split())
     if len(source) > _MAX_LENGTH:
         raise ExpressionError(f"cannot be read: longer than {_MAX_LENGTH} characters", 1)
@@ -122,38 +140,44 @@ def compile_value(text: str, scope: Scope) -> Expression:
 
 
 def _compile(node: ast.expr, scope: Scope) -> Expression:
+    """Compile one AST node. Raise ExpressionError if the check language does not allow its syntax."""
     compiler = _COMPILERS.get(type(node))
     if compiler is None:
         raise _unsupported(node, node)
     return compiler(node, scope)
 
 
-def _error(node: ast.AST, what: str) -> ExpressionError:
-    return ExpressionError(what, getattr(node, "col_offset", 0) + 1)
+def _error(node: ast.AST, message: str) -> ExpressionError:
+    """Return an ExpressionError that points at the node's column."""
+    return ExpressionError(message, getattr(node, "col_offset", 0) + 1)
 
 
 def _unsupported(node: ast.AST, syntax: ast.AST) -> ExpressionError:
+    """Return the error for Python syntax that the check language lacks. `node` gives the column, because operators have none."""
     return _error(node, f"{type(syntax).__name__} is not part of the check language")
 
 
 def _describe_types(types: frozenset[str]) -> str:
+    """Describe JSON types for an error message, such as "a number or text"."""
     return " or ".join(_NAMES_OF_TYPES.get(name, name) for name in sorted(types))
 
 
-def _require(part: Expression, wanted: frozenset[str], node: ast.expr) -> None:
-    if part.types and part.types.isdisjoint(wanted):
-        raise _error(node, f"{ast.unparse(node)} is {_describe_types(part.types)}, not {_describe_types(wanted)}")
+def _require_type(part: Expression, allowed_types: frozenset[str], node: ast.expr) -> None:
+    """Raise ExpressionError at `node` if the compiled part cannot have an allowed type. A part of unknown type is accepted."""
+    if part.types and part.types.isdisjoint(allowed_types):
+        raise _error(node, f"{ast.unparse(node)} is {_describe_types(part.types)}, not {_describe_types(allowed_types)}")
 
 
-def _operands(nodes: Sequence[ast.expr], wanted: frozenset[str], scope: Scope) -> list[Closure]:
-    """Compile operands that must have one of the wanted types."""
+def _compile_operands(nodes: Sequence[ast.expr], allowed_types: frozenset[str], scope: Scope) -> list[Closure]:
+    """Compile operands to closures. Raise ExpressionError if one cannot have an allowed type."""
     parts = [_compile(node, scope) for node in nodes]
     for part, node in zip(parts, nodes, strict=True):
-        _require(part, wanted, node)
+        _require_type(part, allowed_types, node)
     return [part.run for part in parts]
 
 
 def _types_of_value(value: object) -> frozenset[str]:
+    """Return the JSON type of a Python value as a one-element set, or the empty set if it is not a boolean, number, string or list."""
     if isinstance(value, bool):
         return _BOOLEAN
     if isinstance(value, (int, float)):
@@ -168,7 +192,8 @@ def _types_of_value(value: object) -> frozenset[str]:
 # --- literals and paths
 
 
-def _constant(node: ast.Constant, _scope: Scope) -> Expression:
+def _compile_constant(node: ast.Constant, _scope: Scope) -> Expression:
+    """Compile a number, string or boolean literal. Other literals, such as None, are rejected."""
     value = node.value
     types = _types_of_value(value)
     if not types:
@@ -176,7 +201,8 @@ def _constant(node: ast.Constant, _scope: Scope) -> Expression:
     return Expression(lambda _frame: value, types, literals=(value,))
 
 
-def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Expression:
+def _compile_sequence(node: ast.List | ast.Tuple, scope: Scope) -> Expression:
+    """Compile a list or tuple of literals, such as ``['up', 'unknown']``."""
     parts = [_compile(element, scope) for element in node.elts]
     values: tuple[Any, ...] = ()
     for part in parts:
@@ -186,7 +212,12 @@ def _sequence(node: ast.List | ast.Tuple, scope: Scope) -> Expression:
     return Expression(lambda _frame: values, _ARRAY, literals=values)
 
 
-def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Expression:
+def _compile_path(node: ast.Name | ast.Attribute, scope: Scope) -> Expression:
+    """Compile a field reference such as ``delta.error_ratio``, and add it to scope.paths.
+
+    Raises:
+        ExpressionError: If a component of the path is not in the facts' schema.
+    """
     root, attributes = _split_path(node)
     shape = scope.names.get(root.id)
     if shape is None:
@@ -195,26 +226,30 @@ def _path(node: ast.Name | ast.Attribute, scope: Scope) -> Expression:
     names = [root.id]
     for attribute in attributes:
         name = attribute.attr
-        inner = shape.field(name)
-        if inner is None:
+        field_shape = shape.field(name)
+        if field_shape is None:
             column = (attribute.end_col_offset or 0) - len(name) + 1
             raise ExpressionError(f'no field "{name}" in {".".join(names)}{did_you_mean(name, shape.fields())}', column)
-        shape = inner
+        shape = field_shape
         names.append(name)
     scope.paths.add(".".join(names))
-    return Expression(_reader(names), shape.types(), shape)
+    return Expression(_path_reader(names), shape.types(), shape)
 
 
 def _hint_for(unknown_name: str, scope: Scope) -> str:
-    """A "did you mean" hint. It prefers a field one level down ("interface.mtu" for "mtu"), because fleet entries nest their sources."""
-    for holder, shape in scope.names.items():
+    """Return a "did you mean" hint for an unknown name.
+
+    A field one level down is preferred ("interface.mtu" for "mtu"), because entries of fleet facts nest the objects that they are built
+    from.
+    """
+    for parent, shape in scope.names.items():
         if unknown_name in shape.fields():
-            return f' (did you mean "{holder}.{unknown_name}"?)'
+            return f' (did you mean "{parent}.{unknown_name}"?)'
     return did_you_mean(unknown_name, scope.names)
 
 
 def _split_path(node: ast.expr) -> tuple[ast.Name, list[ast.Attribute]]:
-    """The first name of a path such as ``a.b.c``, and the further ones from left to right."""
+    """Split a path such as ``a.b.c`` into the node for ``a`` and the nodes for ``b`` and ``c``."""
     attributes: list[ast.Attribute] = []
     while isinstance(node, ast.Attribute):
         attributes.insert(0, node)
@@ -224,7 +259,11 @@ def _split_path(node: ast.expr) -> tuple[ast.Name, list[ast.Attribute]]:
     return node, attributes
 
 
-def _reader(names: Sequence[str]) -> Closure:
+def _path_reader(names: Sequence[str]) -> Closure:
+    """Return a closure that reads the path with these components and records the value in frame.reads.
+
+    The first component is a variable or else a field of the frame's entry. The value is None if any component is missing.
+    """
     dotted = ".".join(names)
     first, *rest = names
 
@@ -241,13 +280,17 @@ def _reader(names: Sequence[str]) -> Closure:
 # --- operators
 
 
-def _bool_op(node: ast.BoolOp, scope: Scope) -> Expression:
-    operands = _operands(node.values, _BOOLEAN, scope)
+def _compile_and_or(node: ast.BoolOp, scope: Scope) -> Expression:
+    operands = _compile_operands(node.values, _BOOLEAN, scope)
     return Expression(_short_circuit(operands, decisive=isinstance(node.op, ast.Or)), _BOOLEAN)
 
 
 def _short_circuit(operands: list[Closure], decisive: bool) -> Closure:
-    """``or`` and ``and`` with null. decisive: the value of one operand that settles the whole."""
+    """Return a closure for a three-valued ``and`` or ``or``. Its result is None if no operand decides it and one is None.
+
+    Args:
+        decisive: The operand value that decides the result at once: True for ``or``, False for ``and``.
+    """
 
     def run(frame: Frame) -> Any:
         undecided = False
@@ -262,27 +305,29 @@ def _short_circuit(operands: list[Closure], decisive: bool) -> Closure:
     return run
 
 
-def _unary(node: ast.UnaryOp, scope: Scope) -> Expression:
+def _compile_unary(node: ast.UnaryOp, scope: Scope) -> Expression:
+    """Compile ``not x`` or ``-x``. The result is None if the operand is None."""
     operand = _compile(node.operand, scope)
     if isinstance(node.op, ast.Not):
-        _require(operand, _BOOLEAN, node.operand)
+        _require_type(operand, _BOOLEAN, node.operand)
         return Expression(_unless_null(operator.not_, operand.run), _BOOLEAN)
     if isinstance(node.op, ast.USub):
-        _require(operand, _NUMBER, node.operand)
+        _require_type(operand, _NUMBER, node.operand)
         return Expression(_unless_null(operator.neg, operand.run), _NUMBER)
     raise _unsupported(node, node.op)
 
 
-def _binary(node: ast.BinOp, scope: Scope) -> Expression:
+def _compile_arithmetic(node: ast.BinOp, scope: Scope) -> Expression:
+    """Compile +, -, * or / on two numbers. The result is None if an operand is None, and for a division by zero."""
     compute = _ARITHMETIC.get(type(node.op))
     if compute is None:
         raise _unsupported(node, node.op)
-    left, right = _operands([node.left, node.right], _NUMBER, scope)
+    left, right = _compile_operands([node.left, node.right], _NUMBER, scope)
     return Expression(_unless_either_null(compute, left, right), _NUMBER)
 
 
 def _unless_null(compute: Callable[[Any], Any], operand: Closure) -> Closure:
-    """A function of one value that is null when the value is."""
+    """Return a closure that applies `compute` to the operand's value, or gives None if that value is None."""
 
     def run(frame: Frame) -> Any:
         value = operand(frame)
@@ -292,7 +337,7 @@ def _unless_null(compute: Callable[[Any], Any], operand: Closure) -> Closure:
 
 
 def _unless_either_null(compute: Callable[[Any, Any], Any], left: Closure, right: Closure) -> Closure:
-    """A function of two values that is null when one of them is."""
+    """Return a closure that applies `compute` to the values of both operands, or gives None if either is None."""
 
     def run(frame: Frame) -> Any:
         first = left(frame)
@@ -311,12 +356,13 @@ class _Side(Struct, frozen=True):
     compiled: Expression
 
 
-def _compare(node: ast.Compare, scope: Scope) -> Expression:
+def _compile_comparison_chain(node: ast.Compare, scope: Scope) -> Expression:
+    """Compile a comparison. As in Python, ``a < b < c`` means ``a < b and b < c``."""
     sides = [_Side(operand, _compile(operand, scope)) for operand in (node.left, *node.comparators)]
     # A middle operand is evaluated twice, so each level of nesting would double the time.
     if any(map(_contains_chained_comparison, node.comparators[:-1])):
         raise _error(node, "chained comparisons cannot be nested")
-    comparisons = [_comparison(kind, left, right) for kind, (left, right) in zip(node.ops, pairwise(sides), strict=True)]
+    comparisons = [_compile_comparison(kind, left, right) for kind, (left, right) in zip(node.ops, pairwise(sides), strict=True)]
     if len(comparisons) == 1:
         return Expression(comparisons[0], _BOOLEAN)
     return Expression(_short_circuit(comparisons, decisive=False), _BOOLEAN)
@@ -326,7 +372,8 @@ def _contains_chained_comparison(node: ast.expr) -> bool:
     return any(isinstance(inner, ast.Compare) and len(inner.ops) > 1 for inner in ast.walk(node))
 
 
-def _comparison(kind: ast.cmpop, left: _Side, right: _Side) -> Closure:
+def _compile_comparison(kind: ast.cmpop, left: _Side, right: _Side) -> Closure:
+    """Compile one comparison operator. Raise ExpressionError if it is unsupported or the types of its operands don't match it."""
     compute = _COMPARISONS.get(type(kind))
     if compute is None:
         raise _unsupported(right.node, kind)
@@ -335,12 +382,13 @@ def _comparison(kind: ast.cmpop, left: _Side, right: _Side) -> Closure:
     elif isinstance(kind, (ast.In, ast.NotIn)):
         _validate_membership(left, right)
     else:
-        _require(left.compiled, _NUMBER, left.node)
-        _require(right.compiled, _NUMBER, right.node)
+        _require_type(left.compiled, _NUMBER, left.node)
+        _require_type(right.compiled, _NUMBER, right.node)
     return _unless_either_null(compute, left.compiled.run, right.compiled.run)
 
 
 def _validate_equality(left: _Side, right: _Side) -> None:
+    """Raise ExpressionError if the types or the enum values of the two sides of == or != show that they can never be equal."""
     left_types = left.compiled.types
     right_types = right.compiled.types
     if left_types and right_types and left_types.isdisjoint(right_types):
@@ -350,14 +398,18 @@ def _validate_equality(left: _Side, right: _Side) -> None:
 
 
 def _validate_membership(element: _Side, collection: _Side) -> None:
-    _require(collection.compiled, _ARRAY, collection.node)
+    """Raise ExpressionError if the right side of ``in`` is not a list, or if one side has a literal that the other's enum lacks."""
+    _require_type(collection.compiled, _ARRAY, collection.node)
     _validate_literals(element.compiled.shape, collection)
     if collection.compiled.shape:
         _validate_literals(collection.compiled.shape.items(), element)
 
 
 def _validate_literals(field_shape: ValueShape | None, other: _Side) -> None:
-    """Refuse to compare a field with a word that the field never holds: such a check would pass for ever."""
+    """Raise ExpressionError if an enum field is compared with a literal that it can never hold.
+
+    A check with such a typo would always pass. `field_shape` is the field's schema, or None if that side is not a field.
+    """
     allowed = field_shape.enum() if field_shape else None
     if allowed is None:
         return
@@ -366,11 +418,12 @@ def _validate_literals(field_shape: ValueShape | None, other: _Side) -> None:
             raise _error(other.node, f'"{value}" is never a value of this field{did_you_mean(str(value), map(str, allowed))}')
 
 
-def _choice(node: ast.IfExp, scope: Scope) -> Expression:
+def _compile_conditional(node: ast.IfExp, scope: Scope) -> Expression:
+    """Compile ``a if condition else b``. The result is None if the condition is None."""
     test = _compile(node.test, scope)
     if_true = _compile(node.body, scope)
     if_false = _compile(node.orelse, scope)
-    _require(test, _BOOLEAN, node.test)
+    _require_type(test, _BOOLEAN, node.test)
 
     def run(frame: Frame) -> Any:
         holds = test.run(frame)
@@ -386,7 +439,8 @@ def _choice(node: ast.IfExp, scope: Scope) -> Expression:
 # --- functions
 
 
-def _call(node: ast.Call, scope: Scope) -> Expression:
+def _compile_call(node: ast.Call, scope: Scope) -> Expression:
+    """Compile a call to one of the check language's functions, after validating its name and number of arguments."""
     if not isinstance(node.func, ast.Name) or node.keywords:
         raise _error(node, "only plain function calls are part of the check language")
     name = node.func.id
@@ -399,11 +453,15 @@ def _call(node: ast.Call, scope: Scope) -> Expression:
     return build(node, scope)
 
 
-def _known(node: ast.Call, scope: Scope) -> Expression:
+def _compile_known(node: ast.Call, scope: Scope) -> Expression:
+    """Compile ``known(path)``, which tests whether a field has a value.
+
+    Unless it was read before, the path is marked as guarded, so that it is not reported as the reason for an unknown result.
+    """
     [argument] = node.args
     if not isinstance(argument, (ast.Name, ast.Attribute)):
         raise _error(argument, "this function takes a field")
-    read = _path(argument, scope).run
+    read = _compile_path(argument, scope).run
     dotted = ast.unparse(argument)
 
     def known(frame: Frame) -> bool:
@@ -414,7 +472,11 @@ def _known(node: ast.Call, scope: Scope) -> Expression:
     return Expression(known, _BOOLEAN)
 
 
-def _limit(node: ast.Call, scope: Scope) -> Expression:
+def _compile_limit(node: ast.Call, scope: Scope) -> Expression:
+    """Compile ``limit('name')``, which gives the operator's value for a threshold, or else the default.
+
+    The value is recorded as "limit.<name>", so that the finding shows which threshold applied.
+    """
     [argument] = node.args
     if not isinstance(argument, ast.Constant) or not isinstance(argument.value, str):
         raise _error(argument, "limit takes the name of a threshold in quotes")
@@ -433,16 +495,20 @@ def _limit(node: ast.Call, scope: Scope) -> Expression:
     return Expression(run, _types_of_value(default))
 
 
-def _of_values(compute: Callable[..., Any], takes: frozenset[str], gives: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
-    """A function of one or two values, such as len or max. takes, gives: the types of its arguments and of its result."""
-    operands = _operands(node.args, takes, scope)
+def _compile_plain_function(compute: Callable[..., Any], argument_types: frozenset[str], result_types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
+    """Compile a call with one or two arguments, such as ``len(x)`` or ``max(a, b)``. The result is None if an argument is None."""
+    operands = _compile_operands(node.args, argument_types, scope)
     if len(operands) == 1:
-        return Expression(_unless_null(compute, *operands), gives)
-    return Expression(_unless_either_null(compute, *operands), gives)
+        return Expression(_unless_null(compute, *operands), result_types)
+    return Expression(_unless_either_null(compute, *operands), result_types)
 
 
-def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
-    """any, all and count: ``any(peer.up for peer in ring if peer.state == 'normal')``."""
+def _compile_aggregate(summarise: Callable[[list[Any]], Any], result_types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
+    """Compile a call to any, all or count, such as ``any(peer.up for peer in ring if peer.state == 'normal')``.
+
+    Args:
+        summarise: Reduces the elements' results (True, False or None) to the result of the call.
+    """
     [generator] = node.args
     if not isinstance(generator, ast.GeneratorExp) or len(generator.generators) != 1:
         raise _error(node, "this function takes: condition for name in list")
@@ -456,16 +522,19 @@ def _over_list(summarise: Callable[[list[Any]], Any], types: frozenset[str], nod
     if element_shape is None:
         raise _error(loop.iter, f"{ast.unparse(loop.iter)} is not a list of fields")
     root, _attributes = _split_path(loop.iter)
-    if scope.loop_variable and root.id != scope.loop_variable:  # each level would multiply the time
+    if scope.loop_variable and root.id != scope.loop_variable:  # nesting unrelated lists would multiply the run time
         raise _error(loop.iter, f"a nested loop must use a list that belongs to {scope.loop_variable}")
 
-    inner = Scope({**scope.names, variable: element_shape}, scope.thresholds, variable, scope.paths)
-    *filters, test = _operands([*loop.ifs, generator.elt], _BOOLEAN, inner)
-    return Expression(_unless_null(summarise, _loop(source.run, variable, filters, test)), types)
+    loop_scope = Scope({**scope.names, variable: element_shape}, scope.thresholds, variable, scope.paths)
+    *filters, test = _compile_operands([*loop.ifs, generator.elt], _BOOLEAN, loop_scope)
+    return Expression(_unless_null(summarise, _loop(source.run, variable, filters, test)), result_types)
 
 
 def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure) -> Closure:
-    """The test's result for each element that no filter rejects. It is null where a filter is."""
+    """Return a closure that evaluates ``[test for variable in source if filters]`` with three-valued logic.
+
+    An element is left out if a filter is False, and otherwise gives None if a filter is None. A missing list gives None as a whole.
+    """
 
     def run(frame: Frame) -> list[Any] | None:
         elements = source(frame)
@@ -473,45 +542,46 @@ def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure)
             return None
         results: list[Any] = []
         for element in elements:
-            # Reads inside the loop are many and alike: the list itself is what the verdict used.
-            inner = Frame({**frame.names, variable: element}, frame.thresholds, frame.entry)
-            accepted = [condition(inner) for condition in filters]
+            # A new frame keeps the reads of each element out of the finding's values. Only the list itself is recorded.
+            loop_frame = Frame({**frame.names, variable: element}, frame.thresholds, frame.entry)
+            accepted = [condition(loop_frame) for condition in filters]
             if False in accepted:
                 continue
-            results.append(None if None in accepted else test(inner))
+            results.append(None if None in accepted else test(loop_frame))
         return results
 
     return run
 
 
 def _count(results: list[Any]) -> int | None:
+    """Count the true results, or return None if any result is unknown."""
     return None if None in results else results.count(True)
 
 
-# By name: the number of arguments, and the compiler.
+# The functions of the check language, each with its number of arguments and its compiler.
 _FUNCTIONS: dict[str, tuple[int, Callable[[ast.Call, Scope], Expression]]] = {
-    "known": (1, _known),
-    "limit": (1, _limit),
-    "len": (1, partial(_of_values, len, _ARRAY | _STRING, _NUMBER)),
-    "abs": (1, partial(_of_values, abs, _NUMBER, _NUMBER)),
-    "min": (2, partial(_of_values, min, _NUMBER, _NUMBER)),
-    "max": (2, partial(_of_values, max, _NUMBER, _NUMBER)),
-    "startswith": (2, partial(_of_values, lambda text, prefix: text.startswith(prefix), _STRING, _BOOLEAN)),
-    "any": (1, partial(_over_list, any_of, _BOOLEAN)),
-    "all": (1, partial(_over_list, all_of, _BOOLEAN)),
-    "count": (1, partial(_over_list, _count, _NUMBER)),
+    "known": (1, _compile_known),
+    "limit": (1, _compile_limit),
+    "len": (1, partial(_compile_plain_function, len, _ARRAY | _STRING, _NUMBER)),
+    "abs": (1, partial(_compile_plain_function, abs, _NUMBER, _NUMBER)),
+    "min": (2, partial(_compile_plain_function, min, _NUMBER, _NUMBER)),
+    "max": (2, partial(_compile_plain_function, max, _NUMBER, _NUMBER)),
+    "startswith": (2, partial(_compile_plain_function, lambda text, prefix: text.startswith(prefix), _STRING, _BOOLEAN)),
+    "any": (1, partial(_compile_aggregate, any_of, _BOOLEAN)),
+    "all": (1, partial(_compile_aggregate, all_of, _BOOLEAN)),
+    "count": (1, partial(_compile_aggregate, _count, _NUMBER)),
 }
 
 _COMPILERS: dict[type[ast.expr], Callable[[Any, Scope], Expression]] = {
-    ast.Constant: _constant,
-    ast.List: _sequence,
-    ast.Tuple: _sequence,
-    ast.Name: _path,
-    ast.Attribute: _path,
-    ast.BoolOp: _bool_op,
-    ast.UnaryOp: _unary,
-    ast.BinOp: _binary,
-    ast.Compare: _compare,
-    ast.IfExp: _choice,
-    ast.Call: _call,
+    ast.Constant: _compile_constant,
+    ast.List: _compile_sequence,
+    ast.Tuple: _compile_sequence,
+    ast.Name: _compile_path,
+    ast.Attribute: _compile_path,
+    ast.BoolOp: _compile_and_or,
+    ast.UnaryOp: _compile_unary,
+    ast.BinOp: _compile_arithmetic,
+    ast.Compare: _compile_comparison_chain,
+    ast.IfExp: _compile_conditional,
+    ast.Call: _compile_call,
 }

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check files and threshold files, read and compiled."""
+"""Load check files and threshold files, and compile the checks."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ from .expression import Expression, Scope, compile_condition, compile_value
 from .schema import ValueShape
 from .template import Template, compile_template
 
-# Checks about the run itself are evaluated by the role that reports.
-_ROLE_OF_WORD = {"meta": "report"}
+# Checks about the run itself are evaluated by the report role.
+_ROLE_BY_ID_PREFIX = {"meta": "report"}
 # The layers of MidoNet's Troubleshooting Guide, where the agent and all that it needs are "simulation". Other roles are "underlay".
 _LAYER_OF_ROLE: dict[str, Layer] = {
     "connectivity": "overlay",
@@ -49,12 +49,12 @@ _KINDS_OF_THRESHOLDS = {bool: "true or false", int: "a number", float: "a number
 
 @lru_cache(maxsize=1)
 def known_schemas() -> dict[str, Schema]:
-    """The schemas of what a check can name: "facts" of one host, and those of the "fleet"."""
+    """Return the JSON Schemas of the data that checks can read: "facts" for one host, and "fleet" for the fleet facts."""
     return {"facts": schema_of(HostFacts), "fleet": fleet_schema()}
 
 
 def load_thresholds(paths: Iterable[Path | str]) -> dict[str, Any]:
-    """Thresholds with their default values from the roles' defaults/main.yml. Raises CheckError."""
+    """Read the default thresholds, by name, from roles' defaults/main.yml files. Raise CheckError if a file is invalid."""
     thresholds: dict[str, Any] = {}
     for path in paths:
         data = read_yaml(Path(path), CheckError) or {}
@@ -62,20 +62,23 @@ def load_thresholds(paths: Iterable[Path | str]) -> dict[str, Any]:
     return thresholds
 
 
-def with_given(defaults: Mapping[str, Any], given: Mapping[str, Any]) -> dict[str, Any]:
-    """The thresholds as set by the operator, in the type of the default ("0.5" from a command line is a number here).
+def with_given(defaults: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the default thresholds with the operator's overrides applied.
 
-    Names that are no thresholds are left out. Raises CheckError for a value that cannot be such a threshold.
+    Each override is converted to the type of its default, so "0.5" from a command line becomes a number. Unknown names are ignored.
+
+    Raises:
+        CheckError: If a value cannot be converted.
     """
     thresholds = dict(defaults)
     for name, default in defaults.items():
-        if name in given:
-            thresholds[name] = _convert_threshold(name, default, given[name])
+        if name in overrides:
+            thresholds[name] = _convert_threshold(name, default, overrides[name])
     return thresholds
 
 
 def _convert_threshold(name: str, default: Any, value: Any) -> Any:
-    """The value in the type of the default. Raises CheckError."""
+    """Convert the operator's value for a threshold to the type of its default. Raise CheckError if that is impossible."""
     converted: Any
     if isinstance(default, bool):
         converted = _TRUTH_WORDS.get(str(value).lower())
@@ -93,6 +96,7 @@ def _convert_threshold(name: str, default: Any, value: Any) -> Any:
 
 
 def _as_number(value: Any) -> float | None:
+    """Return a number as it is, and parse anything else as a finite number. Return None if that fails, as it does for a boolean."""
     if isinstance(value, (int, float)) and not isinstance(value, bool):
         return value
     try:
@@ -105,12 +109,16 @@ def _as_number(value: Any) -> float | None:
 
 
 def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | None = None, loaded: Iterable[Check] = ()) -> list[Check]:
-    """The checks that are already loaded, and every check of the files, in their order, compiled.
+    """Compile the checks in these files, and return them in order after the checks in `loaded`.
 
-    schemas: of the "facts" of one host and of the "fleet"; those of the collection by default.
-    Thresholds are those of the roles' defaults beside a file, of the file itself, and of the files read before.
-    Raises CheckError, one line, for anything wrong: a file that is not YAML, an unknown key, a misspelt path or threshold,
-    a word that a field never holds, an id that is taken.
+    A check can use the thresholds in the roles' defaults, in its own file and in earlier files.
+
+    Args:
+        schemas: The JSON Schemas for "facts" and "fleet". The default is known_schemas().
+        loaded: Checks that are already compiled. Their IDs must not be used again.
+
+    Raises:
+        CheckError: For any mistake, such as invalid YAML, an unknown key, a misspelt path, threshold or enum value, or a duplicate ID.
     """
     files = [Path(path) for path in paths]
     shapes = {name: ValueShape(schema) for name, schema in (schemas or known_schemas()).items()}
@@ -130,35 +138,43 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
 
 
 def _default_thresholds(check_files: Iterable[Path]) -> dict[str, Any]:
-    """The thresholds of the files' roles. An operator's own file has no role, and may use those of every role."""
+    """Return the default thresholds of the roles that these check files belong to.
+
+    A custom check file belongs to no role, and may use the thresholds of all roles.
+    """
     defaults_files = [path.parent / "defaults" / "main.yml" for path in check_files]
     existing = [path for path in defaults_files if path.is_file()]
     thresholds = load_thresholds(existing)
-    if existing == defaults_files:
+    if existing == defaults_files:  # every check file belongs to a role
         return thresholds
-    of_all_roles = load_thresholds(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
-    return {**of_all_roles, **thresholds}
+    all_role_thresholds = load_thresholds(sorted((COLLECTION / "roles").glob("*/defaults/main.yml")))
+    return {**all_role_thresholds, **thresholds}
 
 
 class _Compiler:
-    """Turns the definition of one check into a Check; its errors name the file, the check and the key."""
+    """The compiler for one check's definition. Its methods raise CheckError with the file, the check and the YAML key at fault."""
 
     def __init__(self, definition: Definition, place: str, shapes: Mapping[str, ValueShape], thresholds: Mapping[str, Any]) -> None:
         self.definition = definition
         self.place = place
         self.path = tuple(definition.subjects.split("."))
-        self.scope = Scope(self._names(shapes), thresholds)
+        self.scope = Scope(self._names_in_scope(shapes), thresholds)
 
     def check(self) -> Check:
+        """Compile all conditions and texts of the definition into a Check. Raise CheckError if the definition is invalid."""
         definition = self.definition
-        verdicts = [(status, condition) for status, key in _CONDITIONS if (condition := self._condition(key, getattr(definition, key)))]
+        verdicts: list[tuple[Status, Expression]] = []
+        for status, key in _CONDITIONS:
+            condition = self._compile_condition(key, getattr(definition, key))
+            if condition:
+                verdicts.append((status, condition))
         if not verdicts:
             raise self._error("fails_when", "is missing, and so are warns_when and info_when")
         if bool(definition.skip_when) != bool(definition.skip_reason):
             raise self._error("skip_when", "must be used with skip_reason")
         statuses = [status for status, _unused in verdicts]
-        word = definition.id.partition(".")[0]
-        role = definition.role or _ROLE_OF_WORD.get(word, word)
+        id_prefix = definition.id.partition(".")[0]
+        role = definition.role or _ROLE_BY_ID_PREFIX.get(id_prefix, id_prefix)
         return Check(
             id=definition.id,
             role=role,
@@ -167,11 +183,11 @@ class _Compiler:
             subjects=self.path,
             naming=tuple(map(self._subject_part, ("name", "peer", "key"))),
             generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in definition.generations),
-            where=self._condition("where", definition.where),
-            skip_when=self._condition("skip_when", definition.skip_when),
+            where=self._compile_condition("where", definition.where),
+            skip_when=self._compile_condition("skip_when", definition.skip_when),
             verdicts=tuple(verdicts),
-            messages=self._templates("message", definition.message, statuses),
-            remedies=self._templates("remedy", definition.remedy, statuses),
+            messages=self._compile_templates("message", definition.message, statuses),
+            remedies=self._compile_templates("remedy", definition.remedy, statuses),
             escalates_when=self._escalates_when(),
             proof_fields=self._proof_fields(),
             keeps=self._kept_fields(),
@@ -186,18 +202,22 @@ class _Compiler:
         key_of_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
         for values in self.definition.report.broken_functions.values():
             key_of_field.update(dict.fromkeys(values, "report.breaks"))
-        return tuple(self._value(key, name) for name, key in key_of_field.items())
+        return tuple(self._compile_value(key, name) for name, key in key_of_field.items())
 
-    def _error(self, key: str, what: str, column: int = 0, text: str = "") -> CheckError:
-        message = f"{self.place}: {self.definition.id}: {key}: {what}"
+    def _error(self, key: str, problem: str, column: int = 0, text: str = "") -> CheckError:
+        """Return a CheckError about one YAML key of the check. It quotes the faulty expression `text` and the column, if given."""
+        message = f"{self.place}: {self.definition.id}: {key}: {problem}"
         if not text:
             return CheckError(message)
         if column:
             return CheckError(f"{message}, column {column} of: {text}")
         return CheckError(f"{message}, in: {text}")
 
-    def _names(self, shapes: Mapping[str, ValueShape]) -> dict[str, ValueShape]:
-        """What the check's expressions may name: the fields of an entry, and the facts around it."""
+    def _names_in_scope(self, shapes: Mapping[str, ValueShape]) -> dict[str, ValueShape]:
+        """Return the schema of each name that the check's expressions may use: "fleet", "facts", "host" and the subject's fields.
+
+        If the subject is the whole host or fleet, it has no fields of its own.
+        """
         entry = self._entry_shape(shapes)
         names = {"fleet": shapes["fleet"]}
         if self.path[0] == "facts":  # a fleet check has no single host whose facts it could name
@@ -211,13 +231,18 @@ class _Compiler:
         return names
 
     def _entry_shape(self, shapes: Mapping[str, ValueShape]) -> ValueShape:
+        """Return the schema of one subject, by following the check's `subjects` path (such as facts.links) through `shapes`.
+
+        Raises:
+            CheckError: If the path does not lead to an object or a list of objects.
+        """
         path, *names = self.path
         shape = shapes[path]
         for name in names:
-            inner = shape.field(name)
-            if inner is None:
+            field_shape = shape.field(name)
+            if field_shape is None:
                 raise self._error("subjects", f'no field "{name}" in {path}{did_you_mean(name, shape.fields())}')
-            shape = inner
+            shape = field_shape
             path = f"{path}.{name}"
         entry = shape.items() or shape
         if "object" not in entry.types():
@@ -225,59 +250,78 @@ class _Compiler:
         return entry
 
     def _proof_fields(self) -> tuple[Expression, ...]:
-        """The entry's fields in the proof's command. Raises CheckError if one of its patterns is invalid."""
+        """Compile the {placeholders} that refer to facts in the check's proof, the command with which an operator verifies a failure.
+
+        Raises:
+            CheckError: If such a placeholder, or one of the proof's regular expressions, is invalid.
+        """
         proof = self.definition.report.proof
         for key, pattern in (("line", proof.line), ("section", proof.section)):
             try:
                 re.compile(PLACEHOLDER.sub("(?:value)", pattern))
             except (re.error, OverflowError, RecursionError) as error:
                 raise self._error(f"report.proof.{key}", f"invalid regular expression: {getattr(error, 'msg', error)}") from None
-        # A field of the entry's source is compiled too, so that its author is told the whole path.
+        # Include the names of nested fields: compiling one fails with an error that suggests its full path.
         fields = set(self.scope.names).union(*(shape.fields() for shape in self.scope.names.values()))
-        of_subject = {"name", "key"}.difference(self.scope.names)
-        paths = [path for path in PLACEHOLDER.findall(proof.run + proof.module) if path.partition(".")[0] in fields - of_subject]
-        return tuple(self._value("report.proof.run", path) for path in paths)
+        # {name} and {key} refer to the finding's Subject, unless the entry has fields with these names.
+        subject_fields = {"name", "key"}.difference(self.scope.names)
+        placeholders = PLACEHOLDER.findall(proof.run + proof.module)
+        paths = [path for path in placeholders if path.partition(".")[0] in fields - subject_fields]
+        return tuple(self._compile_value("report.proof.run", path) for path in paths)
 
     def _escalates_when(self) -> Expression | None:
+        """Compile the extra condition (`and`) of the check's `fails_when_all` rule, or return None if there is none."""
         rule = self.definition.fails_when_all
         if rule is None:
             return None
         if not (self.definition.warns_when or self.definition.fails_when):
             raise self._error("fails_when_all", "must be used with warns_when or fails_when")
-        return self._condition("fails_when_all.and", rule.condition)
+        return self._compile_condition("fails_when_all.and", rule.condition)
 
-    def _condition(self, key: str, text: str) -> Expression | None:
+    def _compile_condition(self, key: str, text: str) -> Expression | None:
+        """Compile the condition under a YAML key, or return None if it is empty. `key` is only used in the error message."""
         try:
             return compile_condition(text, self.scope) if text else None
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, " ".join(text.split())) from None
 
     def _subject_part(self, part: str) -> Expression | None:
-        """Compile the subject's "name", "peer" or "key"; None if unset. The last two default to the entry's fields of these names."""
+        """Compile the expression for the subject's "name", "peer" or "key", or return None if there is none.
+
+        "peer" and "key" default to the entry's field of the same name, if it has one.
+        """
         has_default = part != "name" and part in self.scope.names
         default = part if has_default else ""
         text = getattr(self.definition.subject, part) or default
-        return self._value(f"subject.{part}", text) if text else None
+        return self._compile_value(f"subject.{part}", text) if text else None
 
-    def _value(self, key: str, text: str) -> Expression:
+    def _compile_value(self, key: str, text: str) -> Expression:
+        """Compile the expression under a YAML key. `key` is only used in the error message."""
         try:
             return compile_value(text, self.scope)
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, text) from None
 
-    def _templates(self, key: str, texts: Sentences | SentencesByStatus, statuses: list[Status]) -> dict[str, Template]:
-        """Compile the message or remedy for each status. The file has either one text for all statuses, or a mapping."""
+    def _compile_templates(self, key: str, texts: Sentences | SentencesByStatus, statuses: list[Status]) -> dict[str, Template]:
+        """Compile the check's message or remedy for each status.
+
+        Args:
+            key: "message" or "remedy". Every status needs a message, but remedies are optional.
+            texts: One text for all statuses, or a mapping from status to text.
+            statuses: The statuses for which the check has a condition.
+        """
         if not isinstance(texts, dict):
-            return dict.fromkeys(statuses, self._template(key, texts))
+            return dict.fromkeys(statuses, self._compile_template(key, texts))
         for status in texts:
             if status not in statuses:
                 raise self._error(f"{key}.{status}", "no condition leads to it")
         missing = [status for status in statuses if status not in texts]
         if missing and key == "message":
             raise self._error(key, f'"{missing[0]}" is missing')
-        return {status: self._template(key, text) for status, text in texts.items()}
+        return {status: self._compile_template(key, text) for status, text in texts.items()}
 
-    def _template(self, key: str, text: Sentences) -> Template:
+    def _compile_template(self, key: str, text: Sentences) -> Template:
+        """Compile one text under the YAML key "message" or "remedy". Only a remedy can contain commands to paste."""
         try:
             return compile_template(text, self.scope, has_commands=key == "remedy")
         except ExpressionError as error:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The shape of facts: which paths their JSON Schema has, and what lies there."""
+"""Navigate the JSON Schema of the facts, to validate the paths and types in expressions."""
 
 from __future__ import annotations
 
@@ -18,31 +18,33 @@ class ValueShape(Struct, frozen=True):
     schema: Schema
 
     def types(self) -> frozenset[str]:
-        """JSON type names without null; "number" stands for integers too. Empty when the schema names none."""
+        """Return the value's JSON types, without "null" and with "integer" reported as "number". Empty if the schema names none."""
         types = types_of(self.schema)
         if "integer" in types:
             types.add("number")
         return frozenset(types - {"integer", "null"})
 
     def enum(self) -> tuple[Any, ...] | None:
-        """The values that are allowed, when the schema lists them."""
+        """Return the allowed values other than null, or None if the schema has no enum."""
         if "enum" not in self.schema:
             return None
         return tuple(value for value in self.schema["enum"] if value is not None)
 
     def fields(self) -> list[str]:
+        """Return the sorted names of an object's declared fields. Empty for any other type."""
         return sorted(self.schema.get("properties", ()))
 
     def field(self, name: str) -> ValueShape | None:
-        """The shape of one field of an object; None when the schema knows no such field."""
+        """Return the shape of an object's field, or None if there is no such field. A mapping with free keys accepts any name."""
         if "properties" in self.schema:
             return _shape(self.schema["properties"].get(name))
         return _shape(self.schema.get("additionalProperties"))
 
     def items(self) -> ValueShape | None:
-        """The shape of the elements of a list; None when this is not a list of known elements."""
+        """Return the shape of a list's elements, or None if this is not a list or its elements have no schema."""
         return _shape(self.schema.get("items"))
 
 
 def _shape(schema: Any) -> ValueShape | None:
+    """Wrap a subschema in a ValueShape, or return None if it is absent or just a boolean."""
     return ValueShape(schema) if isinstance(schema, Mapping) else None

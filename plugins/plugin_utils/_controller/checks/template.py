@@ -1,15 +1,17 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Messages of checks: text with expressions in braces, checked when the check is loaded.
+"""Compile and render the messages and remedies of checks, which are texts with expressions in braces.
 
-``"{name} has MTU {mtu}, its zone mostly {common_mtu}"``; a field may be any expression and may carry a format
-(``{used_ratio:.0%}``). The format ``words`` writes what links, file systems and ports are for as people say it
-(``{used_for:words}``), and ``duration`` writes seconds in the fitting unit. ``aside`` writes a semicolon and a clause, or nothing
-if the clause is empty. A missing value is written as "unknown".
+An example is ``"{name} has MTU {mtu}, its zone mostly {common_mtu}"``. The expressions are validated when the check is loaded, and a
+missing value is rendered as "unknown". An expression can have a Python format (``{used_ratio:.0%}``) or one of these:
 
-A message can also be a list of whole sentences. The first one whose ``when`` holds and whose values are all known is used; the last
-one is the fallback. In a remedy, backticks mark a command to paste. ``{fix:remedy}`` inserts a fact that is a whole remedy, with
-its commands already quoted.
+- ``words`` gives the everyday term for what a link, file system or port is used for (``{used_for:words}``).
+- ``duration`` formats seconds in a suitable unit.
+- ``aside`` adds a semicolon and a clause, or nothing if the clause is empty.
+- ``remedy`` inserts a fact that is a complete remedy, with its commands already quoted (``{fix:remedy}``).
+
+A text can also be a list of alternative sentences. The first one whose ``when`` is true and whose values are all known is used, and the
+last one is the fallback. In a remedy, backticks mark a command to paste.
 """
 
 from __future__ import annotations
@@ -43,21 +45,27 @@ class _Piece(Struct, frozen=True):
 
 
 class _Sentence(Struct, frozen=True):
+    """One alternative of a template, with the condition for using it, if there is one."""
+
     when: Expression | None
     pieces: tuple[_Piece, ...]
 
     def values(self, frame: Frame) -> list[Any]:
+        """Evaluate the expression of each piece. A piece that is only literal text gives "", and a missing value gives None."""
         return [piece.expression.run(frame) if piece.expression else "" for piece in self.pieces]
 
 
 class Template(Struct, frozen=True):
-    """A compiled message."""
+    """A compiled message or remedy. With `has_commands`, the inserted values are made safe to paste into a shell."""
 
     sentences: tuple[_Sentence, ...]
     has_commands: bool = False
 
     def render(self, frame: Frame) -> str:
-        """The first sentence that applies. The values it reads are recorded in frame."""
+        """Render the first sentence whose condition is true and whose values are all known, or else the last sentence.
+
+        The values that are read are recorded in the frame.
+        """
         *alternatives, fallback = self.sentences
         for sentence in alternatives:
             if sentence.when and not sentence.when.run(frame):
@@ -68,6 +76,11 @@ class Template(Struct, frozen=True):
         return self._fill_in(fallback, fallback.values(frame))
 
     def _fill_in(self, sentence: _Sentence, values: Sequence[Any]) -> str:
+        """Join the sentence's literal text with the formatted values, of which there is one for each piece.
+
+        In a remedy, a value after an odd number of backticks is inside a command, and is shell-quoted. A value with the format `remedy` has
+        been quoted already.
+        """
         text = ""
         for piece, value in zip(sentence.pieces, values, strict=True):
             text += piece.literal
@@ -81,13 +94,23 @@ class Template(Struct, frozen=True):
 
 
 def _safe_to_paste(value: str, in_command: bool) -> str:
-    """Replace a value's backticks, which would mark a command, and shell-quote it inside one. Values come from hosts and tenants."""
+    """Escape a value for a remedy: replace its backticks, which would mark a command, and shell-quote it if it is inside one.
+
+    Values come from hosts and tenants, so they cannot be trusted.
+    """
     value = value.replace("`", "'")
     return shlex.quote(value) if in_command else value
 
 
 def compile_template(source: Sentences, scope: Scope, has_commands: bool = False) -> Template:
-    """Raises ExpressionError for an unknown field, a format that does not fit it, or a list without a fallback."""
+    """Compile a message or remedy, given as one text or as a list of alternative sentences.
+
+    Args:
+        has_commands: Whether backticks mark commands, in which values must be shell-quoted.
+
+    Raises:
+        ExpressionError: For an invalid expression, a format that does not suit its value, or a list without a fallback.
+    """
     entries = [source] if isinstance(source, str) else source
     alternatives = [Sentence(when="", text=entry) if isinstance(entry, str) else entry for entry in entries]
     if alternatives[-1].when:
@@ -101,6 +124,7 @@ def compile_template(source: Sentences, scope: Scope, has_commands: bool = False
 
 
 def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
+    """Split a text such as "MTU is {mtu}" into literal parts and compiled expressions, with its whitespace collapsed."""
     try:
         parsed = list(Formatter().parse(" ".join(text.split())))
     except ValueError as error:
@@ -121,6 +145,7 @@ def _compile_pieces(text: str, scope: Scope) -> tuple[_Piece, ...]:
 
 
 def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
+    """Raise ExpressionError if the format in ``{source:spec}`` is too wide, or does not suit an expression of these JSON types."""
     is_number = "number" in types
     if spec in ("", WORDS_FORMAT, REMEDY_FORMAT, ASIDE_FORMAT):
         return
@@ -136,6 +161,7 @@ def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
 
 
 def _format_value(value: Any, spec: str) -> str:
+    """Format a value for a message. `spec` is the text after the colon in the braces: a Python format, one of ours, or empty."""
     if value is None:
         return t("word.unknown")
     if isinstance(value, bool):
@@ -154,6 +180,7 @@ def _format_value(value: Any, spec: str) -> str:
 
 
 def _format_list(values: Sequence[Any], spec: str) -> str:
+    """Format a list as "a, b, c", or as "a, b and c" with the format `words`. An empty list gives "none"."""
     words = [_format_value(value, spec) for value in values]
     if spec == WORDS_FORMAT and len(words) > 1:
         return t("word.and", first=", ".join(words[:-1]), last=words[-1])
@@ -161,7 +188,7 @@ def _format_list(values: Sequence[Any], spec: str) -> str:
 
 
 def _printable(text: str) -> str:
-    """Evidence is hostile: control characters, which could move a terminal's cursor, are replaced."""
+    """Replace unprintable characters, because text from hosts is untrusted and control characters could move a terminal's cursor."""
     if text.isprintable():
         return text
     return "".join(character if character.isprintable() else "\ufffd" for character in text)
