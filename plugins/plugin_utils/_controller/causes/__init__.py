@@ -1,9 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build the cause graph and reduce the findings to their root causes.
+"""Reduce the findings of a run to their root causes.
 
-These are pure functions of the findings, independent of checking and reporting. Edges and traits are data that each check
-declares (declarations.py).
+Each check declares edges, which say what other checks fail because of it, and traits, which are the keys in its `causes` section.
+declarations.py reads both. A root is a failure or warning that no other finding explains, and the findings that it explains are its
+symptoms. Roots that show the same fault are grouped into one cause.
+
+Start with find() in root_causes.py, whose module docstring lists the steps. The analysis is a pure function of the findings, independent of
+checking and reporting.
 """
 
 from __future__ import annotations

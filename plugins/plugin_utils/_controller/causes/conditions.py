@@ -26,7 +26,7 @@ DERIVED_VALUES = frozenset({"status", "share", "port", "protocol"})
 
 
 class Test(Struct, frozen=True):
-    """Compares one value of a finding with a constant."""
+    """A comparison of one of a finding's values with a constant."""
 
     side: Side
     name: str
@@ -35,6 +35,7 @@ class Test(Struct, frozen=True):
     or_missing: bool = False
 
     def holds(self, finding: Finding, fleet: Fleet) -> bool:
+        """Return whether the finding's value passes the comparison. A missing value passes only with `or_missing`."""
         value = value_of(finding, self.name, fleet)
         if is_missing(value):
             return self.or_missing
@@ -49,19 +50,23 @@ class Test(Struct, frozen=True):
 
 
 class AnyOf(Struct, frozen=True):
-    """At least one of several tests of the same side."""
+    """Alternative tests on the same side of an edge, of which at least one must hold."""
 
     side: Side
     tests: tuple[Test, ...]
 
     def holds(self, finding: Finding, fleet: Fleet) -> bool:
+        """Return whether the finding passes at least one of the tests."""
         return any(test.holds(finding, fleet) for test in self.tests)
 
 
 class HostCondition(Struct, frozen=True):
-    """Tests another check's result on the finding's host or peer.
+    """A condition on a check's results for the finding's host or peer.
 
-    asks  failed: it failed there · member: it has a finding there · unanimous: the finding's own check passed nowhere on it
+    Attributes:
+        end: Which of the finding's two hosts is tested.
+        kind: "failed" requires that `check` failed on that host, and "member" that `check` has any finding there. "unanimous" requires that
+            the finding's own check passed for no subject on that host.
     """
 
     side: Side
@@ -70,10 +75,15 @@ class HostCondition(Struct, frozen=True):
     check: str = ""
 
     def host_of(self, finding: Finding) -> str:
-        """The host that is tested."""
+        """Return the host that the condition tests: the finding's host or its peer. Empty if the finding has none."""
         return finding.subject.peer if self.end == "peer" else finding.subject.host
 
     def holds(self, finding: Finding, fleet: Fleet) -> bool:
+        """Return whether the finding's host or peer meets the condition.
+
+        Depending on `kind`, `check` must have failed there, `check` must have any finding there, or the finding's own check must have
+        failed there without ever passing.
+        """
         host = self.host_of(finding)
         if not host:
             return False
@@ -95,42 +105,52 @@ Condition = Test | AnyOf | HostCondition
 
 
 def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) -> bool:
+    """Return whether the finding meets all of the conditions."""
     return all(condition.holds(finding, fleet) for condition in conditions)
 
 
-def observers(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
-    """Map each host to the hosts that failed to reach it. A host that answered a probe is left out.
+def find_witnesses(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
+    """Map each unreachable host to the other hosts that failed to reach it in one of the rule's witness checks.
 
-    A passing ARP check does not count as an answer, because an ARP entry outlives its host.
+    A host that replied to any probe is left out. Only checks with the trait `shows_partition` prove a reply. A passing ARP check does not,
+    because an ARP entry outlives its host.
     """
     if not any(_has_failures(check, fleet) for check in rule.witnesses):
         return {}
-    missed_by: dict[str, set[str]] = {}
+    unreachable_from: dict[str, set[str]] = {}
     reached: set[str] = set()
-    for check, wanted in rule.witnesses.items():
+    for check, allowed_values in rule.witnesses.items():
         for finding in fleet.of_check(check):
             subject = finding.subject
             if not subject.peer or subject.host in ("", subject.peer):
                 continue
-            if finding.status in FAILED and agrees(finding, wanted, fleet):
-                missed_by.setdefault(subject.peer, set()).add(subject.host)
+            if finding.status in FAILED and has_allowed_values(finding, allowed_values, fleet):
+                unreachable_from.setdefault(subject.peer, set()).add(subject.host)
             elif finding.status == "pass" and fleet.traits[check].shows_partition:
                 reached.add(subject.peer)
-    return {host: names for host, names in missed_by.items() if host not in reached}
+    return {host: names for host, names in unreachable_from.items() if host not in reached}
 
 
 def _has_failures(check: str, fleet: Fleet) -> bool:
+    """Return whether the check failed or warned anywhere."""
     return any(finding.status in FAILED for finding in fleet.of_check(check, with_unreported=False))
 
 
-def agrees(finding: Finding, wanted: AllowedValues, fleet: Fleet) -> bool:
-    """Whether the finding has an allowed value for each of these names."""
-    return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in wanted.items())
+def has_allowed_values(finding: Finding, allowed_values: AllowedValues, fleet: Fleet) -> bool:
+    """Return whether, for every field in `allowed_values`, the finding has one of the listed values."""
+    return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in allowed_values.items())
 
 
-def confirmation(rule: ConfirmationRule, host: str, fleet: Fleet, missed_by: Mapping[str, set[str]]) -> Certainty | None:
-    """The certainty that the host is down; None if unconfirmed."""
-    witnesses = missed_by.get(host, ())
+def confirm_host_down(rule: ConfirmationRule, host: str, fleet: Fleet, unreachable_from: Mapping[str, set[str]]) -> Certainty | None:
+    """Return how certain it is that an unresponsive host is down, or None if the other hosts do not confirm it.
+
+    If the check rule.confirmed_by failed for the host, one witness is enough. If it passed, the host is not down. Otherwise rule.at_least
+    witnesses are needed.
+
+    Args:
+        unreachable_from: The witnesses for each host, which are the hosts that failed to reach it.
+    """
+    witnesses = unreachable_from.get(host, ())
     if not witnesses or fleet.passed(rule.confirmed_by, host):
         return None
     if fleet.failed(rule.confirmed_by, host):
@@ -138,8 +158,8 @@ def confirmation(rule: ConfirmationRule, host: str, fleet: Fleet, missed_by: Map
     return "inferred" if len(witnesses) >= rule.at_least else None
 
 
-def elements(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:
-    """The value, or the elements of the list, that a match compares; empty when it is missing."""
+def values_to_match(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:
+    """Return a finding's value as strings for an edge's `match`: one for a scalar, one per element for a list, and none for None."""
     value = value_of(finding, name, fleet)
     if value is None:
         return ()
@@ -151,11 +171,16 @@ def _as_sequence(value: Any) -> Sequence[Any]:
 
 
 def is_missing(value: Any) -> bool:
+    """Return whether a value is None, an empty list or an empty string. Zero and False are real values."""
     return value is None or value in ([], "")
 
 
 def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
-    """A value by the name that an edge or a trait gives it, None when it is missing."""
+    """Return the finding's value with this name, or None if it is missing.
+
+    Besides the stored values, edges and traits can use "status", "share" (the fraction of hosts on which the check failed), and the "port"
+    and "protocol" in the subject's key or name.
+    """
     if name in finding.values:
         return finding.values[name]
     if name == "status":
@@ -163,12 +188,15 @@ def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
     if name == "share":
         return fleet.share(finding.check)
     if name in ("port", "protocol"):
-        return _service(finding).get(name)
+        return _parse_service(finding).get(name)
     return None
 
 
-def _service(finding: Finding) -> dict[str, Any]:
-    """Parse the protocol and port from a finding's key or name: tcp/2181, tcp/2181 out, gre, 10.0.0.1:2181."""
+def _parse_service(finding: Finding) -> dict[str, Any]:
+    """Parse "protocol" and "port" from the key or name of a finding's subject, omitting whichever is absent.
+
+    The recognised forms are "tcp/2181", "tcp/2181 out", "gre" and "10.0.0.1:2181".
+    """
     for text in (finding.subject.key.removesuffix(" out"), finding.subject.name):
         protocol, slash, port = text.partition("/")
         if text == "gre":
@@ -182,7 +210,7 @@ def _service(finding: Finding) -> dict[str, Any]:
 
 
 def _is_among(value: Any, allowed: Sequence[Any]) -> bool:
-    """Like `in`, but distinguishes True from 1."""
+    """Return whether the value is in `allowed`. Unlike with `in`, True does not match 1, nor False 0."""
     if value not in allowed:
         return False
     is_boolean = isinstance(value, bool)

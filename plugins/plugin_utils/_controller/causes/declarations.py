@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Read the edges and traits that checks declare, and reject those that could never apply.
 
-check_files has validated their form. This module validates what they refer to.
+check_files has already validated their syntax. This module validates the checks, mechanisms and values that they refer to.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ _OPERATORS: tuple[Operator, ...] = get_args(Operator)
 
 
 class SharedEffects(Strict, frozen=True):
-    """One part of a mechanism in mechanisms.yml."""
+    """One part of a mechanism in mechanisms.yml: the checks that fail as a result, and how they are joined to the cause."""
 
     checks: list[CheckId]
     join: Join
@@ -37,35 +37,39 @@ class SharedEffects(Strict, frozen=True):
 
 
 class EdgeError(FileError):
-    """An edge or a trait cannot be used. The message is one line for its author: file, check, key, what."""
+    """An invalid edge or trait. The message is one line with the file, the check, the key and the problem."""
 
 
 class DeclaredCheck(Protocol):
-    """A check, as far as this package needs it."""
+    """The attributes of a compiled check that this package needs."""
 
     @property
-    def id(self) -> str: ...
+    def id(self) -> str:
+        """The check ID."""
 
     @property
     def place(self) -> str:
-        """File and line."""
+        """The location of the check's definition, as "file:line"."""
 
     @property
     def definition(self) -> Definition:
-        """The check as it stands in its file."""
+        """The check as written in its file."""
 
     @property
     def paths(self) -> Collection[str]:
-        """The names that its expressions and texts use. Only these become values of its findings."""
+        """The fields that the check's expressions and texts read. Only these become values of its findings."""
 
 
 Checks = Mapping[str, DeclaredCheck]
 
 
 def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
-    """The edges and traits of these checks. The edges of one cause keep their order, which decides the reason that the report shows.
+    """Build the cause graph's edges from the checks' `explains` and `explained_by`, and gather their traits (`causes`).
 
-    Raises EdgeError for an unknown check or mechanism, a value that a finding never has, and a cycle.
+    The edges of one cause keep their order, because it decides which reason the report shows.
+
+    Raises:
+        EdgeError: For an unknown check or mechanism, a value that the findings never have, or a cycle.
     """
     by_id = {check.id: check for check in checks}
     traits = ByCheck({check.id: check.definition.causes for check in checks}, Traits())
@@ -81,14 +85,14 @@ def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
 
 @cache
 def mechanisms() -> dict[str, list[SharedEffects]]:
-    """The effects that many causes share, by the name that `through` uses."""
+    """Load mechanisms.yml, by name. A mechanism is a list of effects that many causes share, and refer to with `through`."""
     path = Path(__file__).with_name("mechanisms.yml")
     return convert(read_yaml(path), dict[str, list[SharedEffects]], str(path))
 
 
 @contextmanager
 def _errors_at(place: str) -> Iterator[None]:
-    """Put the place before the message of any EdgeError."""
+    """Prefix the message of any EdgeError raised in the block with "<place>: "."""
     try:
         yield
     except EdgeError as error:
@@ -96,6 +100,7 @@ def _errors_at(place: str) -> Iterator[None]:
 
 
 def _edges_of(check: Definition, checks: Checks) -> Iterator[Edge]:
+    """Yield the edges that a check declares under `explains` and `explained_by`. Raise EdgeError for an invalid entry."""
     for number, entry in enumerate(check.explains, 1):
         with _errors_at(f"explains[{number}]"):
             for expanded in _expand_mechanisms(entry):
@@ -108,19 +113,27 @@ def _edges_of(check: Definition, checks: Checks) -> Iterator[Edge]:
 
 
 def _inherited_edges(edges: Sequence[Edge], explained_like: Mapping[str, Sequence[str]]) -> list[Edge]:
-    """For each check with `explained_like`, a copy of the edges that lead to the checks that it names.
+    """Return the extra edges for `explained_like`: whatever explains a model check also explains the check that names it.
 
-    Edges that look at the values of their effect are not copied, nor those that come from a check with this trait.
+    Edges with conditions or matches on their effect are specific to the model check, and are not copied. Nor are edges whose cause has
+    `explained_like` itself.
+
+    Args:
+        explained_like: The IDs of the model checks, by the ID of the check that names them.
     """
     inheritable = [edge for edge in edges if not (edge.on_effect or edge.matches or edge.cause in explained_like)]
     inherited: list[Edge] = []
-    for check, models in explained_like.items():
-        inherited += [replace(edge, effect=check) for edge in inheritable if edge.effect in models]
+    for check, model_checks in explained_like.items():
+        inherited += [replace(edge, effect=check) for edge in inheritable if edge.effect in model_checks]
     return inherited
 
 
 def _expand_mechanisms(entry: EdgeEntry) -> list[EdgeEntry]:
-    """The entry itself, or one for each part of the mechanisms that it names."""
+    """Expand an `explains` entry with `through` into one entry for each part of the named mechanisms.
+
+    A mechanism is a shared list of effects in mechanisms.yml. Its entries have `from_warning` on by default. An entry without `through` is
+    returned unchanged.
+    """
     if not entry.through:
         return [entry]
     if entry.checks or entry.join:
@@ -136,22 +149,29 @@ def _expand_mechanisms(entry: EdgeEntry) -> list[EdgeEntry]:
     return expanded
 
 
-def _edges_of_entry(own: str, entry: EdgeEntry, checks: Checks, is_cause: bool) -> Iterator[Edge]:
-    """One edge between the check that has the entry and each check that the entry lists."""
+def _edges_of_entry(declaring_check: str, entry: EdgeEntry, checks: Checks, is_cause: bool) -> Iterator[Edge]:
+    """Yield an edge between the declaring check and each check that one of its entries lists.
+
+    Args:
+        is_cause: True for an entry of `explains`, where the declaring check is the cause, and False for `explained_by`.
+
+    Raises:
+        EdgeError: If the entry is invalid, or refers to a check or value that does not exist.
+    """
     if not entry.checks:
         raise EdgeError('"checks" is missing')
     if not entry.join:
         raise EdgeError('"join" is missing')
-    clauses = [_clause(to_builtins(clause), checks) for clause in entry.when]
+    clauses = [_parse_clause(to_builtins(clause), checks) for clause in entry.when]
     matches = tuple(clause for clause in clauses if isinstance(clause, Match))
     conditions = [clause for clause in clauses if not isinstance(clause, Match)]
     on_cause = tuple(condition for condition in conditions if condition.side == "cause")
     on_effect = tuple(condition for condition in conditions if condition.side == "effect")
-    for other in entry.checks:
-        if other == own:
+    for other_check in entry.checks:
+        if other_check == declaring_check:
             raise EdgeError("a check cannot explain itself")
-        _require_check(other, checks)
-        cause, effect = (own, other) if is_cause else (other, own)
+        _require_check(other_check, checks)
+        cause, effect = (declaring_check, other_check) if is_cause else (other_check, declaring_check)
         _require_values(checks[cause], _values_needed(on_cause + matches))
         _require_values(checks[effect], _values_needed(on_effect + matches))
         yield Edge(
@@ -167,13 +187,16 @@ def _edges_of_entry(own: str, entry: EdgeEntry, checks: Checks, is_cause: bool) 
         )
 
 
-def _clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Match:
-    """One element of `when`, given as the keys that its Clause sets. Their combination decides what kind it is."""
+def _parse_clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Match:
+    """Parse one element of an edge's `when`, such as {match: port} or {failed: CHECK, where: cause.host}.
+
+    The keys that are present determine the kind of condition. An invalid combination raises EdgeError.
+    """
     keys = set(clause)
     if keys - {"or_missing"} == {"match"}:
         return Match(clause["match"], clause.get("or_missing", False))
     if keys == {"any"}:
-        tests = tuple(map(_test, clause["any"]))
+        tests = tuple(map(_parse_test, clause["any"]))
         if len({test.side for test in tests}) != 1:
             raise EdgeError('the tests of one "any" must look at one side, cause or effect')
         return AnyOf(tests[0].side, tests)
@@ -187,10 +210,11 @@ def _clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Match:
             _require_check(clause[kind], checks)
             side, _dot, end = clause["where"].partition(".")
             return HostCondition(side, end, kind, clause[kind])
-    return _test(clause)
+    return _parse_test(clause)
 
 
-def _test(clause: Mapping[str, Any]) -> Test:
+def _parse_test(clause: Mapping[str, Any]) -> Test:
+    """Parse a comparison such as {cause: port, in: [2181]}. Raise EdgeError unless it has exactly one side and one operator."""
     sides = [side for side in _SIDES if side in clause]
     operators = [operator for operator in _OPERATORS if operator in clause]
     other_keys = set(clause) - {*sides, *operators, "or_missing"}
@@ -205,7 +229,7 @@ def _test(clause: Mapping[str, Any]) -> Test:
 
 
 def _values_needed(clauses: Iterable[Condition | Match]) -> list[str]:
-    """The values without which these clauses cannot hold."""
+    """Return the names of the values that a finding must have for these clauses to hold."""
     return [clause.name for clause in clauses if isinstance(clause, Test | Match) and not clause.or_missing]
 
 
@@ -220,8 +244,8 @@ def _validate_traits(check: DeclaredCheck, checks: Checks) -> None:
     }
     for key, others in checks_named.items():
         with _errors_at(f"causes.{key}"):
-            for other in filter(None, others):
-                _require_check(other, checks)
+            for other_check in filter(None, others):
+                _require_check(other_check, checks)
 
     values_named: dict[str, Iterable[str]] = {
         "other_hosts": [traits.other_hosts],
@@ -248,12 +272,14 @@ def _require_check(check: str, checks: Checks) -> None:
 
 
 def _require_values(check: DeclaredCheck, names: Iterable[str]) -> None:
+    """Raise EdgeError if the check's findings can never have one of these values, because the check does not read that field."""
     for name in names:
         if name not in DERIVED_VALUES and name not in check.paths:
             raise EdgeError(f'findings of {check.id} have no value "{name}", because its conditions and texts do not use that field')
 
 
 def _reject_cycle(edges: Iterable[Edge], checks: Sequence[DeclaredCheck]) -> None:
+    """Raise EdgeError if checks explain each other in a cycle, which would leave their findings without a root cause."""
     causes_of: dict[str, list[str]] = defaultdict(list)
     for edge in edges:
         causes_of[edge.effect].append(edge.cause)
@@ -261,6 +287,6 @@ def _reject_cycle(edges: Iterable[Edge], checks: Sequence[DeclaredCheck]) -> Non
         graphlib.TopologicalSorter(causes_of).prepare()
     except graphlib.CycleError as error:
         _message, cycle = error.args
-        # An operator's checks come last, and are the ones to correct.
+        # Blame the cycle's last check: custom checks are loaded last, and they are the ones that an operator can correct.
         last = next(check for check in reversed(checks) if check.id in cycle)
         raise EdgeError(f"{last.place}: {last.id}: checks explain each other in a cycle: {' -> '.join(cycle)}") from None

@@ -16,14 +16,16 @@ from .joins import JOINED_VALUES
 
 
 class Edge(Struct, frozen=True):
-    """A failed `cause` explains a failed `effect`.
+    """A rule that a failure of the check `cause` explains a failure of the check `effect`.
 
-    join           which two findings belong together (joins.py)
-    because        the reason, one sentence
-    on_cause       what must hold for the cause's finding, and on_effect for the effect's (conditions.py)
-    matches        values that the two must have in common
-    always         whether none of the effects can pass while the cause lasts
-    from_warning   whether a warning can explain a failure that no other failure explains
+    Attributes:
+        join: The name of the join that decides which findings of the two checks belong together (joins.py).
+        because: The reason, in one sentence.
+        on_cause: The conditions that the cause's finding must meet (conditions.py).
+        on_effect: The conditions that the effect's finding must meet.
+        matches: The values that the two findings must have in common.
+        always: Whether the effect can never pass while the cause lasts.
+        from_warning: Whether a warning can explain a failure that no other failure explains.
     """
 
     cause: str
@@ -49,31 +51,36 @@ class Edges(Struct, frozen=True, dict=True):
     @cached_property
     def host_conditions(self) -> list[HostCondition]:
         """The conditions of all edges that test another check's result."""
-        conditions = (condition for edge in self for condition in (*edge.on_cause, *edge.on_effect))
+        conditions: list[Condition] = []
+        for edge in self:
+            conditions += edge.on_cause + edge.on_effect
         return [condition for condition in conditions if isinstance(condition, HostCondition)]
 
 
 def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
-    """The checks whose passing findings are needed even if they never failed.
+    """Return the IDs of the checks whose passing findings the root cause analysis needs even if they never failed.
 
-    They identify voters and agents, and rule out failures of checks that could not be evaluated.
+    These findings show which hosts are ZooKeeper voters or agents, and rule out unevaluated checks as possible causes.
+
+    Args:
+        unevaluated: The IDs of the checks that could not be evaluated for some subject.
     """
     traits = edges.traits
-    needed = set(traits.having("members_from").values())
-    consulted = set(traits.having("shows_partition"))
+    always_needed = set(traits.having("members_from").values())
+    needed_if_unevaluated = set(traits.having("shows_partition"))
     for condition in edges.host_conditions:
-        consulted.add(condition.check)
+        needed_if_unevaluated.add(condition.check)
         if condition.kind == "member":
-            needed.add(condition.check)
+            always_needed.add(condition.check)
     for rule in traits.having("needs_confirmation").values():
-        needed.add(rule.confirmed_by)
-        consulted.update(rule.witnesses)
+        always_needed.add(rule.confirmed_by)
+        needed_if_unevaluated.update(rule.witnesses)
     for check in unevaluated:
-        needed.update(traits[check].ruled_out_by)
-    return needed | consulted.intersection(unevaluated)
+        always_needed.update(traits[check].ruled_out_by)
+    return always_needed | needed_if_unevaluated.intersection(unevaluated)
 
 
 def values_to_know(edges: Edges, check: str) -> frozenset[str]:
-    """The values to keep from passing findings."""
+    """Return the names of the values that the root cause analysis reads from a check's passing findings."""
     traits = edges.traits[check]
     return frozenset((*JOINED_VALUES, traits.other_hosts, *traits.settings))

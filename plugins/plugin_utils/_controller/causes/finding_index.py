@@ -21,26 +21,29 @@ FAILED = frozenset({"fail", "warn"})
 PASSED = frozenset({"pass", "info"})
 _NO_TRAITS = ByCheck({}, Traits())
 
+# Loads the passed and skipped findings of a check, given its ID.
 UnreportedLookup = Callable[[str], Iterable[Finding]]
 
 
 def is_historic(finding: Finding) -> bool:
-    """Whether a finding is based on a lifetime counter or an old log line, and may no longer be true."""
+    """Return whether a finding is based on a lifetime counter or an old log line, and so may no longer be true."""
     return finding.values.get("historic") is True
 
 
 def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
-    """The findings of each check, in their order."""
+    """Group findings by check ID, keeping their order. Looking up any other ID gives an empty list."""
     return group_by(findings, attrgetter("check"))
 
 
 class Fleet:
-    """An index of all findings of a run, with what is known about their checks and hosts.
+    """An index of all findings of a run, together with the traits of the checks and the labels of the hosts.
 
-    findings            all of them, in any order, including passed and unknown ones; a check that passed everywhere may be left
-                        out, unless edges ask who its hosts are
-    labels              host → label → value; also of hosts without findings
-    passed_findings_of  check → more findings that passed or were skipped; read only when needed, because there are so many
+    Args:
+        findings: All findings in any order, including passed and unknown ones. A check that passed everywhere may be left out, unless an
+            edge needs to know its hosts.
+        traits: The `causes` section of each check.
+        labels: {host: {label: value}}, including hosts without findings.
+        passed_findings_of: Loads a check's remaining passed and skipped findings. There are many, so it is called only when needed.
     """
 
     def __init__(
@@ -63,26 +66,32 @@ class Fleet:
         self._member_cache: dict[str, tuple[str, ...]] = {}
 
     def of_check(self, check: str, with_unreported: bool = True) -> Iterator[Finding]:
-        """All findings of one check. With quiet=False, those that passed or were skipped may be left out, which is much faster."""
+        """Yield the findings of one check.
+
+        With with_unreported=False, passed and skipped findings may be left out, which is much faster.
+        """
         yield from self._by_check.get(check, ())
         if with_unreported and self._passed_findings_of:
             yield from self._passed_findings_of(check)
 
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
-        """The findings of one check on one host."""
+        """Return the findings of one check on one host, including passed and skipped ones."""
         if check not in self._on_host:
             self._on_host[check] = group_by(self.of_check(check), attrgetter("subject.host"))
         return self._on_host[check].get(host, ())
 
     def failed(self, check: str, host: str) -> bool:
-        """Whether the check failed on the host itself. Warnings don't count."""
+        """Return whether the check failed on the host. Warnings and failures based on old evidence don't count."""
         if check not in self._failed:
             failures = (finding for finding in self.of_check(check, with_unreported=False) if finding.status == "fail")
             self._failed[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
         return host in self._failed[check]
 
     def unanimous(self, check: str, host: str) -> bool:
-        """Whether the check failed or warned on the host and never passed there. Reaching a server that is not serving is no pass."""
+        """Return whether the check failed or warned on the host, and passed for none of the host's subjects.
+
+        Reaching a server does not count as a pass if that server is not serving, according to the check in the trait `served_by`.
+        """
         if FAILED.isdisjoint(self._statuses(check).get(host, ())):
             return False
         if not self.passed(check, host):
@@ -90,22 +99,23 @@ class Fleet:
         serving_check = self.traits[check].served_by
         if not serving_check:
             return False
-        reached = (finding.subject.peer for finding in self.on_host(check, host) if finding.status in PASSED)
-        return all(self.failed(serving_check, server) for server in reached)
+        reached_servers = (finding.subject.peer for finding in self.on_host(check, host) if finding.status in PASSED)
+        return all(self.failed(serving_check, server) for server in reached_servers)
 
     def knows(self, check: str, host: str) -> bool:
-        """Whether the check has any finding for the host."""
+        """Return whether the check has a finding of any status for the host."""
         return host in self._statuses(check)
 
     def passed(self, check: str, host: str) -> bool:
+        """Return whether the check gave pass or info for at least one subject on the host."""
         return not PASSED.isdisjoint(self._statuses(check).get(host, ()))
 
     def evaluated_hosts(self, check: str) -> list[str]:
-        """The hosts on which the check has a result, in order."""
+        """Return the sorted names of the hosts on which the check gave a result: pass, info, warn or fail."""
         return sorted(host for host, statuses in self._statuses(check).items() if host and not statuses.isdisjoint(EVALUATED))
 
     def share(self, check: str) -> float:
-        """The fraction of checked hosts on which the check failed (0 to 1)."""
+        """Return the fraction of checked hosts on which the check failed, from 0 to 1."""
         if check not in self._shares:
             hosts = self.evaluated_hosts(check)
             failures = sum(self.failed(check, host) for host in hosts)
@@ -113,7 +123,11 @@ class Fleet:
         return self._shares[check]
 
     def centres(self, finding: Finding) -> tuple[str, ...]:
-        """The hosts to blame. Of a pair, the end that fails this way with more hosts, or both in a tie; otherwise hosts_of()."""
+        """Return the hosts that are most likely at fault for a finding.
+
+        For a pair of hosts, that is the end that has the same problem with more partners, or both ends in a tie. For any other finding, it
+        is the hosts that the finding is about.
+        """
         ends = (finding.subject.host, finding.subject.peer)
         if not all(ends):
             return self.hosts_of(finding)
@@ -123,7 +137,7 @@ class Fleet:
         return tuple(end for end, count in counts.items() if count == highest)
 
     def _partners_by_host(self, check: str, status: str) -> dict[str, set[str]]:
-        """The hosts with which each host has a finding of this check and status, in either direction."""
+        """Map each host to the hosts with which it has a finding of this check and status, in either direction."""
         if (check, status) not in self._partners:
             partners = defaultdict(set)
             for finding in self.of_check(check, with_unreported=False):
@@ -134,24 +148,35 @@ class Fleet:
         return self._partners[check, status]
 
     def members(self, check: str) -> tuple[str, ...]:
-        """The hosts to which a finding of the whole fleet belongs."""
+        """Return the hosts that a fleet-wide check is about, such as the voters for a quorum check.
+
+        These are the hosts of the check in the trait `members_from`, minus those listed in the field that `except_hosts` names. Without
+        `members_from`, they are all hosts.
+        """
         member_check = self.traits[check].members_from
         if not member_check:
             return self.hosts
         if check not in self._member_cache:
-            lists = (finding.values.get(self.traits[check].except_hosts) for finding in self.of_check(check))
-            excepted = {str(host) for listed in lists if isinstance(listed, (list, tuple)) for host in listed}
-            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - excepted - {""}))
+            excluded_hosts: set[str] = set()
+            for finding in self.of_check(check):
+                listed_hosts = finding.values.get(self.traits[check].except_hosts)
+                if isinstance(listed_hosts, (list, tuple)):
+                    excluded_hosts.update(map(str, listed_hosts))
+            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - excluded_hosts - {""}))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
-        """The hosts that a finding is about: its own, those it lists, or, for one of the whole fleet, its members."""
+        """Return the hosts that a finding is about.
+
+        Usually that is just the subject's host. If the check has the trait `other_hosts`, the peer and the hosts in that field are added. A
+        finding about a group of hosts gives the group's members, and one about an object without a host gives none.
+        """
         subject = finding.subject
         if field := self.traits[finding.check].other_hosts:
             hosts = {subject.host, subject.peer} - {""}
-            listed = finding.values.get(field)
-            if isinstance(listed, (list, tuple)):
-                hosts.update(host for host in listed if isinstance(host, str))
+            listed_hosts = finding.values.get(field)
+            if isinstance(listed_hosts, (list, tuple)):
+                hosts.update(host for host in listed_hosts if isinstance(host, str))
             return tuple(sorted(hosts))
         if subject.host:
             return (subject.host,)
@@ -160,13 +185,16 @@ class Fleet:
         return ()
 
     def is_shared(self, finding: Finding) -> bool:
-        """Whether a finding concerns a group of hosts rather than one host or object."""
+        """Return whether a finding is about a group of hosts as a whole, such as an ensemble or the fleet.
+
+        It is not if it names particular hosts, or if it identifies an object by its key and the check declares no members.
+        """
         if finding.subject.host or self.traits[finding.check].other_hosts:
             return False
         return bool(self.traits[finding.check].members_from) or not finding.subject.key
 
     def _statuses(self, check: str) -> dict[str, set[str]]:
-        """The statuses of one check on each host. Failures and warnings that may no longer be true count as unknown."""
+        """Map each host to the statuses of the check's findings there. Failures and warnings based on old evidence count as unknown."""
         if check not in self._status_cache:
             by_host = self._status_cache[check] = defaultdict(set)
             for finding in self.of_check(check):

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Apply the edges to a run's findings to determine the roots and their symptoms.
 
-Causes and effects are linked through a shared hub for each edge and key. Three causes of a thousand effects then need 1,003 links
-instead of 3,000.
+Causes and effects are linked through one shared EffectGroup for each edge and join key. Three causes of a thousand effects then need
+1,003 links instead of 3,000.
 """
 
 from __future__ import annotations
@@ -26,96 +26,122 @@ KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
 
 
 class Effect(Struct, frozen=True):
-    """A finding reached from a root, and the edge that led to it."""
+    """A symptom's node, and the edge over which it was reached."""
 
     node: int
     edge: Edge
 
 
 class EffectGroup(Struct, frozen=True):
-    """The effects that one edge and key lead to. Causes link to it."""
+    """The effect nodes that share one edge and join key. Causes link to the group instead of to each node."""
 
     edge: Edge
     effects: tuple[int, ...]
 
 
 class Graph:
-    """Which finding explains which.
+    """The graph of which findings explain which others.
 
-    nodes     the failed findings (fail and warn), in a fixed order; everywhere else a node is an index into this list
-    explains  whether a finding may explain others (a historic or unconfirmed one may not)
+    A failure explains failures and warnings. A warning explains warnings and, over a `from_warning` edge, failures that no other failure
+    explains. Passing findings are not in the graph.
 
-    A failure explains failures and warnings. A warning explains warnings and, over a from_warning edge, failures that no other failure
-    explains. Passing findings are not in the graph. The edges must not form a cycle, or its findings would have no root.
+    Args:
+        nodes: The failures and warnings, in a fixed order. In all methods, a node is an index into this list.
+        edges: They must not form a cycle, or the findings in the cycle would have no root.
+        explains: Returns whether a finding may explain others. A historic or unconfirmed finding may not.
     """
 
     def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
+        """Link the findings over all edges, and then let warnings explain the failures that are still unexplained."""
         self.nodes = list(nodes)
         self.effect_groups: list[EffectGroup] = []
-        self.links: list[list[int]] = [[] for _node in nodes]  # node → its hubs
+        self.links: list[list[int]] = [[] for _node in nodes]  # for each node, the indices of the effect groups that it explains
         self.explained = [False] * len(nodes)
         self.work = 0  # key comparisons, counted to test for linear growth
         self._fleet = fleet
         self._keys: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
 
         explainers = [node for node, finding in enumerate(nodes) if explains(finding)]
-        self._apply(edges, explainers, range(len(nodes)))
+        self._apply_edges(edges, explainers, range(len(nodes)))
         warning_edges = [edge for edge in edges if edge.from_warning]
         unexplained_failures = self._with_status("fail", self.roots())
-        self._apply(warning_edges, self._with_status("warn", explainers), unexplained_failures, from_warning=True)
+        self._apply_edges(warning_edges, self._with_status("warn", explainers), unexplained_failures, from_warning=True)
         self._keys.clear()
 
     def roots(self) -> list[int]:
-        """The failed findings that nothing explains."""
+        """Return the nodes of the findings that no other finding explains."""
         return [node for node, explained in enumerate(self.explained) if not explained]
 
     def add_fault(self, shown_by: Sequence[int], effects: Sequence[int], because: str) -> None:
-        """Add a fault that several findings show together. They become roots unless something other than their symptoms explains them."""
+        """Add a fault that only shows in a pattern of several findings, such as a network partition.
+
+        Args:
+            shown_by: The nodes that represent the fault, all from one check. Each becomes a root, unless it is explained by a finding that
+                is neither part of the fault nor one of its symptoms.
+            effects: The nodes that become symptoms of the fault.
+            because: The sentence that explains the link in the report.
+        """
         self._link_directly(shown_by, effects, because)
-        inside = {*shown_by, *(step.node for step in self.reach(shown_by))}
+        fault_and_symptoms = {*shown_by, *(step.node for step in self.reach(shown_by))}
         outside_groups: set[int] = set()
         for node, effect_groups in enumerate(self.links):
-            if node not in inside:
+            if node not in fault_and_symptoms:
                 outside_groups.update(effect_groups)
-        explained_from_outside = {effect for group in outside_groups for effect in self.effect_groups[group].effects}
+        explained_from_outside: set[int] = set()
+        for group in outside_groups:
+            explained_from_outside.update(self.effect_groups[group].effects)
         for node in shown_by:
             self.explained[node] = node in explained_from_outside
 
     def add_effects(self, causes: Sequence[int], effects: Iterable[int], because: str) -> None:
-        """Let findings of one check explain these others, except those that they follow from themselves."""
-        own = set(causes)
-        independent = [node for node in effects if node not in own and own.isdisjoint(step.node for step in self.reach([node]))]
+        """Make the nodes in `effects` symptoms of the nodes in `causes`, which must all belong to one check.
+
+        An effect that is one of the causes, or already explains one, is skipped because it would create a cycle. `because` is the sentence
+        that explains the link in the report.
+        """
+        cause_nodes = set(causes)
+        independent = []
+        for node in effects:
+            if node in cause_nodes:
+                continue
+            symptoms = (step.node for step in self.reach([node]))
+            if cause_nodes.isdisjoint(symptoms):
+                independent.append(node)
         self._link_directly(causes, independent, because)
 
     def _link_directly(self, causes: Sequence[int], effects: Iterable[int], because: str) -> None:
-        """Link findings of one check to effects for which no edge is declared."""
+        """Link cause nodes, all from one check, to effect nodes without a declared edge, by creating edges with the reason `because`."""
         cause_check = self.nodes[causes[0]].check
         for effect_check, nodes in self._by_check(effects).items():
             self._add_effect_group(EffectGroup(Edge(cause_check, effect_check, "pair", because), tuple(nodes)), causes)
 
     def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
-        """Let findings that may be harmless explain these roots. A clue that explains none is neither a root nor a symptom."""
-        added = range(len(self.nodes), len(self.nodes) + len(clues))
+        """Add clues as new nodes, and link them to the given roots wherever an edge applies.
+
+        A clue is a finding about an unusual value that may be harmless. If it explains no root, it becomes neither a root nor a symptom.
+        """
+        clue_nodes = range(len(self.nodes), len(self.nodes) + len(clues))
         self.nodes += clues
         self.links += [[] for _clue in clues]
-        causes = self._by_check(added)
+        causes = self._by_check(clue_nodes)
         effects = self._by_check(roots)
         for edge in edges:
             self._link(edge, causes[edge.cause], effects[edge.effect], edge.from_warning)
-        self.explained += [not self.links[node] for node in added]
+        # Marking an unused clue as explained keeps it from becoming a root.
+        self.explained += [not self.links[node] for node in clue_nodes]
 
     def reach(self, sources: Iterable[int]) -> list[Effect]:
-        """All symptoms of these findings, nearest first, each with the first edge that reached it."""
+        """Return all direct and indirect symptoms of these nodes in breadth-first order, each with the first edge that reached it."""
         seen = set(sources)
         seen_groups: set[int] = set()
         steps = []
         queue = deque(sorted(seen))
         while queue:
-            for index in self.links[queue.popleft()]:
-                if index in seen_groups:
+            for group_number in self.links[queue.popleft()]:
+                if group_number in seen_groups:
                     continue
-                seen_groups.add(index)
-                group = self.effect_groups[index]
+                seen_groups.add(group_number)
+                group = self.effect_groups[group_number]
                 for effect in group.effects:
                     if effect not in seen:
                         seen.add(effect)
@@ -129,48 +155,55 @@ class Graph:
     def _with_status(self, status: str, nodes: Iterable[int]) -> list[int]:
         return [node for node in nodes if self.nodes[node].status == status]
 
-    def _meeting(self, conditions: Iterable[Condition], nodes: Sequence[int]) -> Sequence[int]:
+    def _filter_by_conditions(self, conditions: Iterable[Condition], nodes: Sequence[int]) -> Sequence[int]:
+        """Return the nodes whose findings meet all of the conditions."""
         for condition in conditions:
             nodes = [node for node in nodes if condition.holds(self.nodes[node], self._fleet)]
         return nodes
 
-    def _apply(self, edges: Iterable[Edge], causes: Iterable[int], effects: Iterable[int], from_warning: bool = False) -> None:
-        """Link these causes to these effects wherever an edge joins them."""
+    def _apply_edges(self, edges: Iterable[Edge], causes: Iterable[int], effects: Iterable[int], from_warning: bool = False) -> None:
+        """Link these cause nodes to these effect nodes wherever an edge applies. With `from_warning`, warnings can explain failures."""
         causes_by_check = self._by_check(causes)
         effects_by_check = self._by_check(effects)
         for edge in edges:
             self._link(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
 
     def _link(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
-        """Add a hub for each key that the edge's causes and effects share."""
+        """Apply one edge: link the cause and effect nodes that meet its conditions and share a join key, such as the same host.
+
+        A failure explains all such effects. A warning explains only other warnings, unless `from_warning` is set.
+        """
         if not effects:
             return
-        published = self._publish(edge, causes)
-        if not published:
+        causes_by_key = self._index_causes(edge, causes)
+        if not causes_by_key:
             return
         effects_by_key: dict[Key, list[int]] = defaultdict(list)
-        for node in self._meeting(edge.on_effect, effects):
+        for node in self._filter_by_conditions(edge.on_effect, effects):
             for key in self._keys_of(effect_keys, node, edge):
                 self.work += 1
-                if key in published:
+                if key in causes_by_key:
                     effects_by_key[key].append(node)
-        for key, joined in effects_by_key.items():
-            self._add_effect_group(EffectGroup(edge, tuple(joined)), self._with_status("fail", published[key]))
-            if warnings := self._with_status("warn", published[key]):
-                explained = joined if from_warning else self._with_status("warn", joined)
+        for key, joined_effects in effects_by_key.items():
+            self._add_effect_group(EffectGroup(edge, tuple(joined_effects)), self._with_status("fail", causes_by_key[key]))
+            if warnings := self._with_status("warn", causes_by_key[key]):
+                explained = joined_effects if from_warning else self._with_status("warn", joined_effects)
                 self._add_effect_group(EffectGroup(edge, tuple(explained)), warnings)
 
-    def _publish(self, edge: Edge, causes: Sequence[int]) -> dict[Key, list[int]]:
+    def _index_causes(self, edge: Edge, causes: Sequence[int]) -> dict[Key, list[int]]:
         """Index the causes that meet the edge's conditions by their join keys (joins.py)."""
-        published: dict[Key, list[int]] = defaultdict(list)
-        for node in self._meeting(edge.on_cause, causes):
+        causes_by_key: dict[Key, list[int]] = defaultdict(list)
+        for node in self._filter_by_conditions(edge.on_cause, causes):
             for key in self._keys_of(cause_keys, node, edge):
                 self.work += 1
-                published[key].append(node)
-        return published
+                causes_by_key[key].append(node)
+        return causes_by_key
 
     def _keys_of(self, key_function: KeyFunction, node: int, edge: Edge) -> list[Key]:
-        """The distinct keys of one finding. They are cached, because most edges ask for the same ones again."""
+        """Return the distinct join keys of a node for an edge. `key_function` is cause_keys or effect_keys.
+
+        Most edges need the same keys, so they are cached by join. Keys for an edge with `matches` are specific to it, and are not cached.
+        """
         cache = {} if edge.matches else self._keys[key_function, edge.join]
         if node not in cache:
             keys = key_function(self.nodes[node], edge.join, edge.matches, self._fleet)
@@ -178,6 +211,7 @@ class Graph:
         return cache[node]
 
     def _add_effect_group(self, group: EffectGroup, causes: Sequence[int]) -> None:
+        """Link each cause node to the group, and mark the group's effects as explained. Do nothing if either side is empty."""
         if not causes or not group.effects:
             return
         for cause in causes:
@@ -189,19 +223,19 @@ class Graph:
 
 
 def failed(findings: Iterable[Finding]) -> list[Finding]:
-    """The failed findings in a deterministic order, on which this package's results depend."""
-    identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than order()
+    """Return the failures and warnings in a deterministic order, so that the analysis does not depend on the order of its input."""
+    identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than finding_sort_key()
     failures = sorted((finding for finding in findings if finding.status in FAILED), key=identity)
     ordered = []
     for _identity, run in groupby(failures, identity):
         duplicates = list(run)
         if len(duplicates) > 1:
-            duplicates.sort(key=order)
+            duplicates.sort(key=finding_sort_key)
         ordered += duplicates
     return ordered
 
 
-def order(finding: Finding) -> tuple[object, ...]:
-    """A sort key that distinguishes any two findings."""
+def finding_sort_key(finding: Finding) -> tuple[object, ...]:
+    """Return a sort key that orders findings deterministically, even if they have the same check and subject."""
     values = repr(sorted(finding.values.items()))
     return (finding.check, finding.subject, finding.status, finding.message, values)

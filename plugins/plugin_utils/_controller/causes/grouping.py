@@ -7,12 +7,12 @@ Only roots with the same check and status are grouped. The steps run in this ord
   all        warnings that fail only because they are true of all subjects
   datum      all hosts that use one configured address or name fail with it
   object     the same object seen on several hosts (a duplicate address, one BGP peer of two gateways)
-  path       what passes between two groups of hosts, and only that, fails
+  path       only the traffic between two groups of hosts fails
   server     several clients, which reach other servers, do not reach this one
-  host       one host has (nearly) all failures of a matrix, or the same failure several times
+  host       one host has (nearly) all failures between host pairs, or the same failure several times
   group      exactly the hosts with the same label (rack, kernel, …) fail
   value      exactly the hosts with the same configured value fail
-  fleet      half of the fleet or more fails alike: something shared, or the check itself, is to be suspected
+  fleet      half of the fleet or more fails in the same way, which points to something shared or to the check itself
 
 paths.py has the steps for findings with two ends. Findings from logs skip these steps: they are grouped by their message (message).
 
@@ -40,14 +40,15 @@ from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of
 
 # The share of all hosts at which independent faults become unlikely.
-HALF = 0.5
+_WIDESPREAD_SHARE = 0.5
 
 
 def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
-    """Group the roots of a run.
+    """Group the root findings of a run, so that each group describes one fault.
 
-    roots          in their fixed order
-    client_checks  the checks in which clients report about servers
+    Args:
+        roots: The findings that nothing else explains, in a fixed order.
+        client_checks: The IDs of the checks in which a client reports on its connection to a server.
     """
     groups: list[FindingGroup] = []
     for same_kind in group_by(roots, partial(_kind_of_fault, fleet)).values():
@@ -56,69 +57,90 @@ def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset
 
 
 def _kind_of_fault(fleet: Fleet, root: Finding) -> Hashable:
-    """What roots must have in common to be grouped."""
+    """Return the key that root findings must share to be grouped: the check, the status and the value of the check's `split_by` field."""
     variant = root.values.get(fleet.traits[root.check].split_by)
     return root.check, root.status, str(variant)
 
 
 def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[FindingGroup], list[PossibleCause]]) -> list[FindingGroup]:
-    """Group roots that the same unevaluated finding could explain, starting with the one that explains the most."""
+    """Merge the groups of root findings that a single unevaluated finding (a suspect) could explain.
+
+    The suspect that covers the most groups is taken first, until none covers two. In a merged group, failures and lower layers come first.
+
+    Args:
+        suspects_of: Returns the suspects that could explain a group.
+    """
     suspects: dict[int, Finding] = {}
-    suspect_ids: dict[int, list[int]] = {}  # by the ID of the group
+    suspect_ids: dict[int, list[int]] = {}  # the id() of each suspect, by the id() of the group
     for group in groups:
-        own = {id(suspect.finding): suspect.finding for suspect in suspects_of(group)}
-        suspects.update(own)
-        suspect_ids[id(group)] = list(own)
-    rest = list(groups)
+        group_suspects = {id(suspect.finding): suspect.finding for suspect in suspects_of(group)}
+        suspects.update(group_suspects)
+        suspect_ids[id(group)] = list(group_suspects)
+    remaining = list(groups)
     merged: list[FindingGroup] = []
     while True:
-        counts = Counter(chain.from_iterable(suspect_ids[id(group)] for group in rest))
+        counts = Counter(chain.from_iterable(suspect_ids[id(group)] for group in remaining))
         highest = max(counts.values(), default=0)
         if highest < 2:
-            return rest + merged
+            return remaining + merged
         candidates = [suspects[key] for key, count in counts.items() if count == highest]
         suspect = min(candidates, key=attrgetter("check", "subject"))
-        explained = [group for group in rest if id(suspect) in suspect_ids[id(group)]]
-        rest = without(rest, explained)
-        whole = merge(explained, "suspect", f"{suspect.check} of {suspect.subject}")
-        findings = sorted(whole.findings, key=lambda root: (root.status != "fail", LAYERS.index(root.layer)))
-        merged.append(replace(whole, findings=tuple(findings)))
+        explained = [group for group in remaining if id(suspect) in suspect_ids[id(group)]]
+        remaining = without(remaining, explained)
+        combined = merge(explained, "suspect", f"{suspect.check} of {suspect.subject}")
+        findings = sorted(combined.findings, key=lambda root: (root.status != "fail", LAYERS.index(root.layer)))
+        merged.append(replace(combined, findings=tuple(findings)))
 
 
 def _group_check(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
-    """Run the steps on roots of one check and status."""
-    consequence = next((root.values[CONSEQUENCE] for root in roots if CONSEQUENCE in root.values), "")
+    """Group root findings of one check and status by what they have in common.
+
+    Each step takes the roots that it can attribute to a configured value, an object, a path or a host, and leaves the rest to the next.
+    Groups on single hosts are then merged across hosts.
+
+    Args:
+        client_checks: The IDs of the checks in which a client reports on its connection to a server.
+    """
+    consequence = _first_consequence(roots)
     if consequence:
         return [FindingGroup(tuple(roots), "all", consequence, sorted_union(map(fleet.hosts_of, roots)))]
     if len(roots) == 1:
-        return [_single(roots[0], fleet)]
+        return [_group_of_one(roots[0], fleet)]
     check = roots[0].check
     if fleet.traits[check].from_log:
         return _group_by_message(roots)
-    groups, rest = _group_by_shared_value(roots, fleet, is_client_check=check in client_checks)
-    objects, rest = _group_by_object(rest, fleet)
+    groups, remaining = _group_by_shared_value(roots, fleet, is_client_check=check in client_checks)
+    objects, remaining = _group_by_object(remaining, fleet)
     groups += objects
-    if check in client_checks and any(map(server_of, rest)):
-        connections, rest = group_connections(rest, fleet)
+    if check in client_checks and any(map(server_of, remaining)):
+        connections, remaining = group_connections(remaining, fleet)
         groups += connections
-    elif rest and rest[0].subject.kind == "pair":
-        pairs, rest = group_pairs(rest, fleet)
+    elif remaining and remaining[0].subject.kind == "pair":
+        pairs, remaining = group_pairs(remaining, fleet)
         groups += pairs
-    groups += _group_by_host(rest, fleet)
+    groups += _group_by_host(remaining, fleet)
     groups = _merge_by_label(check, groups, fleet)
     groups = _merge_by_value(check, groups, fleet)
     return _merge_fleet_wide(groups, fleet)
 
 
-def _single(root: Finding, fleet: Fleet) -> FindingGroup:
-    """A group of one. A fleet-wide finding has no hosts unless it lists them."""
+def _first_consequence(roots: Iterable[Finding]) -> str:
+    """Return the text that says what the cloud has lost if the roots were escalated by `fails_when_all`, and otherwise ""."""
+    for root in roots:
+        if CONSEQUENCE in root.values:
+            return str(root.values[CONSEQUENCE])
+    return ""
+
+
+def _group_of_one(root: Finding, fleet: Fleet) -> FindingGroup:
+    """Wrap one root finding in a group. A fleet-wide finding blames no particular host, so its group has none."""
     if fleet.is_shared(root):
         return FindingGroup((root,))
     return FindingGroup((root,), hosts=fleet.hosts_of(root))
 
 
 def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
-    """One group for the messages that the same hosts log."""
+    """Group findings from logs, so that all messages logged by exactly the same set of hosts form one group."""
     by_hosts: dict[tuple[str, ...], list[Finding]] = defaultdict(list)
     for findings in group_by(roots, attrgetter("subject.name")).values():
         by_hosts[tuple(sorted(hosts_of(findings)))] += findings
@@ -126,36 +148,43 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
 
 
 def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
-    """Group by a configured address or name that fails on several hosts and works on none. group_connections() handles known servers."""
+    """Group the root findings about a configured address or name that fails on several hosts and works on none.
+
+    The value is then more likely to be wrong than the hosts. This applies only to checks with the trait `configured_in`. Connections to a
+    server in the inventory are left to group_connections().
+
+    Returns:
+        The new groups, and the roots that are still ungrouped.
+    """
     check = roots[0].check
     if not fleet.traits[check].configured_in:
         return [], list(roots)
-    working = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
+    working_values = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
     groups = []
     for value, findings in group_by(roots, attrgetter("subject.name")).items():
         hosts = hosts_of(findings)
         is_known_server = is_client_check and findings[0].subject.peer
-        if value and value not in working and len(hosts) > 1 and not is_known_server:
+        if value and value not in working_values and len(hosts) > 1 and not is_known_server:
             groups.append(FindingGroup(tuple(findings), "datum", value, tuple(sorted(hosts))))
     return groups, without(roots, findings_of(groups))
 
 
 def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
-    """Group the roots that are about the same object on several hosts."""
+    """Group the root findings about the same object, such as a BGP peer, on several hosts. Return (groups, ungrouped roots)."""
     by_object = group_by(roots, lambda root: _object_name(root, fleet))
-    rest = by_object.pop("", [])
+    remaining = by_object.pop("", [])
     groups = []
     for name, findings in by_object.items():
         hosts = sorted_union(map(fleet.hosts_of, findings))
         if len(findings) > 1 and len(hosts) > 1:
             groups.append(FindingGroup(tuple(findings), "object", name, hosts))
         else:
-            rest += findings
-    return groups, rest
+            remaining += findings
+    return groups, remaining
 
 
 def _object_name(root: Finding, fleet: Fleet) -> str:
-    """The name that identifies the root's object on all hosts; empty if its check has none."""
+    """Return the subject's key or name, whichever the check's `group_by` trait selects to identify an object, or "" without the trait."""
     part = fleet.traits[root.check].group_by
     return getattr(root.subject, part) if part else ""
 
@@ -167,12 +196,15 @@ def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]
         if host and len(findings) > 1:
             groups.append(FindingGroup(tuple(findings), "host", host, (host,)))
         else:
-            groups.extend(_single(root, fleet) for root in findings)
+            groups.extend(_group_of_one(root, fleet) for root in findings)
     return groups
 
 
 def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Merge the single-host groups that share a label value, if all checked hosts with that value fail, but not the whole fleet."""
+    """Merge single-host groups whose hosts share a label value, such as a rack or a kernel, and return all groups.
+
+    The label only accounts for the failures if every checked host with that value fails, and they are not all of the checked hosts.
+    """
     unmerged = {group.hosts[0]: group for group in groups if group.is_on_one_host}
     if len(unmerged) < 2:
         return groups
@@ -190,30 +222,37 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
 
 
 def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Merge the single-host groups that share the value of a setting, if no healthy host has that value."""
+    """Merge single-host groups that share a value of one of the check's `settings` that no healthy host has, and return all groups.
+
+    A setting is skipped if there is no healthy value to compare with, unless the check itself reports unusual values (`circumstantial`).
+    """
     merged = groups
     for name in fleet.traits[check].settings:
-        healthy = _healthy_values(check, name, groups, fleet)
-        if not healthy and not fleet.traits[check].circumstantial:
+        healthy_values = _healthy_values(check, name, groups, fleet)
+        if not healthy_values and not fleet.traits[check].circumstantial:
             continue
         unmerged = [group for group in merged if group.is_on_one_host]
         for value, parts in group_by(unmerged, partial(_common_value, name)).items():
-            if value and value not in healthy and len(parts) > 1:
+            if value and value not in healthy_values and len(parts) > 1:
                 merged = without(merged, parts)
-                merged.append(merge(parts, "value", f"{name.rpartition('.')[2].replace('_', ' ')} {value}"))
+                setting = name.rpartition(".")[2].replace("_", " ")
+                merged.append(merge(parts, "value", f"{setting} {value}"))
     return merged
 
 
 def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], fleet: Fleet) -> set[str]:
-    """The values of the setting `name` on passing hosts, and the majority's value, which failed findings have as common_<field>."""
+    """Return the values of the setting `name` that are known to be good, as text.
+
+    These are the values on passing hosts, and the majority's value, which failed findings carry in the field common_<field>.
+    """
     values = {_value_text(finding, name) for finding in fleet.of_check(check) if finding.status in PASSED}
-    holder, dot, field = name.rpartition(".")
-    values.update(_value_text(finding, f"{holder}{dot}common_{field}") for finding in findings_of(groups))
+    parent, dot, field = name.rpartition(".")
+    values.update(_value_text(finding, f"{parent}{dot}common_{field}") for finding in findings_of(groups))
     return values - {""}
 
 
 def _merge_fleet_wide(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
-    """Group an unexplained failure that affects at least half of all hosts."""
+    """Merge all single-host groups into one if they cover several hosts and at least half of the fleet, and return all groups."""
     parts = [group for group in groups if group.is_on_one_host]
     hosts = {part.hosts[0] for part in parts}
     if not is_widespread(hosts, fleet):
@@ -223,11 +262,12 @@ def _merge_fleet_wide(groups: list[FindingGroup], fleet: Fleet) -> list[FindingG
 
 
 def is_widespread(hosts: set[str], fleet: Fleet) -> bool:
-    """Whether these are too many hosts for independent faults."""
-    return len(hosts) >= max(SEVERAL, HALF * len(fleet.hosts))
+    """Return whether these hosts are too many for independent faults: at least SEVERAL, and at least half of the fleet."""
+    return len(hosts) >= max(SEVERAL, _WIDESPREAD_SHARE * len(fleet.hosts))
 
 
 def _value_text(finding: Finding, name: str) -> str:
+    """Return a finding's value as text that can be compared and shown: "" if it is missing, and JSON unless it is a string."""
     value = finding.values.get(name)
     if value is None:
         return ""
@@ -237,6 +277,6 @@ def _value_text(finding: Finding, name: str) -> str:
 
 
 def _common_value(name: str, group: FindingGroup) -> str:
-    """The value that all findings of a group share, empty when they differ."""
+    """Return the value of the field `name` as text if all findings of the group agree on it, and otherwise an empty string."""
     values = {_value_text(finding, name) for finding in group.findings}
     return values.pop() if len(values) == 1 else ""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A group of root findings that make one cause, and operations on such groups."""
+"""Groups of root findings that are reported as one cause, and helpers for building them."""
 
 from __future__ import annotations
 
@@ -21,13 +21,14 @@ Value = TypeVar("Value")
 
 
 class FindingGroup(Struct, frozen=True):
-    """Roots that make one cause.
+    """Root findings that are reported as one cause.
 
-    findings  in their fixed order
-    rule      the step that grouped them, empty for a single root
-    shared    what they share, in words
-    hosts     the hosts on which the fault is
-    sides     for a path between groups of hosts, their names
+    Attributes:
+        findings: The roots, in a fixed order.
+        rule: The name of the step that grouped them (see grouping.py). Empty for a single root.
+        shared: A description of what they have in common, such as "rack1" or "between a and b".
+        hosts: The hosts that have the fault.
+        sides: For a path between two groups of hosts, the names of these groups.
     """
 
     findings: tuple[Finding, ...]
@@ -38,7 +39,10 @@ class FindingGroup(Struct, frozen=True):
 
     @property
     def located(self) -> bool:
-        """Whether the findings locate the fault directly, rather than through their pattern."""
+        """Whether the findings show directly where the fault is, as opposed to a location inferred from their pattern.
+
+        A finding about a pair of hosts is direct only if the group blames just the host that reported it.
+        """
         if self.rule in ("partition", "path", "server", "fleet", "datum", "isolated", "multipath"):
             return False
         if self.rule == "object":
@@ -48,7 +52,7 @@ class FindingGroup(Struct, frozen=True):
 
     @property
     def is_on_one_host(self) -> bool:
-        """Whether it may still be merged with the same failure on other hosts."""
+        """Whether the group blames a single host, and so may still be merged with the same failure on other hosts."""
         return self.rule in ("", "host") and len(self.hosts) == 1
 
 
@@ -57,43 +61,58 @@ Grouped = tuple[list[FindingGroup], list[Finding]]
 
 
 def merge(groups: Sequence[FindingGroup], rule: str, shared: str) -> FindingGroup:
-    """One group with the findings and hosts of all."""
+    """Combine the findings and hosts of several groups into one group.
+
+    Args:
+        rule: The name of the grouping step.
+        shared: A description of what the groups have in common.
+    """
     hosts = sorted_union(group.hosts for group in groups)
     return FindingGroup(tuple(findings_of(groups)), rule, shared, hosts)
 
 
 def findings_of(groups: Iterable[FindingGroup]) -> Iterator[Finding]:
+    """Yield the findings of all groups, in order."""
     for group in groups:
         yield from group.findings
 
 
 def hosts_of(findings: Iterable[Finding]) -> set[str]:
+    """Return the hosts on which the findings were observed. A fleet-wide finding contributes an empty string."""
     return {finding.subject.host for finding in findings}
 
 
 def has_peer(finding: Finding) -> bool:
+    """Return whether the finding involves a second host, other than the one on which it was observed."""
     return finding.subject.peer not in ("", finding.subject.host)
 
 
 def ends_of(finding: Finding) -> Pair:
+    """Return the finding's host and peer as an unordered pair. A missing end is an empty string."""
     return frozenset((finding.subject.host, finding.subject.peer))
 
 
 def pairs_of(findings: Iterable[Finding]) -> set[Pair]:
+    """Return the distinct pairs of host and peer in the findings, ignoring direction."""
     return set(map(ends_of, findings))
 
 
 def sorted_union(host_lists: Iterable[Iterable[str]]) -> tuple[str, ...]:
+    """Return the distinct hosts in all of the lists, sorted."""
     return tuple(sorted(set(chain.from_iterable(host_lists))))
 
 
 def without(values: Iterable[Value], unwanted: Iterable[Value]) -> list[Value]:
-    """Leave out objects by identity: findings cannot be hashed, and comparing them is slow."""
+    """Return the values that are not in `unwanted`, in order.
+
+    Objects are compared by identity, because findings cannot be hashed and comparing their fields is slow.
+    """
     unwanted_ids = set(map(id, unwanted))
     return [value for value in values if id(value) not in unwanted_ids]
 
 
 def group_by(values: Iterable[Value], key: Callable[[Value], Key]) -> dict[Key, list[Value]]:
+    """Group values by key, keeping their order. The result is a defaultdict, so an unknown key gives an empty list."""
     grouped: dict[Key, list[Value]] = defaultdict(list)
     for value in values:
         grouped[key(value)].append(value)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What hosts have in common: their rack, kernel, role and other labels."""
+"""Group hosts by their labels, such as rack, kernel and role, to find what failing hosts have in common."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from itertools import chain
 
 from ..texts import t
 
-Labels = Mapping[str, Mapping[str, str]]
+Labels = Mapping[str, Mapping[str, str]]  # {host: {label: value}}
 # Host labels that say where in the network a host is. A group of such hosts can be cut off from the rest.
 LOCATION_LABELS = ("rack", "switch", "subnet", "vlan", "zone")
-# From the most to the least telling.
+# The labels that are most likely to account for a shared failure come first.
 _LABELS_BY_PRIORITY = (*LOCATION_LABELS, "kernel", "os", "version", "role")
 
 
 def hosts_by_label(hosts: Iterable[str], label: str, labels: Labels) -> dict[str, set[str]]:
-    """The hosts by their value of a label. Hosts without the label have the empty value."""
+    """Group hosts by their value for one label, such as "rack". Hosts without the label are under the empty string."""
     members: dict[str, set[str]] = {}
     for host in hosts:
         value = labels.get(host, {}).get(label, "")
@@ -26,7 +26,10 @@ def hosts_by_label(hosts: Iterable[str], label: str, labels: Labels) -> dict[str
 
 
 def other_side(value: str, all_values: Iterable[str]) -> str:
-    """A name for the hosts that have another value of a label: that value if there is only one, otherwise "the rest"."""
+    """Name the hosts that do not have this label value, for a title such as "between rack1 and rack2".
+
+    The name is their own value if they all have the same one, and otherwise "the rest". An empty value means unlabelled hosts.
+    """
     others = set(all_values) - {value}
     if len(others) == 1 and "" not in others:
         return others.pop()
@@ -34,7 +37,7 @@ def other_side(value: str, all_values: Iterable[str]) -> str:
 
 
 def distinguishing_label(hosts: set[str], among: set[str], labels: Labels) -> str | None:
-    """The label value that these hosts have and the others don't."""
+    """Return a label value, such as "rack1", that all of `hosts` have and no other host in `among` has, or None if there is none."""
     for label in label_order(labels):
         for value, members in hosts_by_label(among, label, labels).items():
             if value and members == hosts:
@@ -43,7 +46,7 @@ def distinguishing_label(hosts: set[str], among: set[str], labels: Labels) -> st
 
 
 def label_order(labels: Labels) -> list[str]:
-    """The labels in use: the most telling first, then the others by name."""
+    """Return the names of the labels in use: the well-known ones by priority, then the others alphabetically."""
     names = set(chain.from_iterable(labels.values()))
     ranked = [name for name in _LABELS_BY_PRIORITY if name in names]
     return ranked + sorted(names.difference(ranked))

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Network partitions: nothing passes between a group of hosts (a rack, say) and all others.
+"""Detect network partitions, in which no traffic passes between a group of hosts, such as a rack, and all others.
 
-A partition only shows in the pattern of failed pairs, and a sample of them is enough. All failures between the two sides, including
-those that servers report about each other, are then one fault.
+A partition only shows in the pattern of failed host pairs, and a sample of pairs is enough. All failures between the two sides, including
+those that servers report about each other, are then one fault. Single hosts that are cut off are detected here too.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from ..model import EVALUATED, Finding
 from ..texts import t
-from .conditions import agrees
+from .conditions import has_allowed_values
 from .finding_index import FAILED, Fleet
 from .groups import Pair, has_peer, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
@@ -24,10 +24,12 @@ _MIN_HOSTS = 2
 
 
 class Partition(Struct, frozen=True):
-    """A group that is cut off.
+    """A group of hosts that is cut off from all others.
 
-    shown_by  the clearest failures between the two sides, all from one check
-    effects   the other ones
+    Attributes:
+        name: The boundary, such as "between rack1 and the rest".
+        shown_by: The clearest failures across the boundary, all from one check.
+        effects: The other failures across the boundary.
     """
 
     name: str
@@ -37,21 +39,26 @@ class Partition(Struct, frozen=True):
 
 
 class Isolation(Struct, frozen=True):
-    """One host that is cut off.
+    """The evidence that one host is cut off from all others.
 
-    shown_by   the clearest of the lost probes, all from one check
-    both_ways  it was probed and probed others; a server is only probed, and an API host only probes
+    Attributes:
+        shown_by: The clearest of the lost probes, all from one check.
+        both_ways: Whether probes were lost both to and from the host. A server only receives probes, and an API host only sends them.
     """
 
     shown_by: tuple[Finding, ...]
     both_ways: bool
 
 
-def partitions(fleet: Fleet) -> list[Partition]:
-    """The groups that are cut off, the smaller side of each cut."""
+def find_partitions(fleet: Fleet) -> list[Partition]:
+    """Find the locations, such as racks or subnets, whose hosts are cut off from all other hosts.
+
+    Each failure is attributed to only one partition, so a cut is reported once, for its smaller side. If no probe succeeded anywhere, no
+    boundary stands out and the list is empty.
+    """
     probes = _probes(fleet, with_unreported=False)
     lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, fleet))
-    if not lost_pairs or frozenset.intersection(*lost_pairs):  # one host alone is no group
+    if not lost_pairs or frozenset.intersection(*lost_pairs):  # if one host is in every lost pair, this is not a partition
         return []
     neighbours = _neighbours(fleet)
     if not neighbours:
@@ -72,27 +79,40 @@ def partitions(fleet: Fleet) -> list[Partition]:
 
 
 def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
-    """The hosts that answered us, but that no probe leaves or reaches while others get through."""
-    lost: dict[str, list[Finding]] = {}
+    """Find the hosts that responded to the controller but are cut off from all other hosts, and return the evidence for each.
+
+    Such a host lost every probe that it sent or was sent, with at least two other hosts, while probes elsewhere got through.
+    """
+    lost_probes_by_host: dict[str, list[Finding]] = {}
     for probe in _probes(fleet, with_unreported=False):
         if _is_lost(probe, fleet):
-            lost.setdefault(probe.subject.host, []).append(probe)
-            lost.setdefault(probe.subject.peer, []).append(probe)
-    neighbours = _neighbours(fleet) if lost else {}
+            lost_probes_by_host.setdefault(probe.subject.host, []).append(probe)
+            lost_probes_by_host.setdefault(probe.subject.peer, []).append(probe)
+    neighbours = _neighbours(fleet) if lost_probes_by_host else {}
     if not neighbours:
         return {}
-    unresponsive = {host for check in fleet.traits.having("needs_confirmation") for host in lost if fleet.failed(check, host)}
-    candidates = {host: probes for host, probes in lost.items() if host not in neighbours and host not in unresponsive}
-    return {host: _isolation(host, probes) for host, probes in candidates.items() if len(sorted_union(pairs_of(probes))) > _MIN_HOSTS}
+    # The checks with this trait are the ones that fail when a host does not respond to the controller.
+    response_checks = fleet.traits.having("needs_confirmation")
+    isolated = {}
+    for host, probes in lost_probes_by_host.items():
+        is_unresponsive = any(fleet.failed(check, host) for check in response_checks)
+        if host in neighbours or is_unresponsive:
+            continue
+        hosts_involved = sorted_union(pairs_of(probes))  # includes the host itself
+        if len(hosts_involved) > _MIN_HOSTS:
+            isolated[host] = _isolation(host, probes)
+    return isolated
 
 
 def _isolation(host: str, probes: list[Finding]) -> Isolation:
+    """Summarise the lost probes to and from a host that is cut off. `probes` must start with the check that is the clearest evidence."""
     directions = {probe.subject.host == host for probe in probes}
-    return Isolation(tuple(probe for probe in probes if probe.check == probes[0].check), both_ways=len(directions) == 2)
+    clearest_probes = tuple(probe for probe in probes if probe.check == probes[0].check)
+    return Isolation(clearest_probes, both_ways=len(directions) == 2)
 
 
 def _neighbours(fleet: Fleet) -> dict[str, list[str]]:
-    """The hosts that each host reached or was reached by."""
+    """Map each host to the hosts with which a probe got through, in either direction. Hosts without any are left out."""
     neighbours: dict[str, list[str]] = {}
     for probe in _probes(fleet):
         if not _is_lost(probe, fleet):
@@ -102,18 +122,26 @@ def _neighbours(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pairs: Iterable[Pair]) -> bool:
-    """Whether no probe crossed the boundary of these hosts, and several hosts on each side tried."""
+    """Return whether no probe got through between these hosts and the rest, although at least two hosts on each side were tested.
+
+    Args:
+        neighbours: For each host, the hosts with which a probe got through.
+        lost_pairs: The pairs of hosts between which a probe was lost.
+    """
     if not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
         return False
-    tried: set[str] = set()
+    hosts_that_tried: set[str] = set()
     for pair in lost_pairs:
         if len(pair & hosts) == 1:
-            tried |= pair
-    return min(len(tried & hosts), len(tried - hosts)) >= _MIN_HOSTS
+            hosts_that_tried |= pair
+    return min(len(hosts_that_tried & hosts), len(hosts_that_tried - hosts)) >= _MIN_HOSTS
 
 
 def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset[str]]]:
-    """(name of the boundary, hosts inside) for each location. The most significant labels and the smallest groups come first."""
+    """Yield (boundary name, hosts inside) for each rack, switch, subnet, VLAN and zone.
+
+    The labels come in that order, and the smallest group of each label comes first. A name is like "between rack1 and the rest".
+    """
     for label in LOCATION_LABELS:
         members = hosts_by_label(hosts, label, labels)
         for _size, value in sorted((len(inside), value) for value, inside in members.items() if value):
@@ -121,13 +149,16 @@ def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset
 
 
 def probing_checks(fleet: Fleet) -> list[str]:
-    """The checks that can show a partition, the clearest evidence first."""
-    signs = fleet.traits.having("shows_partition")
-    return sorted(signs, key=lambda check: signs[check].rank)
+    """Return the IDs of the checks whose failures can show a network partition, the clearest evidence first."""
+    indicators = fleet.traits.having("shows_partition")
+    return sorted(indicators, key=lambda check: indicators[check].rank)
 
 
 def _probes(fleet: Fleet, with_unreported: bool = True) -> Iterator[Finding]:
-    """The completed probes from one host to another. With quiet=False, passed ones may be left out, which is faster."""
+    """Yield the findings of completed probes from one host to another, for the checks that can show a partition.
+
+    With with_unreported=False, passed probes may be left out, which is faster.
+    """
     for check in probing_checks(fleet):
         for finding in fleet.of_check(check, with_unreported):
             if has_peer(finding) and finding.status in EVALUATED:
@@ -135,12 +166,16 @@ def _probes(fleet: Fleet, with_unreported: bool = True) -> Iterator[Finding]:
 
 
 def _is_lost(finding: Finding, fleet: Fleet) -> bool:
-    sign = fleet.traits[finding.check].shows_partition
-    return sign is not None and finding.status in FAILED and agrees(finding, sign.values, fleet)
+    """Return whether a finding shows that no traffic got through: it failed or warned with the values in its check's `shows_partition`."""
+    indicator = fleet.traits[finding.check].shows_partition
+    return indicator is not None and finding.status in FAILED and has_allowed_values(finding, indicator.values, fleet)
 
 
 def _failures_across(hosts: frozenset[str], fleet: Fleet) -> Iterator[Finding]:
-    """The failures between `hosts` and the rest, the clearest first. One without a peer counts if its check ran on both sides."""
+    """Yield the findings that show lost traffic between `hosts` and all other hosts, the clearest evidence first.
+
+    A finding that names no peer is included if its check ran on both sides of the boundary.
+    """
     for check in probing_checks(fleet):
         evaluated = fleet.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)

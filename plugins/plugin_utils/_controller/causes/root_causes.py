@@ -2,19 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reduce a run's findings to the few causes that an operator must act on.
 
-1. who explains whom           graph.py, under the edges' joins and corroboration; a warning explains a failure where an edge says so;
-                               an unusual value (a clue) explains what is left; a host that fails explains what is logged of it
-2. who is a root               a failed finding that nothing explains; never one that was not evaluated, that is history,
-                               or that needs a confirmation and has none
-3. which roots are one fault   partitions.py, grouping.py, multipath.py
-4. what one shared object lost the roots that together took a quorum down are one cause
-5. what follows from each      everything that can be reached, nested under the cause with the edge that explains it;
-                               what has several causes is under each of them
-6. what may be a symptom       a root of which an explainer was not evaluated is possible, not certain: unevaluated.py; those that one
-                               unevaluated finding would explain are one cause
-7. ranking                     fails before warns, certain before possible, then what explains most, then the lower layer, then
-                               what is surer
-8. what the logs add           messages.py
+1. Link the findings over the edges whose joins and conditions apply (graph.py). A warning explains a failure only if the edge allows it.
+   Unusual values (clues) explain what is left, and a failing host explains the log messages about it.
+2. Select the roots: the failures and warnings that nothing explains. Unevaluated, historic and unconfirmed findings are never roots.
+3. Group the roots that are one fault (partitions.py, grouping.py, multipath.py).
+4. Merge the roots that together broke a group of servers, such as a quorum, into one cause.
+5. List the symptoms of each cause, with the edge that explains each. A symptom with several causes is listed under all of them.
+6. Mark a cause as only possible if an unevaluated finding could explain it (unevaluated.py), and merge the causes that share one.
+7. Rank the causes: failures before warnings, certain before possible, then by impact, lowest layer and strength of evidence.
+8. Attach the log messages (messages.py).
 """
 
 from __future__ import annotations
@@ -28,28 +24,29 @@ from msgspec.structs import replace
 from ..model import LAYERS, OTHER_HOST, Cause, Certainty, Finding, Message, PossibleCause, Symptom
 from ..texts import t
 from . import titles
-from .conditions import confirmation, observers
+from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
 from .finding_index import FAILED, Fleet, UnreportedLookup, is_historic
-from .graph import Graph, failed, order
+from .graph import Graph, failed, finding_sort_key
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without
 from .joins import ports_of
 from .labels import Labels
 from .messages import by_message, failing_hosts, with_quotes
 from .multipath import merge_scattered
-from .partitions import isolated_hosts, partitions
-from .unevaluated import suspects
+from .partitions import isolated_hosts, find_partitions
+from .unevaluated import find_suspects
 
 NOT_EVALUATED = frozenset({"unknown", "error"})
 
 
 class RootCauses(Struct, frozen=True):
-    """The result of find().
+    """The result of the root cause analysis.
 
-    causes       to be shown, the most urgent first; those whose roots only warn come last
-    unconfirmed  failures that are neither symptoms nor eligible as roots: a host that merely did not answer, history
-    unexplained  log messages that keep coming, whose effect is unknown, and that belong to no cause
+    Attributes:
+        causes: The causes to report, the most urgent first. Causes that only warn come last.
+        unconfirmed: Failures that are neither symptoms nor eligible as roots: historic ones, and hosts that merely did not respond.
+        unexplained: Recurring log messages that have no known effect and belong to no cause.
     """
 
     causes: tuple[Cause, ...]
@@ -62,117 +59,145 @@ def find(
     edges: Edges,
     labels: Labels | None = None,
     unreported_of: UnreportedLookup | None = None,
-    effects: Collection[str] = (),
+    effect_checks: Collection[str] = (),
 ) -> RootCauses:
-    """The causes to show, and the failures that are not shown as causes.
+    """Find the root causes among the findings of a run.
 
-    findings  all of a run, in any order: passed and unknown ones affect grouping and certainty
-    edges     from read_edges()
-    labels    host → label → value, for what several hosts share (rack, kernel, role, …)
-    quiet     check → its further findings that passed or were skipped
-    effects   the checks that show only an effect
+    Args:
+        findings: All findings, in any order. Passed and unknown ones affect grouping and certainty.
+        edges: The result of read_edges().
+        labels: {host: {label: value}}, used to find what failing hosts share, such as a rack, kernel or role.
+        unreported_of: Loads the passed and skipped findings of a check that are not in `findings`.
+        effect_checks: The IDs of the checks that show an effect, such as lost packets, but not its reason.
     """
-    return _Analysis(tuple(findings), edges, labels or {}, unreported_of, effects).root_causes()
+    return _Analysis(tuple(findings), edges, labels or {}, unreported_of, effect_checks).root_causes()
 
 
 def symptom_lookup(
-    findings: Iterable[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup, effects: Collection[str]
+    findings: Iterable[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup, effect_checks: Collection[str]
 ) -> Callable[[Iterable[Finding]], list[Finding]]:
-    """Return a function that lists all that follows from some of these findings. The arguments are those of find()."""
-    return _Analysis(tuple(findings), edges, labels, unreported_of, effects).symptoms
+    """Build the cause graph, and return a function that lists the direct and indirect symptoms of any of these findings.
+
+    The arguments are the same as for find(). The function must be given the same Finding objects, not copies.
+    """
+    return _Analysis(tuple(findings), edges, labels, unreported_of, effect_checks).symptoms
 
 
 class _Analysis:
     """State shared by the steps of one analysis. Findings cannot be hashed, so they are looked up by id()."""
 
     def __init__(
-        self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effects: Collection[str]
+        self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effect_checks: Collection[str]
     ) -> None:
+        """Build the cause graph, and classify the findings that nothing explains. The arguments are the same as for find().
+
+        Those findings are split into log messages without a known effect (`unexplained`), historic or unconfirmed failures (`unconfirmed`),
+        and `roots`. `suspects` holds the unevaluated findings that could explain each root.
+        """
         self.edges = edges
         self.traits = edges.traits
-        self.effects = set(effects).difference(self.traits.having("seen_directly"))
+        self.effect_checks = set(effect_checks).difference(self.traits.having("seen_directly"))
         self.fleet = Fleet(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
-        self.observers = {check: observers(rule, self.fleet) for check, rule in self.confirmation_rules.items()}
+        self.witnesses = {check: find_witnesses(rule, self.fleet) for check, rule in self.confirmation_rules.items()}
         self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
         self.nodes = self.graph.nodes
         self.node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
-        self.partitions = partitions(self.fleet)
+        self.partitions = find_partitions(self.fleet)
         self._add_partitions()
         self.isolated = isolated_hosts(self.fleet)
         self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
-        self._add_echoes({*effects, *self.confirmation_rules}.difference(self.traits.having("from_log")))
+        outage_checks = {*effect_checks, *self.confirmation_rules}.difference(self.traits.having("from_log"))
+        self._link_messages_to_outages(outage_checks)
 
         self.root_nodes = {id(self.nodes[node]): node for node in self.graph.roots()}
         candidates = [self.nodes[node] for node in self.root_nodes.values()]
-        self.unexplained = list(filter(self._is_mere_message, candidates))
+        self.unexplained = list(filter(self._is_message_without_effect, candidates))
         candidates = without(candidates, self.unexplained)
         self.roots = list(filter(self._may_explain, candidates))
         self.unconfirmed = without(candidates, self.roots)
-        doubtful = filter(self._is_doubtful, findings)
+        doubtful = filter(self._may_hide_cause, findings)
         explainers = filter(self._may_explain, self.nodes)
-        self.suspects = suspects(self.roots, edges, doubtful, explainers, self.fleet)
+        self.suspects = find_suspects(self.roots, edges, doubtful, explainers, self.fleet)
         self._symptom_cache: dict[tuple[int, ...], tuple[Symptom, ...]] = {}
 
     def root_causes(self) -> RootCauses:
+        """Group the root findings into causes, rank the causes, and attach log messages to them.
+
+        Partitions and isolated hosts claim their roots first, and the other roots are grouped check by check. Groups are then merged if
+        they share a bad network path, an outage such as a lost quorum, or a possible cause that was not evaluated.
+        """
         client_checks = frozenset(edge.effect for edge in self.edges if edge.join == "server")
         groups = self._group_partitions()
         groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
         groups += group_roots(other_roots, self.fleet, client_checks)
-        shown = merge_scattered(groups, self.fleet)
+        merged_groups = merge_scattered(groups, self.fleet)
         for check in self.traits.having("outage"):
-            shown = self._merge_set(check, shown)
-        shown = group_by_suspects(shown, self._suspects_of)
-        return self._with_messages(self._ranked(shown))
+            merged_groups = self._merge_outage(check, merged_groups)
+        merged_groups = group_by_suspects(merged_groups, self._suspects_of)
+        return self._with_messages(self._ranked_causes(merged_groups))
 
     def symptoms(self, findings: Iterable[Finding]) -> list[Finding]:
+        """Return all direct and indirect symptoms of these findings. Findings that are not in the cause graph are ignored."""
         nodes = [self.node_of[id(finding)] for finding in findings if id(finding) in self.node_of]
         return [self.nodes[step.node] for step in self.graph.reach(nodes)]
 
-    def _with_messages(self, shown: Sequence[Cause]) -> RootCauses:
-        """Build the result, with log messages attached to the causes."""
-        logged = chain.from_iterable(self.fleet.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
-        causes = with_quotes(shown, by_message(logged), self.fleet)
-        quoted = [finding for cause in causes for message in cause.quotes for finding in message]
-        return RootCauses(causes, tuple(self.unconfirmed), tuple(by_message(without(self.unexplained, quoted))))
+    def _with_messages(self, ranked_causes: Sequence[Cause]) -> RootCauses:
+        """Build the result, with log messages attached to the causes. A message that a cause quotes no longer counts as unexplained."""
+        log_findings = chain.from_iterable(self.fleet.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
+        causes = with_quotes(ranked_causes, by_message(log_findings), self.fleet)
+        quoted: list[Finding] = []
+        for cause in causes:
+            quoted.extend(chain.from_iterable(cause.quotes))
+        unexplained_messages = by_message(without(self.unexplained, quoted))
+        return RootCauses(causes, tuple(self.unconfirmed), tuple(unexplained_messages))
 
     # ---- the graph
 
     def _may_explain(self, finding: Finding) -> bool:
+        """Return whether a finding may be the cause of others: it is neither based on old evidence nor lacks a required confirmation."""
         return not is_historic(finding) and not self._is_unconfirmed(finding)
 
-    def _is_mere_message(self, root: Finding) -> bool:
-        """Whether it is a log message that is not known to mean a loss, and explains nothing that was measured."""
+    def _is_message_without_effect(self, root: Finding) -> bool:
+        """Return whether a root is only a warning from a log that explains no other finding, and so is not reported as a cause."""
         if not self.traits[root.check].from_log or root.status == "fail":
             return False
         return not self.graph.links[self.root_nodes[id(root)]]
 
-    def _is_doubtful(self, finding: Finding) -> bool:
-        """Whether the finding may hide a cause."""
+    def _may_hide_cause(self, finding: Finding) -> bool:
+        """Return whether a finding might be a cause if more were known: it was not evaluated, or is an unconfirmed failure.
+
+        An unevaluated `circumstantial` check does not count, because it would only have reported an unusual value.
+        """
         if finding.status in NOT_EVALUATED:
             return not self.traits[finding.check].circumstantial
         return self._is_unconfirmed(finding)
 
     def _is_unconfirmed(self, finding: Finding) -> bool:
-        """Whether this is a failure that needs a confirmation and has none."""
+        """Return whether a finding about an unresponsive host lacks the confirmation from other hosts that its check requires.
+
+        Only a failure can be confirmed, so a warning of such a check is always unconfirmed.
+        """
         if finding.check not in self.confirmation_rules or finding.status not in FAILED:
             return False
         return finding.status == "warn" or self._confirmation(finding) is None
 
     def _confirmation(self, finding: Finding) -> Certainty | None:
+        """Return how certain it is that the finding's unresponsive host is down, or None if other hosts do not confirm it."""
         rule = self.confirmation_rules[finding.check]
-        return confirmation(rule, finding.subject.host, self.fleet, self.observers[finding.check])
+        return confirm_host_down(rule, finding.subject.host, self.fleet, self.witnesses[finding.check])
 
     def _add_partitions(self) -> None:
+        """Add each network partition to the graph, so that its clearest failures explain the other failures across its boundary."""
         for partition in self.partitions:
             shown_by = [self.node_of[id(finding)] for finding in partition.shown_by]
             effects = [self.node_of[id(finding)] for finding in partition.effects]
             self.graph.add_fault(shown_by, effects, f"Nothing passes {partition.name}.")
 
     def _add_isolation(self) -> None:
-        """A host that is cut off explains whatever it fails to reach, and whatever fails to reach it."""
+        """Let the lost probes of each host that is cut off explain the other unexplained network failures to and from that host."""
         dependents: dict[str, list[int]] = {}
         for node in self.graph.roots():
             for host in self._isolated_ends(self.nodes[node]):
@@ -183,37 +208,48 @@ class _Analysis:
             self.graph.add_effects(probes, unexplained, f"Nothing passes between {host} and the other hosts.")
 
     def _isolated_ends(self, finding: Finding) -> list[str]:
-        """The hosts that are cut off and without which this finding cannot pass."""
+        """Return whichever of the finding's host and peer are cut off from the network. Empty if its check does not need the network."""
         if not self.traits[finding.check].needs_network:
             return []
         return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
 
-    def _add_echoes(self, outage_checks: Collection[str]) -> None:
-        """Make unexplained log messages (echoes) symptoms of a failure of `outage_checks` on the host that they are about."""
-        echoes: dict[str, list[int]] = {}
+    def _link_messages_to_outages(self, outage_checks: Collection[str]) -> None:
+        """Make each unexplained log message about a failing host a symptom of that host's first outage finding.
+
+        Args:
+            outage_checks: The IDs of the checks whose failure shows that a host is not working.
+        """
+        messages_by_host: dict[str, list[int]] = {}
         for node in self.graph.roots():
             if self.graph.links[node]:  # a message that explains other findings stays a root
                 continue
-            for host in self._hosts_echoed_by(self.nodes[node]):
-                echoes.setdefault(host, []).append(node)
-        if not echoes:
+            for host in self._hosts_behind_message(self.nodes[node]):
+                messages_by_host.setdefault(host, []).append(node)
+        if not messages_by_host:
             return
         for node, finding in enumerate(self.nodes):
             is_outage = finding.status == "fail" and finding.check in outage_checks and self._may_explain(finding)
             if not is_outage:
                 continue
-            for host in sorted(echoes.keys() & failing_hosts(finding, self.fleet)):
-                self.graph.add_effects([node], echoes.pop(host), f"It is logged while {host} fails.")
+            for host in sorted(messages_by_host.keys() & failing_hosts(finding, self.fleet)):
+                self.graph.add_effects([node], messages_by_host.pop(host), f"It is logged while {host} fails.")
 
-    def _hosts_echoed_by(self, finding: Finding) -> list[str]:
-        """The hosts whose outage would explain a log message: the host that it names and, for a failure, the host that logs it."""
+    def _hosts_behind_message(self, finding: Finding) -> list[str]:
+        """Return the hosts whose outage would explain a log message, or an empty list if the finding is not from a log.
+
+        These are the host that the message mentions ("" if none) and, for a failure, the host that logged it.
+        """
         if not self.traits[finding.check].from_log:
             return []
         other_host = finding.values.get(OTHER_HOST, "")
         return [finding.subject.host, other_host] if finding.status == "fail" else [other_host]
 
     def _add_clues(self) -> list[Finding]:
-        """Let unusual values explain the roots that are not part of a partition. Returns the clues."""
+        """Add clues to the graph to explain the roots that are not part of a partition, and return the clues.
+
+        A clue is an info finding about an unusual value, from a check with the trait `circumstantial`. It is added as a copy with the
+        status warn, and only becomes a cause if it explains a root.
+        """
         in_partitions: set[int] = set()
         for partition in self.partitions:
             in_partitions.update(map(id, partition.shown_by))
@@ -226,22 +262,26 @@ class _Analysis:
         clues = []
         for check in self.traits.having("circumstantial"):
             clues += self._clues_of(check, failing_hosts)
-        clues.sort(key=order)
+        clues.sort(key=finding_sort_key)
         self.node_of.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
         clues = [replace(clue, status="warn") for clue in clues]
         self.graph.add_clues(clues, unexplained, self.edges)
         return clues
 
     def _clues_of(self, check: str, failing_hosts: set[str]) -> list[Finding]:
-        """Return the unusual values. A value is no clue if half of the fleet has it, or if it does no harm on another host."""
+        """Return a check's info findings about unusual values that could account for failures.
+
+        There are none if half of the fleet has such findings. A value on a failing host is also left out if a healthy host has the same
+        one.
+        """
         findings = self.fleet.of_check(check, with_unreported=False)
         unusual = [finding for finding in findings if finding.status == "info"]
         if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
             return []
-        harmless = {finding.message for finding in unusual if finding.subject.host not in failing_hosts}
+        harmless_messages = {finding.message for finding in unusual if finding.subject.host not in failing_hosts}
         clues = []
         for finding in unusual:
-            is_harmless_elsewhere = finding.subject.host in failing_hosts and finding.message in harmless
+            is_harmless_elsewhere = finding.subject.host in failing_hosts and finding.message in harmless_messages
             if not is_harmless_elsewhere:
                 clues.append(finding)
         return clues
@@ -249,7 +289,10 @@ class _Analysis:
     # ---- groups of roots
 
     def _group_partitions(self) -> list[FindingGroup]:
-        """One group per partition. No single unevaluated finding could explain a whole partition."""
+        """Return one group for each network partition whose failures are still roots.
+
+        The suspects of these roots are cleared, because no single unevaluated finding could explain a whole partition.
+        """
         root_ids = set(map(id, self.roots))
         groups = []
         for partition in self.partitions:
@@ -261,7 +304,7 @@ class _Analysis:
         return groups
 
     def _group_isolated(self, roots: Sequence[Finding]) -> list[FindingGroup]:
-        """One group for each host that is cut off for no known reason."""
+        """Group the root findings that involve a host that is cut off in both directions, with one group for each such host."""
         by_host: dict[str, list[Finding]] = {}
         for root in roots:
             ends = [host for host in self._isolated_ends(root) if self.isolated[host].both_ways]
@@ -269,23 +312,29 @@ class _Analysis:
                 by_host.setdefault(ends[0], []).append(root)
         return [FindingGroup(tuple(findings), "isolated", host, (host,)) for host, findings in by_host.items()]
 
-    def _merge_set(self, check: str, groups: list[FindingGroup]) -> list[FindingGroup]:
-        """Merge the roots that together broke a server group into one cause. This applies to a lost quorum, not a degraded one."""
+    def _merge_outage(self, check: str, groups: list[FindingGroup]) -> list[FindingGroup]:
+        """Merge the groups that together caused the outage of a set of servers, such as a lost quorum, and return all groups.
+
+        Args:
+            check: The ID of the check that reports the outage. It must have failed: a quorum that is only degraded merges nothing.
+        """
         parts = [group for group in groups if self._leads_to_failure(group, check)]
         if not parts:
             return groups
         members = set(self.fleet.members(check))
-        whole = merge(parts, "set", check)
-        if len(parts) == 1 and parts[0].rule and not members.issuperset(whole.hosts):
-            return groups  # something larger, of which the members are only a part
-        findings = tuple(sorted(whole.findings, key=order))
-        hosts = tuple(sorted(members.intersection(whole.hosts)))
-        return [*without(groups, parts), replace(whole, findings=findings, hosts=hosts)]
+        combined = merge(parts, "set", check)
+        if len(parts) == 1 and parts[0].rule and not members.issuperset(combined.hosts):
+            return groups  # one wider fault, which also affects other hosts, keeps its own title
+        findings = tuple(sorted(combined.findings, key=finding_sort_key))
+        hosts = tuple(sorted(members.intersection(combined.hosts)))
+        return [*without(groups, parts), replace(combined, findings=findings, hosts=hosts)]
 
     def _leads_to_failure(self, group: FindingGroup, check: str) -> bool:
+        """Return whether a failure of this check is among the group's symptoms."""
         return any(symptom.finding.check == check and symptom.finding.status == "fail" for symptom in self._symptoms_of(group))
 
     def _symptoms_of(self, group: FindingGroup) -> tuple[Symptom, ...]:
+        """Return all direct and indirect symptoms of the group's root findings, nearest first."""
         nodes = tuple(self.root_nodes[id(root)] for root in group.findings)
         if nodes not in self._symptom_cache:
             steps = self.graph.reach(nodes)
@@ -293,9 +342,10 @@ class _Analysis:
         return self._symptom_cache[nodes]
 
     def _suspects_of(self, group: FindingGroup) -> list[PossibleCause]:
-        """Unevaluated findings that could explain the group. Empty if any of its roots is certain.
+        """Return the unevaluated findings (suspects) that could explain a group's roots, starting with those that cover the most.
 
-        Those that explain the most come first. Any that only explains a subset of another's roots is omitted.
+        The list is empty if any root has no suspect, because the group is then a cause in its own right. A suspect is omitted if another
+        one covers the same roots and more.
         """
         by_id: dict[int, PossibleCause] = {}
         explained_roots: dict[int, set[int]] = {}
@@ -308,17 +358,23 @@ class _Analysis:
         root_sets = set(map(frozenset, explained_roots.values()))
         subsets = {roots for roots in root_sets if any(roots < other for other in root_sets)}
         widest = [suspect for key, suspect in by_id.items() if explained_roots[key] not in subsets]
-        return sorted(widest, key=lambda suspect: (-len(explained_roots[id(suspect.finding)]), *order(suspect.finding)))
+        return sorted(widest, key=lambda suspect: (-len(explained_roots[id(suspect.finding)]), *finding_sort_key(suspect.finding)))
 
     # ---- causes
 
-    def _ranked(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
-        return tuple(sorted(map(self._cause, groups), key=self._urgency))
+    def _ranked_causes(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
+        """Build a cause from each group, and sort the causes with the most urgent first."""
+        return tuple(sorted(map(self._build_cause, groups), key=self._urgency))
 
-    def _cause(self, group: FindingGroup) -> Cause:
+    def _build_cause(self, group: FindingGroup) -> Cause:
+        """Build the Cause for a group of root findings, with its title, symptoms, certainty and remedy.
+
+        The cause is only "possible" if an unevaluated finding could explain it. Its title gets a caveat if all of its roots are clues,
+        which are unusual values that may be harmless.
+        """
         symptoms = self._symptoms_of(group)
         possible_causes = self._suspects_of(group)
-        description = titles.description(group, self.traits, self.observers)
+        description = titles.description(group, self.traits, self.witnesses)
         if self.clue_ids.issuperset(map(id, group.findings)):
             description = t("title.clue", title=description)
         return Cause(
@@ -334,23 +390,33 @@ class _Analysis:
         )
 
     def _certainty(self, group: FindingGroup, symptoms: Sequence[Symptom]) -> Certainty:
+        """Return "direct evidence" if the group's findings show both the fault and its location directly, and otherwise "inferred"."""
         if not group.located or any(self._is_inferred(root, symptoms) for root in group.findings):
             return "inferred"
         return "direct evidence"
 
     def _is_inferred(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
-        if self.suspects[id(root)] or root.check in self.effects:
+        """Return whether a root finding is only indirect evidence of a fault.
+
+        It is if an unevaluated finding could explain it, if it shows only an effect, if only other hosts' probes confirm that its host is
+        down, if it is just an unusual value (a clue), or if it predicts harm that was not observed.
+        """
+        if self.suspects[id(root)] or root.check in self.effect_checks:
             return True
         if root.check in self.confirmation_rules:
             return self._confirmation(root) != "direct evidence"
         return id(root) in self.clue_ids or self._is_unproven(root, symptoms)
 
     def _is_unproven(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
-        """Whether the cause is potentially harmful but has no observed effect."""
+        """Return whether the root's check only predicts harm, and no symptom shows that the harm has occurred."""
         return self.traits[root.check].predicted and not symptoms
 
     def _urgency(self, cause: Cause) -> tuple[object, ...]:
-        """A sort key that puts the most urgent cause first."""
+        """Return a sort key that puts the most urgent cause first.
+
+        Failures come before warnings and mere predictions, and certain causes before possible ones. Ties go to the cause with more symptoms
+        and virtual ports, then to the lower network layer, then to direct evidence.
+        """
         findings = [*cause.findings, *(symptom.finding for symptom in cause.symptoms)]
         ports = set(chain.from_iterable(map(ports_of, findings)))
         impact = (1 + len(cause.symptoms)) * (1 + len(ports))
@@ -361,5 +427,5 @@ class _Analysis:
             min(LAYERS.index(root.layer) for root in cause.findings),
             cause.certainty != "direct evidence",
             cause.description,
-            order(cause.findings[0]),
+            finding_sort_key(cause.findings[0]),
         )

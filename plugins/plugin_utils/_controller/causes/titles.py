@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Titles and remedies of causes."""
+"""Compose the title and the remedy of a cause from its group of root findings."""
 
 from __future__ import annotations
 
@@ -18,95 +18,119 @@ from .groups import FindingGroup, group_by, hosts_of, pairs_of
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
 
-_Observers = Mapping[str, Mapping[str, Iterable[str]]]  # check that needs confirmation → host → the hosts that cannot reach it
+_Witnesses = Mapping[str, Mapping[str, Iterable[str]]]  # check that needs confirmation → host → the hosts that cannot reach it
 
 
-def description(group: FindingGroup, traits: ByCheck[Traits], observers: _Observers) -> str:
-    """A statement about the whole group. If that quotes the first finding, that finding's details follow."""
-    statement = _statement(group, traits, observers)
+def description(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Witnesses) -> str:
+    """Return the description of a cause: a title for the whole group, plus the first finding's details if the title quotes it.
+
+    Args:
+        witnesses_by_check: For each check that needs confirmation, {unresponsive host: hosts that cannot reach it}.
+    """
+    statement = _title(group, traits, witnesses_by_check)
     quoted, *details = split_details(group.findings[0].message.rstrip("."))
     return "; ".join([statement, *details]) if quoted in statement else statement
 
 
-def _statement_of(finding: Finding) -> str:
+def _message_without_details(finding: Finding) -> str:
+    """Return the main statement of a finding's message, without the details that follow it or a final full stop."""
     return split_details(finding.message.rstrip("."))[0]
 
 
-def _statement(group: FindingGroup, traits: ByCheck[Traits], observers: _Observers) -> str:
-    """Worded for the rule that made the group (grouping.py). "" is a single root, "set" a failed group of servers."""
+def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Witnesses) -> str:
+    """Return the title of a cause, worded according to the rule that grouped its findings (see grouping.py).
+
+    The rule "" means a single finding, and "set" the outage of a set of servers. A host that refused the controller access is evidently up,
+    so its title says that it is cut off.
+
+    Args:
+        witnesses_by_check: For each check that needs confirmation, {unresponsive host: hosts that cannot reach it}.
+    """
     first = group.findings[0]
-    message = _statement_of(first)
-    other_messages = len({finding.message for finding in group.findings}) - 1
+    message = _message_without_details(first)
+    other_message_count = len({finding.message for finding in group.findings}) - 1
     match group.rule:
         case "" if rule := traits[first.check].needs_confirmation:
-            witnesses = sorted(observers.get(first.check, {}).get(first.subject.host, ()))
+            witnesses = sorted(witnesses_by_check.get(first.check, {}).get(first.subject.host, ()))
             if first.values.get("problem") in REFUSALS:
-                return t("title.up_but_cut_off", host=first.subject.host, witnesses=listed(witnesses))
-            return rule.title.format(host=first.subject.host, witnesses=listed(witnesses))
+                return t("title.up_but_cut_off", host=first.subject.host, witnesses=join_names(witnesses))
+            return rule.title.format(host=first.subject.host, witnesses=join_names(witnesses))
         case "":
-            return _with_host(first)
-        case "set" if wording := traits[group.shared].outage:
-            return _title_of_set(group, wording)
+            return _message_with_host(first)
+        case "set" if outage_texts := traits[group.shared].outage:
+            return _title_of_outage(group, outage_texts)
         case "suspect":
-            return t("title.more", title=_with_host(first), n=len(group.findings) - 1)
+            return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
         case "all" | "datum" | "isolated" | "multipath" | "partition":
             return _title_of_pattern(group)
         case "server":
-            return t("title.server", server=group.shared, clients=listed(sorted(hosts_of(group.findings))), message=message)
+            return t("title.server", server=group.shared, clients=join_names(sorted(hosts_of(group.findings))), message=message)
         case "path":
-            return _path_sentence("path_title", group) or t("title.more", title=f"{group.shared}: {message}", n=other_messages)
+            return _path_sentence("path_title", group) or t("title.more", title=f"{group.shared}: {message}", n=other_message_count)
         case "host":
-            return _title_of_host(group, other_messages)
+            return _title_of_host(group, other_message_count)
         case "fleet":
-            example = t("title.more", title=message, n=other_messages)
-            return t("title.fleet", share=group.shared, hosts=listed(group.hosts), message=example)
+            example = t("title.more", title=message, n=other_message_count)
+            return t("title.fleet", share=group.shared, hosts=join_names(group.hosts), message=example)
         case "object" | "message":
             return _title_of_object(group, message)
         case _:
-            return t("title.more", title=f"{_hosts_and_shared(group)}: {message}", n=other_messages)
+            return t("title.more", title=f"{_hosts_and_shared(group)}: {message}", n=other_message_count)
 
 
 def _title_of_object(group: FindingGroup, message: str) -> str:
-    """The title of an object, or of log messages, that several hosts have in common."""
+    """Return the title for an object, or for log messages, that several hosts have in common, such as "a and b: <message>".
+
+    For an object, the hosts are omitted if the message already names them all.
+    """
     if group.rule == "message":
-        other_names = len({finding.subject.name for finding in group.findings}) - 1
-        return t("title.more", title=f"{listed(group.hosts)}: {message}", n=other_names)
+        other_message_count = len({finding.subject.name for finding in group.findings}) - 1
+        return t("title.more", title=f"{join_names(group.hosts)}: {message}", n=other_message_count)
     if all(mentions(message, host) for host in group.hosts):
         return message
     return f"{_hosts_and_shared(group)}: {message}"
 
 
 def _title_of_pattern(group: FindingGroup) -> str:
-    """The text title.<rule> for the rule that grouped the findings. Most of these texts quote the first finding."""
+    """Fill in the text title.<rule> from en.yml for the rule that grouped the findings. Most of these texts quote the first finding."""
     pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
     counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(group.findings) - 1}
-    return t(f"title.{group.rule}", shared=group.shared, example=_with_host(group.findings[0]), **counts)
+    return t(f"title.{group.rule}", shared=group.shared, example=_message_with_host(group.findings[0]), **counts)
 
 
-def _title_of_host(group: FindingGroup, other_messages: int) -> str:
-    example = _with_host(group.findings[0], group.shared)
+def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
+    """Return the title for several findings that blame one host (group.shared), quoting the first as an example.
+
+    If the host fails with several peers but the example does not start with its name, the title begins "between <host> and N other hosts".
+    Otherwise it ends with the other subjects' names, or with the number of other distinct messages.
+    """
+    example = _message_with_host(group.findings[0], group.shared)
     pairs = [(finding.subject.host, finding.subject.peer) for finding in group.findings if finding.subject.kind == "pair"]
     far_ends = set().union(*pairs) - {group.shared}
     hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.shared)
     if hides_the_common_end:
         return t("title.common_end", host=group.shared, n=len(far_ends), example=example)
-    if other_messages:
+    if other_message_count:
         names = _other_names(group.findings)
         if names:
             return t("title.also", title=example, names=names)
-    return t("title.more", title=example, n=other_messages)
+    return t("title.more", title=example, n=other_message_count)
 
 
 def _hosts_and_shared(group: FindingGroup) -> str:
-    """The hosts and what they have in common, such as "a and b (rack1)"."""
-    hosts = listed(group.hosts)
+    """Format a group's hosts and what they have in common, such as "a and b (rack1)"."""
+    hosts = join_names(group.hosts)
     if group.shared in ("", hosts):
         return hosts
     return f"{hosts} ({group.shared})"
 
 
 def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
-    """The cause's remedies. Those that differ only in names are merged, and several are prefixed with their hosts."""
+    """Return the remedy text for a cause, or "" if it has none.
+
+    Network faults and a wrong configured value (rule "datum") have texts of their own. Otherwise the findings' remedies are listed.
+    Remedies that differ only in names are merged, and if several remain, they are prefixed with their hosts.
+    """
     if group.rule in ("isolated", "multipath", "partition"):
         return t(f"title.fix_{group.rule}", shared=group.shared)
     if group.rule == "datum":
@@ -124,7 +148,11 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
 
 
 def _path_sentence(section: str, group: FindingGroup) -> str:
-    """The check's text for a failed path from a section of en.yml (path_title or path_fix). Empty if it has none, or only warns."""
+    """Return the check's own title or remedy for a failed network path, or "" if it has none or only warns.
+
+    Args:
+        section: The section of en.yml to use: "path_title" or "path_fix".
+    """
     first = group.findings[0]
     if first.status != "fail" or first.check not in catalogue()[section]:
         return ""
@@ -133,7 +161,11 @@ def _path_sentence(section: str, group: FindingGroup) -> str:
 
 
 def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
-    """The first finding's remedy, followed by the other hosts or names it applies to."""
+    """Merge remedies that differ at most in names into one text, such as "<first remedy>. Do the same on b and c.".
+
+    Args:
+        is_one_of_several: Whether the cause has other remedies too. Identical remedies are then prefixed with "On <hosts>:".
+    """
     first = findings[0]
     text = first.remedy.rstrip()
     if is_one_of_several or len(findings) > 1:
@@ -141,35 +173,41 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     hosts = sorted(hosts_of(findings) - {""})
     unmentioned = [host for host in hosts if not mentions(text, host)]
     if all(finding.remedy == first.remedy for finding in findings):
-        where = listed(unmentioned) if is_one_of_several else ""
+        where = join_names(unmentioned) if is_one_of_several else ""
         return t("title.fix_on", hosts=where, fix=text)
-    others = [host for host in unmentioned if host != first.subject.host]
-    if len(hosts) > 1 and not others:  # "Change it on either a or b" already covers b
+    other_hosts = [host for host in unmentioned if host != first.subject.host]
+    if len(hosts) > 1 and not other_hosts:  # "Change it on either a or b" already covers b
         return text
-    rest = {"hosts": listed(others), "commands": _other_commands(findings), "names": _other_names(findings), "n": len(findings) - 1}
-    return t("title.fix_likewise", fix=text, **rest)
+    placeholders = {"hosts": join_names(other_hosts), "commands": _other_commands(findings), "names": _other_names(findings), "n": len(findings) - 1}
+    return t("title.fix_likewise", fix=text, **placeholders)
 
 
 def _other_commands(findings: Sequence[Finding]) -> str:
-    """The commands of all remedies but the first, if they are few and each has just one. Several may be alternatives."""
-    by_remedy = [re.findall("`[^`]+`", finding.remedy) for finding in findings]
-    if len(findings) > _MAX_NAMES or any(len(commands) != 1 for commands in by_remedy):
+    """Join the commands (in backticks) of the findings' remedies, except for the first remedy's command.
+
+    The result is empty if there are too many findings, or unless each remedy has exactly one command, since several may be alternatives.
+    """
+    commands_per_remedy = [re.findall("`[^`]+`", finding.remedy) for finding in findings]
+    if len(findings) > _MAX_NAMES or any(len(commands) != 1 for commands in commands_per_remedy):
         return ""
-    _first, *others = dict.fromkeys(commands[0] for commands in by_remedy)
-    return listed(others)
+    _first, *others = dict.fromkeys(commands[0] for commands in commands_per_remedy)
+    return join_names(others)
 
 
 def _other_names(findings: Sequence[Finding]) -> str:
-    """The names of all subjects but the first, if they are few and their messages differ only in names."""
+    """Join the names of all subjects but the first, such as "eth1 and eth2".
+
+    The result is empty if a subject has no name, if there are too many, or if the messages differ in more than names.
+    """
     names = list(dict.fromkeys(finding.subject.name for finding in findings))
     if not all(names) or len(names) > _MAX_NAMES:
         return ""
     messages = {_without_names(finding, finding.message) for finding in findings}
-    return listed(names[1:]) if len(messages) == 1 else ""
+    return join_names(names[1:]) if len(messages) == 1 else ""
 
 
 def _without_names(finding: Finding, text: str) -> str:
-    """`text` without the names of the finding's subject."""
+    """Mask the finding's host, peer and object names in a text, so that texts about different subjects can be compared."""
     subject = finding.subject
     names = {subject.host, subject.peer, subject.name, subject.key}
     others = finding.values.get("others")
@@ -178,8 +216,8 @@ def _without_names(finding: Finding, text: str) -> str:
     return without_names(text, names)
 
 
-def listed(names: Sequence[str]) -> str:
-    """ "a", "a and b", "a, b and c", "a, b, c, d and 5 more"."""
+def join_names(names: Sequence[str]) -> str:
+    """Join names for a sentence: "a", "a and b", "a, b and c" or "a, b, c, d and 5 more"."""
     if len(names) > _MAX_NAMES + 1:
         return t("title.names", names=", ".join(names[:_MAX_NAMES]), n=len(names) - _MAX_NAMES)
     if len(names) > 1:
@@ -187,10 +225,14 @@ def listed(names: Sequence[str]) -> str:
     return "".join(names)
 
 
-def _with_host(finding: Finding, host: str = "") -> str:
-    """A finding's message, prefixed with its host unless it already names it."""
+def _message_with_host(finding: Finding, host: str = "") -> str:
+    """Return a finding's main statement, prefixed with "host: " or "host to peer: " unless it already names the host.
+
+    Args:
+        host: A host to name instead of the finding's own host and peer.
+    """
     subject = finding.subject
-    message = _statement_of(finding)
+    message = _message_without_details(finding)
     where = host or subject.host
     if not where or mentions(message, where):
         return message
@@ -200,11 +242,15 @@ def _with_host(finding: Finding, host: str = "") -> str:
     return f"{where}: {message}"
 
 
-def _title_of_set(group: FindingGroup, wording: OutageTexts) -> str:
-    example = _with_host(group.findings[0])
+def _title_of_outage(group: FindingGroup, outage_texts: OutageTexts) -> str:
+    """Return the title for the outage of a set of servers, such as a lost quorum, naming the members that failed.
+
+    A single finding is quoted as it is. If the faults are not on any member, the first finding is quoted as an example.
+    """
+    example = _message_with_host(group.findings[0])
     if len(group.findings) == 1:
         return example
     if not group.hosts:
-        return t("title.more", title=f"{wording.title}: {example}", n=len(group.findings) - 1)
-    predicate = wording.member if len(group.hosts) == 1 else wording.members
-    return f"{wording.title}: {listed(group.hosts)} {predicate}"
+        return t("title.more", title=f"{outage_texts.title}: {example}", n=len(group.findings) - 1)
+    predicate = outage_texts.member if len(group.hosts) == 1 else outage_texts.members
+    return f"{outage_texts.title}: {join_names(group.hosts)} {predicate}"

@@ -14,19 +14,24 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 
 from ..model import Finding, PossibleCause
-from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, elements, is_missing, value_of
+from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, values_to_match, is_missing, value_of
 from .edges import Edge, Edges
 from .finding_index import PASSED, Fleet, by_check
 from .joins import Key, cause_keys, effect_keys, links_of
 
 
-def suspects(
+def find_suspects(
     roots: Sequence[Finding], edges: Edges, doubtful: Iterable[Finding], failed: Iterable[Finding], fleet: Fleet
 ) -> dict[int, list[PossibleCause]]:
-    """By id() of each root, the unevaluated findings that could explain it, in a fixed order. Empty for a certain root.
+    """Find the suspects of each root: the findings that might explain it if missing data were available.
 
-    doubtful  unknown or unconfirmed findings, in a fixed order
-    failed    findings that may explain others
+    Args:
+        roots: The failures and warnings that nothing is known to explain.
+        doubtful: The unevaluated and unconfirmed findings, in a fixed order.
+        failed: The failures and warnings that may explain others. They are suspects if a root lacks the value that would link them.
+
+    Returns:
+        The suspects in a fixed order, by the id() of each root. An empty list means that the root is certain.
     """
     roots_by_check = by_check(roots)
     doubtful_by_check = by_check(doubtful)
@@ -38,7 +43,7 @@ def suspects(
         if not effects:
             continue
         links = [
-            *_links_to_unread_roots(edge, failed_by_check[edge.cause], effects, fleet),
+            *_links_to_incomplete_roots(edge, failed_by_check[edge.cause], effects, fleet),
             *_links_from_unevaluated(edge, doubtful_by_check[edge.cause], effects, fleet, passing),
         ]
         for cause, root in links:
@@ -49,7 +54,10 @@ def suspects(
 def _links_from_unevaluated(
     edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet, passing: _Passing
 ) -> Iterator[tuple[Finding, Finding]]:
-    """(cause, root) for each unevaluated finding that would explain a root if it had failed."""
+    """Yield (cause, root) for each unevaluated finding in `causes` that would explain a root over this edge if it had failed.
+
+    A cause is dropped if something passed that would have failed with it: a check in its `ruled_out_by`, or an effect of an `always` edge.
+    """
     applicable = (cause for cause in causes if all(_may_hold(condition, cause, fleet) for condition in edge.on_cause))
     unrefuted = [cause for cause in applicable if not passing.refutes(cause)]
     if not unrefuted:
@@ -58,17 +66,20 @@ def _links_from_unevaluated(
     yield from _joined(edge, unrefuted, effects, fleet, ruled_out=passing.effects_of(edge) if edge.always else ())
 
 
-def _links_to_unread_roots(
+def _links_to_incomplete_roots(
     edge: Edge, failures: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet
 ) -> Iterator[tuple[Finding, Finding]]:
-    """(cause, root) for each failure that would explain a root if the root's missing values matched."""
+    """Yield (cause, root) for each failure that might explain a root over this edge, but for a value of the root that is unknown.
+
+    A warning can only explain another warning.
+    """
     if not failures:
         return
-    unread_roots = [root for root in roots if _may_be_effect(edge, root, fleet)]
-    if not unread_roots:
+    incomplete_roots = [root for root in roots if _may_be_effect(edge, root, fleet)]
+    if not incomplete_roots:
         return
     causes = (cause for cause in failures if all_hold(edge.on_cause, cause, fleet))
-    for cause, root in _joined(edge, causes, unread_roots, fleet):
+    for cause, root in _joined(edge, causes, incomplete_roots, fleet):
         is_severe_enough = cause.status == "fail" or root.status == "warn"
         if is_severe_enough:
             yield cause, root
@@ -77,32 +88,36 @@ def _links_to_unread_roots(
 def _joined(
     edge: Edge, causes: Iterable[Finding], roots: Iterable[Finding], fleet: Fleet, ruled_out: Container[Key] = ()
 ) -> Iterator[tuple[Finding, Finding]]:
-    """(cause, root) wherever the two share a join key (joins.py) that is not ruled out, and their values may match."""
-    published: dict[Key, list[Finding]] = defaultdict(list)
+    """Yield (cause, root) for the findings that share a join key of the edge, such as their host, and have no conflicting values.
+
+    Args:
+        ruled_out: The join keys to ignore, because an effect passed there.
+    """
+    causes_by_key: dict[Key, list[Finding]] = defaultdict(list)
     for cause in causes:
         for key in set(cause_keys(cause, edge.join, (), fleet)):
             if key not in ruled_out:
-                published[key].append(cause)
-    if not published:
+                causes_by_key[key].append(cause)
+    if not causes_by_key:
         return
     for root in roots:
         for key in effect_keys(root, edge.join, (), fleet):
-            for cause in published.get(key, ()):
+            for cause in causes_by_key.get(key, ()):
                 if _may_match(edge, cause, root, fleet):
                     yield cause, root
 
 
 def _may_be_effect(edge: Edge, root: Finding, fleet: Fleet) -> bool:
-    """Whether the edge needs a value that could not be read, and the root meets its other conditions."""
-    if not any(_is_unread(condition, root) for condition in (*edge.matches, *edge.on_effect)):
+    """Return whether the edge depends on a value of the root that could not be read, and the root meets all its other conditions."""
+    if not any(_needs_unknown_value(condition, root) for condition in (*edge.matches, *edge.on_effect)):
         return False
-    return all(condition.holds(root, fleet) or _is_unread(condition, root) for condition in edge.on_effect)
+    return all(condition.holds(root, fleet) or _needs_unknown_value(condition, root) for condition in edge.on_effect)
 
 
-def _is_unread(condition: Condition | Match, finding: Finding) -> bool:
-    """Whether the condition needs a value that the finding has as null."""
+def _needs_unknown_value(condition: Condition | Match, finding: Finding) -> bool:
+    """Return whether the condition tests a value that the finding's check tried to read, but found to be None."""
     if isinstance(condition, AnyOf):
-        return any(_is_unread(test, finding) for test in condition.tests)
+        return any(_needs_unknown_value(test, finding) for test in condition.tests)
     if isinstance(condition, HostCondition):
         return False
     return condition.name in finding.values and finding.values[condition.name] is None
@@ -116,7 +131,10 @@ class _Passing:
         self._effects: dict[tuple[str, str], set[Key]] = {}
 
     def refutes(self, finding: Finding) -> bool:
-        """Whether something passed that would have failed with it."""
+        """Return whether an unevaluated finding cannot have failed, because a check in its `ruled_out_by` passed on the same host.
+
+        If the finding is about network interfaces, the check must have passed for one of them.
+        """
         host = finding.subject.host
         if not host:
             return False
@@ -129,7 +147,7 @@ class _Passing:
         return False
 
     def effects_of(self, edge: Edge) -> set[Key]:
-        """The keys under which an effect of the edge passed."""
+        """Return the join keys, such as hosts or host pairs, for which the edge's effect check passed."""
         if (edge.effect, edge.join) not in self._effects:
             keys: set[Key] = set()
             for finding in self._fleet.of_check(edge.effect):
@@ -140,7 +158,11 @@ class _Passing:
 
 
 def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
-    """Whether a condition on an unevaluated cause could hold if it had failed. Tests that depend on its result count as met."""
+    """Return whether an edge's condition could hold for an unevaluated finding, assuming that the finding had failed.
+
+    Whatever is unknown counts as met: conditions on the check's own results ("unanimous", "status", "share"), tests of missing values, and
+    the required failure of another check unless that check passed.
+    """
     if isinstance(condition, AnyOf):
         return any(_may_hold(test, finding, fleet) for test in condition.tests)
     if isinstance(condition, HostCondition):
@@ -155,10 +177,10 @@ def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
 
 
 def _may_match(edge: Edge, cause: Finding, effect: Finding, fleet: Fleet) -> bool:
-    """Whether the values that must match could be equal."""
+    """Return whether cause and effect could agree on every value that the edge requires them to share. A missing value matches any."""
     for match in edge.matches:
-        of_cause = set(elements(cause, match.name, fleet))
-        of_effect = set(elements(effect, match.name, fleet))
-        if of_cause and of_effect and of_cause.isdisjoint(of_effect):
+        cause_values = set(values_to_match(cause, match.name, fleet))
+        effect_values = set(values_to_match(effect, match.name, fleet))
+        if cause_values and effect_values and cause_values.isdisjoint(effect_values):
             return False
     return True

@@ -55,7 +55,7 @@ def cards(causes: Any, status: str) -> list[frozenset[tuple[str, str]]]:
 def test_a_fault_is_named_and_nothing_else(name: str) -> None:
     fault = FAULTS[name]
     findings = broken(fault)
-    naming = find(findings, EDGES, fault.get("labels"), effects=EDGES.traits.having("effect"))
+    naming = find(findings, EDGES, fault.get("labels"), effect_checks=EDGES.traits.having("effect"))
     assert cards(naming.causes, "fail") == sorted((wanted(entry, findings) for entry in fault["causes"]), key=sorted)
     assert cards(naming.causes, "warn") == sorted((wanted(entry, findings) for entry in fault.get("warnings", ())), key=sorted)
     assert naming.unconfirmed == ()
