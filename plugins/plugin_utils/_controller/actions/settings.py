@@ -19,7 +19,7 @@ from ansible.playbook.task import Task
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
-from ..checks import with_given
+from ..checks import override_thresholds
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
@@ -314,7 +314,7 @@ class Settings:
         Criteria that are stored in an existing record are not taken into account.
         """
         return Criteria(
-            limits=with_given(self._default_thresholds, self.thresholds),
+            limits=override_thresholds(self._default_thresholds, self.thresholds),
             waivers=self.waivers(),
             maintenance=self.maintenance(),
             checks=self.checks(),

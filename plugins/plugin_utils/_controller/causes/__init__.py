@@ -13,7 +13,7 @@ checking and reporting.
 from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
-from .edges import Edge, Edges, checks_to_know, values_to_know
+from .edges import Edge, Edges, required_passing_checks, required_passing_values
 from .root_causes import RootCauses, find, symptom_lookup
 
 __all__ = [
@@ -21,9 +21,9 @@ __all__ = [
     "EdgeError",
     "Edges",
     "RootCauses",
-    "checks_to_know",
+    "required_passing_checks",
     "find",
     "read_edges",
     "symptom_lookup",
-    "values_to_know",
+    "required_passing_values",
 ]

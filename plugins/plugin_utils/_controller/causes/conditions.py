@@ -15,7 +15,7 @@ from msgspec import Struct
 
 from ..check_files.definition import AllowedValues, ConfirmationRule
 from ..model import Certainty, Finding
-from .finding_index import FAILED, Fleet
+from .finding_index import FAILED, FindingIndex
 
 Side = Literal["cause", "effect"]
 Operator = Literal["in", "not_in", "contains_any", "at_least"]
@@ -34,9 +34,9 @@ class Test(Struct, frozen=True):
     operand: Any
     or_missing: bool = False
 
-    def holds(self, finding: Finding, fleet: Fleet) -> bool:
+    def holds(self, finding: Finding, index: FindingIndex) -> bool:
         """Return whether the finding's value passes the comparison. A missing value passes only with `or_missing`."""
-        value = value_of(finding, self.name, fleet)
+        value = value_of(finding, self.name, index)
         if is_missing(value):
             return self.or_missing
         if self.operator == "in":
@@ -55,9 +55,9 @@ class AnyOf(Struct, frozen=True):
     side: Side
     tests: tuple[Test, ...]
 
-    def holds(self, finding: Finding, fleet: Fleet) -> bool:
+    def holds(self, finding: Finding, index: FindingIndex) -> bool:
         """Return whether the finding passes at least one of the tests."""
-        return any(test.holds(finding, fleet) for test in self.tests)
+        return any(test.holds(finding, index) for test in self.tests)
 
 
 class HostCondition(Struct, frozen=True):
@@ -78,7 +78,7 @@ class HostCondition(Struct, frozen=True):
         """Return the host that the condition tests: the finding's host or its peer. Empty if the finding has none."""
         return finding.subject.peer if self.end == "peer" else finding.subject.host
 
-    def holds(self, finding: Finding, fleet: Fleet) -> bool:
+    def holds(self, finding: Finding, index: FindingIndex) -> bool:
         """Return whether the finding's host or peer meets the condition.
 
         Depending on `kind`, `check` must have failed there, `check` must have any finding there, or the finding's own check must have
@@ -88,10 +88,10 @@ class HostCondition(Struct, frozen=True):
         if not host:
             return False
         if self.kind == "failed":
-            return fleet.failed(self.check, host)
+            return index.failed(self.check, host)
         if self.kind == "member":
-            return fleet.knows(self.check, host)
-        return fleet.unanimous(finding.check, host)
+            return index.has_finding(self.check, host)
+        return index.failed_unanimously(finding.check, host)
 
 
 class Match(Struct, frozen=True):
@@ -104,44 +104,44 @@ class Match(Struct, frozen=True):
 Condition = Test | AnyOf | HostCondition
 
 
-def all_hold(conditions: Iterable[Condition], finding: Finding, fleet: Fleet) -> bool:
+def all_hold(conditions: Iterable[Condition], finding: Finding, index: FindingIndex) -> bool:
     """Return whether the finding meets all of the conditions."""
-    return all(condition.holds(finding, fleet) for condition in conditions)
+    return all(condition.holds(finding, index) for condition in conditions)
 
 
-def find_witnesses(rule: ConfirmationRule, fleet: Fleet) -> dict[str, set[str]]:
+def find_witnesses(rule: ConfirmationRule, index: FindingIndex) -> dict[str, set[str]]:
     """Map each unreachable host to the other hosts that failed to reach it in one of the rule's witness checks.
 
     A host that replied to any probe is left out. Only checks with the trait `shows_partition` prove a reply. A passing ARP check does not,
     because an ARP entry outlives its host.
     """
-    if not any(_has_failures(check, fleet) for check in rule.witnesses):
+    if not any(_has_failures(check, index) for check in rule.witnesses):
         return {}
     unreachable_from: dict[str, set[str]] = {}
     reached: set[str] = set()
     for check, allowed_values in rule.witnesses.items():
-        for finding in fleet.of_check(check):
+        for finding in index.of_check(check):
             subject = finding.subject
             if not subject.peer or subject.host in ("", subject.peer):
                 continue
-            if finding.status in FAILED and has_allowed_values(finding, allowed_values, fleet):
+            if finding.status in FAILED and has_allowed_values(finding, allowed_values, index):
                 unreachable_from.setdefault(subject.peer, set()).add(subject.host)
-            elif finding.status == "pass" and fleet.traits[check].shows_partition:
+            elif finding.status == "pass" and index.traits[check].shows_partition:
                 reached.add(subject.peer)
     return {host: names for host, names in unreachable_from.items() if host not in reached}
 
 
-def _has_failures(check: str, fleet: Fleet) -> bool:
+def _has_failures(check: str, index: FindingIndex) -> bool:
     """Return whether the check failed or warned anywhere."""
-    return any(finding.status in FAILED for finding in fleet.of_check(check, with_unreported=False))
+    return any(finding.status in FAILED for finding in index.of_check(check, with_unreported=False))
 
 
-def has_allowed_values(finding: Finding, allowed_values: AllowedValues, fleet: Fleet) -> bool:
+def has_allowed_values(finding: Finding, allowed_values: AllowedValues, index: FindingIndex) -> bool:
     """Return whether, for every field in `allowed_values`, the finding has one of the listed values."""
-    return all(_is_among(value_of(finding, name, fleet), allowed) for name, allowed in allowed_values.items())
+    return all(_is_among(value_of(finding, name, index), allowed) for name, allowed in allowed_values.items())
 
 
-def confirm_host_down(rule: ConfirmationRule, host: str, fleet: Fleet, unreachable_from: Mapping[str, set[str]]) -> Certainty | None:
+def confirm_host_down(rule: ConfirmationRule, host: str, index: FindingIndex, unreachable_from: Mapping[str, set[str]]) -> Certainty | None:
     """Return how certain it is that an unresponsive host is down, or None if the other hosts do not confirm it.
 
     If the check rule.confirmed_by failed for the host, one witness is enough. If it passed, the host is not down. Otherwise rule.at_least
@@ -151,16 +151,16 @@ def confirm_host_down(rule: ConfirmationRule, host: str, fleet: Fleet, unreachab
         unreachable_from: The witnesses for each host, which are the hosts that failed to reach it.
     """
     witnesses = unreachable_from.get(host, ())
-    if not witnesses or fleet.passed(rule.confirmed_by, host):
+    if not witnesses or index.passed(rule.confirmed_by, host):
         return None
-    if fleet.failed(rule.confirmed_by, host):
+    if index.failed(rule.confirmed_by, host):
         return "direct evidence"
     return "inferred" if len(witnesses) >= rule.at_least else None
 
 
-def values_to_match(finding: Finding, name: str, fleet: Fleet) -> tuple[Any, ...]:
+def values_to_match(finding: Finding, name: str, index: FindingIndex) -> tuple[Any, ...]:
     """Return a finding's value as strings for an edge's `match`: one for a scalar, one per element for a list, and none for None."""
-    value = value_of(finding, name, fleet)
+    value = value_of(finding, name, index)
     if value is None:
         return ()
     return tuple(map(str, _as_sequence(value)))
@@ -175,7 +175,7 @@ def is_missing(value: Any) -> bool:
     return value is None or value in ([], "")
 
 
-def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
+def value_of(finding: Finding, name: str, index: FindingIndex) -> Any:
     """Return the finding's value with this name, or None if it is missing.
 
     Besides the stored values, edges and traits can use "status", "share" (the fraction of hosts on which the check failed), and the "port"
@@ -186,7 +186,7 @@ def value_of(finding: Finding, name: str, fleet: Fleet) -> Any:
     if name == "status":
         return finding.status
     if name == "share":
-        return fleet.share(finding.check)
+        return index.failure_share(finding.check)
     if name in ("port", "protocol"):
         return _parse_service(finding).get(name)
     return None

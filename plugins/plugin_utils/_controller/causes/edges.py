@@ -57,7 +57,7 @@ class Edges(Struct, frozen=True, dict=True):
         return [condition for condition in conditions if isinstance(condition, HostCondition)]
 
 
-def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
+def required_passing_checks(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """Return the IDs of the checks whose passing findings the root cause analysis needs even if they never failed.
 
     These findings show which hosts are ZooKeeper voters or agents, and rule out unevaluated checks as possible causes.
@@ -80,7 +80,7 @@ def checks_to_know(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     return always_needed | needed_if_unevaluated.intersection(unevaluated)
 
 
-def values_to_know(edges: Edges, check: str) -> frozenset[str]:
+def required_passing_values(edges: Edges, check: str) -> frozenset[str]:
     """Return the names of the values that the root cause analysis reads from a check's passing findings."""
     traits = edges.traits[check]
     return frozenset((*JOINED_VALUES, traits.other_hosts, *traits.settings))

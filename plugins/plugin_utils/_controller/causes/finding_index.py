@@ -35,7 +35,7 @@ def by_check(findings: Iterable[Finding]) -> dict[str, list[Finding]]:
     return group_by(findings, attrgetter("check"))
 
 
-class Fleet:
+class FindingIndex:
     """An index of all findings of a run, together with the traits of the checks and the labels of the hosts.
 
     Args:
@@ -87,7 +87,7 @@ class Fleet:
             self._failed[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
         return host in self._failed[check]
 
-    def unanimous(self, check: str, host: str) -> bool:
+    def failed_unanimously(self, check: str, host: str) -> bool:
         """Return whether the check failed or warned on the host, and passed for none of the host's subjects.
 
         Reaching a server does not count as a pass if that server is not serving, according to the check in the trait `served_by`.
@@ -102,7 +102,7 @@ class Fleet:
         reached_servers = (finding.subject.peer for finding in self.on_host(check, host) if finding.status in PASSED)
         return all(self.failed(serving_check, server) for server in reached_servers)
 
-    def knows(self, check: str, host: str) -> bool:
+    def has_finding(self, check: str, host: str) -> bool:
         """Return whether the check has a finding of any status for the host."""
         return host in self._statuses(check)
 
@@ -114,7 +114,7 @@ class Fleet:
         """Return the sorted names of the hosts on which the check gave a result: pass, info, warn or fail."""
         return sorted(host for host, statuses in self._statuses(check).items() if host and not statuses.isdisjoint(EVALUATED))
 
-    def share(self, check: str) -> float:
+    def failure_share(self, check: str) -> float:
         """Return the fraction of checked hosts on which the check failed, from 0 to 1."""
         if check not in self._shares:
             hosts = self.evaluated_hosts(check)
@@ -122,7 +122,7 @@ class Fleet:
             self._shares[check] = failures / len(hosts) if hosts else 0.0
         return self._shares[check]
 
-    def centres(self, finding: Finding) -> tuple[str, ...]:
+    def blamed_hosts(self, finding: Finding) -> tuple[str, ...]:
         """Return the hosts that are most likely at fault for a finding.
 
         For a pair of hosts, that is the end that has the same problem with more partners, or both ends in a tie. For any other finding, it

@@ -18,11 +18,11 @@ from msgspec import Struct
 from ..model import Finding
 from .conditions import Condition, Match
 from .edges import Edge
-from .finding_index import FAILED, Fleet
+from .finding_index import FAILED, FindingIndex
 from .groups import group_by
 from .joins import Key, cause_keys, effect_keys
 
-KeyFunction = Callable[[Finding, str, Iterable[Match], Fleet], "list[Key]"]
+KeyFunction = Callable[[Finding, str, Iterable[Match], FindingIndex], "list[Key]"]
 
 
 class Effect(Struct, frozen=True):
@@ -51,14 +51,14 @@ class Graph:
         explains: Returns whether a finding may explain others. A historic or unconfirmed finding may not.
     """
 
-    def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], fleet: Fleet, explains: Callable[[Finding], bool]) -> None:
+    def __init__(self, nodes: Sequence[Finding], edges: Iterable[Edge], index: FindingIndex, explains: Callable[[Finding], bool]) -> None:
         """Link the findings over all edges, and then let warnings explain the failures that are still unexplained."""
         self.nodes = list(nodes)
         self.effect_groups: list[EffectGroup] = []
         self.links: list[list[int]] = [[] for _node in nodes]  # for each node, the indices of the effect groups that it explains
         self.explained = [False] * len(nodes)
         self.work = 0  # key comparisons, counted to test for linear growth
-        self._fleet = fleet
+        self._index = index
         self._keys: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
 
         explainers = [node for node, finding in enumerate(nodes) if explains(finding)]
@@ -158,7 +158,7 @@ class Graph:
     def _filter_by_conditions(self, conditions: Iterable[Condition], nodes: Sequence[int]) -> Sequence[int]:
         """Return the nodes whose findings meet all of the conditions."""
         for condition in conditions:
-            nodes = [node for node in nodes if condition.holds(self.nodes[node], self._fleet)]
+            nodes = [node for node in nodes if condition.holds(self.nodes[node], self._index)]
         return nodes
 
     def _apply_edges(self, edges: Iterable[Edge], causes: Iterable[int], effects: Iterable[int], from_warning: bool = False) -> None:
@@ -206,7 +206,7 @@ class Graph:
         """
         cache = {} if edge.matches else self._keys[key_function, edge.join]
         if node not in cache:
-            keys = key_function(self.nodes[node], edge.join, edge.matches, self._fleet)
+            keys = key_function(self.nodes[node], edge.join, edge.matches, self._index)
             cache[node] = list(dict.fromkeys(keys))
         return cache[node]
 

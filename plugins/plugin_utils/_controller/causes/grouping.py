@@ -34,7 +34,7 @@ from msgspec.structs import replace
 
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
-from .finding_index import PASSED, Fleet
+from .finding_index import PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
 from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of
@@ -43,7 +43,7 @@ from .paths import group_connections, group_pairs, server_of
 _WIDESPREAD_SHARE = 0.5
 
 
-def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
+def group_roots(roots: Sequence[Finding], index: FindingIndex, client_checks: frozenset[str]) -> list[FindingGroup]:
     """Group the root findings of a run, so that each group describes one fault.
 
     Args:
@@ -51,14 +51,14 @@ def group_roots(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset
         client_checks: The IDs of the checks in which a client reports on its connection to a server.
     """
     groups: list[FindingGroup] = []
-    for same_kind in group_by(roots, partial(_kind_of_fault, fleet)).values():
-        groups += _group_check(same_kind, fleet, client_checks)
+    for same_kind in group_by(roots, partial(_kind_of_fault, index)).values():
+        groups += _group_check(same_kind, index, client_checks)
     return groups
 
 
-def _kind_of_fault(fleet: Fleet, root: Finding) -> Hashable:
+def _kind_of_fault(index: FindingIndex, root: Finding) -> Hashable:
     """Return the key that root findings must share to be grouped: the check, the status and the value of the check's `split_by` field."""
-    variant = root.values.get(fleet.traits[root.check].split_by)
+    variant = root.values.get(index.traits[root.check].split_by)
     return root.check, root.status, str(variant)
 
 
@@ -92,7 +92,7 @@ def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[Fin
         merged.append(replace(combined, findings=tuple(findings)))
 
 
-def _group_check(roots: Sequence[Finding], fleet: Fleet, client_checks: frozenset[str]) -> list[FindingGroup]:
+def _group_check(roots: Sequence[Finding], index: FindingIndex, client_checks: frozenset[str]) -> list[FindingGroup]:
     """Group root findings of one check and status by what they have in common.
 
     Each step takes the roots that it can attribute to a configured value, an object, a path or a host, and leaves the rest to the next.
@@ -103,25 +103,25 @@ def _group_check(roots: Sequence[Finding], fleet: Fleet, client_checks: frozense
     """
     consequence = _first_consequence(roots)
     if consequence:
-        return [FindingGroup(tuple(roots), "all", consequence, sorted_union(map(fleet.hosts_of, roots)))]
+        return [FindingGroup(tuple(roots), "all", consequence, sorted_union(map(index.hosts_of, roots)))]
     if len(roots) == 1:
-        return [_group_of_one(roots[0], fleet)]
+        return [_group_of_one(roots[0], index)]
     check = roots[0].check
-    if fleet.traits[check].from_log:
+    if index.traits[check].from_log:
         return _group_by_message(roots)
-    groups, remaining = _group_by_shared_value(roots, fleet, is_client_check=check in client_checks)
-    objects, remaining = _group_by_object(remaining, fleet)
+    groups, remaining = _group_by_shared_value(roots, index, is_client_check=check in client_checks)
+    objects, remaining = _group_by_object(remaining, index)
     groups += objects
     if check in client_checks and any(map(server_of, remaining)):
-        connections, remaining = group_connections(remaining, fleet)
+        connections, remaining = group_connections(remaining, index)
         groups += connections
     elif remaining and remaining[0].subject.kind == "pair":
-        pairs, remaining = group_pairs(remaining, fleet)
+        pairs, remaining = group_pairs(remaining, index)
         groups += pairs
-    groups += _group_by_host(remaining, fleet)
-    groups = _merge_by_label(check, groups, fleet)
-    groups = _merge_by_value(check, groups, fleet)
-    return _merge_fleet_wide(groups, fleet)
+    groups += _group_by_host(remaining, index)
+    groups = _merge_by_label(check, groups, index)
+    groups = _merge_by_value(check, groups, index)
+    return _merge_fleet_wide(groups, index)
 
 
 def _first_consequence(roots: Iterable[Finding]) -> str:
@@ -132,11 +132,11 @@ def _first_consequence(roots: Iterable[Finding]) -> str:
     return ""
 
 
-def _group_of_one(root: Finding, fleet: Fleet) -> FindingGroup:
+def _group_of_one(root: Finding, index: FindingIndex) -> FindingGroup:
     """Wrap one root finding in a group. A fleet-wide finding blames no particular host, so its group has none."""
-    if fleet.is_shared(root):
+    if index.is_shared(root):
         return FindingGroup((root,))
-    return FindingGroup((root,), hosts=fleet.hosts_of(root))
+    return FindingGroup((root,), hosts=index.hosts_of(root))
 
 
 def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
@@ -147,7 +147,7 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
     return [FindingGroup(tuple(findings), "message", hosts=hosts) for hosts, findings in by_hosts.items()]
 
 
-def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_check: bool) -> Grouped:
+def _group_by_shared_value(roots: Sequence[Finding], index: FindingIndex, is_client_check: bool) -> Grouped:
     """Group the root findings about a configured address or name that fails on several hosts and works on none.
 
     The value is then more likely to be wrong than the hosts. This applies only to checks with the trait `configured_in`. Connections to a
@@ -157,9 +157,9 @@ def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_che
         The new groups, and the roots that are still ungrouped.
     """
     check = roots[0].check
-    if not fleet.traits[check].configured_in:
+    if not index.traits[check].configured_in:
         return [], list(roots)
-    working_values = {finding.subject.name for finding in fleet.of_check(check) if finding.status in PASSED}
+    working_values = {finding.subject.name for finding in index.of_check(check) if finding.status in PASSED}
     groups = []
     for value, findings in group_by(roots, attrgetter("subject.name")).items():
         hosts = hosts_of(findings)
@@ -169,13 +169,13 @@ def _group_by_shared_value(roots: Sequence[Finding], fleet: Fleet, is_client_che
     return groups, without(roots, findings_of(groups))
 
 
-def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
+def _group_by_object(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     """Group the root findings about the same object, such as a BGP peer, on several hosts. Return (groups, ungrouped roots)."""
-    by_object = group_by(roots, lambda root: _object_name(root, fleet))
+    by_object = group_by(roots, lambda root: _object_name(root, index))
     remaining = by_object.pop("", [])
     groups = []
     for name, findings in by_object.items():
-        hosts = sorted_union(map(fleet.hosts_of, findings))
+        hosts = sorted_union(map(index.hosts_of, findings))
         if len(findings) > 1 and len(hosts) > 1:
             groups.append(FindingGroup(tuple(findings), "object", name, hosts))
         else:
@@ -183,24 +183,24 @@ def _group_by_object(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     return groups, remaining
 
 
-def _object_name(root: Finding, fleet: Fleet) -> str:
+def _object_name(root: Finding, index: FindingIndex) -> str:
     """Return the subject's key or name, whichever the check's `group_by` trait selects to identify an object, or "" without the trait."""
-    part = fleet.traits[root.check].group_by
+    part = index.traits[root.check].group_by
     return getattr(root.subject, part) if part else ""
 
 
-def _group_by_host(roots: Sequence[Finding], fleet: Fleet) -> list[FindingGroup]:
+def _group_by_host(roots: Sequence[Finding], index: FindingIndex) -> list[FindingGroup]:
     """Group each host's roots. A root without a host becomes a group of its own."""
     groups = []
     for host, findings in group_by(roots, attrgetter("subject.host")).items():
         if host and len(findings) > 1:
             groups.append(FindingGroup(tuple(findings), "host", host, (host,)))
         else:
-            groups.extend(_group_of_one(root, fleet) for root in findings)
+            groups.extend(_group_of_one(root, index) for root in findings)
     return groups
 
 
-def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
+def _merge_by_label(check: str, groups: list[FindingGroup], index: FindingIndex) -> list[FindingGroup]:
     """Merge single-host groups whose hosts share a label value, such as a rack or a kernel, and return all groups.
 
     The label only accounts for the failures if every checked host with that value fails, and they are not all of the checked hosts.
@@ -209,9 +209,9 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
     if len(unmerged) < 2:
         return groups
     merged = without(groups, unmerged.values())
-    evaluated = set(fleet.evaluated_hosts(check))
-    for label in label_order(fleet.labels):
-        for value, hosts in sorted(hosts_by_label(evaluated, label, fleet.labels).items()):
+    evaluated = set(index.evaluated_hosts(check))
+    for label in label_order(index.labels):
+        for value, hosts in sorted(hosts_by_label(evaluated, label, index.labels).items()):
             if not value or len(hosts) < 2:
                 continue
             all_fail = hosts <= unmerged.keys()
@@ -221,15 +221,15 @@ def _merge_by_label(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
     return merged + list(unmerged.values())
 
 
-def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
+def _merge_by_value(check: str, groups: list[FindingGroup], index: FindingIndex) -> list[FindingGroup]:
     """Merge single-host groups that share a value of one of the check's `settings` that no healthy host has, and return all groups.
 
     A setting is skipped if there is no healthy value to compare with, unless the check itself reports unusual values (`circumstantial`).
     """
     merged = groups
-    for name in fleet.traits[check].settings:
-        healthy_values = _healthy_values(check, name, groups, fleet)
-        if not healthy_values and not fleet.traits[check].circumstantial:
+    for name in index.traits[check].settings:
+        healthy_values = _healthy_values(check, name, groups, index)
+        if not healthy_values and not index.traits[check].circumstantial:
             continue
         unmerged = [group for group in merged if group.is_on_one_host]
         for value, parts in group_by(unmerged, partial(_common_value, name)).items():
@@ -240,30 +240,30 @@ def _merge_by_value(check: str, groups: list[FindingGroup], fleet: Fleet) -> lis
     return merged
 
 
-def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], fleet: Fleet) -> set[str]:
+def _healthy_values(check: str, name: str, groups: Iterable[FindingGroup], index: FindingIndex) -> set[str]:
     """Return the values of the setting `name` that are known to be good, as text.
 
     These are the values on passing hosts, and the majority's value, which failed findings carry in the field common_<field>.
     """
-    values = {_value_text(finding, name) for finding in fleet.of_check(check) if finding.status in PASSED}
+    values = {_value_text(finding, name) for finding in index.of_check(check) if finding.status in PASSED}
     parent, dot, field = name.rpartition(".")
     values.update(_value_text(finding, f"{parent}{dot}common_{field}") for finding in findings_of(groups))
     return values - {""}
 
 
-def _merge_fleet_wide(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
+def _merge_fleet_wide(groups: list[FindingGroup], index: FindingIndex) -> list[FindingGroup]:
     """Merge all single-host groups into one if they cover several hosts and at least half of the fleet, and return all groups."""
     parts = [group for group in groups if group.is_on_one_host]
     hosts = {part.hosts[0] for part in parts}
-    if not is_widespread(hosts, fleet):
+    if not is_widespread(hosts, index):
         return groups
-    share = t("title.share", n=len(hosts), total=len(fleet.hosts))
+    share = t("title.share", n=len(hosts), total=len(index.hosts))
     return [*without(groups, parts), merge(parts, "fleet", share)]
 
 
-def is_widespread(hosts: set[str], fleet: Fleet) -> bool:
+def is_widespread(hosts: set[str], index: FindingIndex) -> bool:
     """Return whether these hosts are too many for independent faults: at least SEVERAL, and at least half of the fleet."""
-    return len(hosts) >= max(SEVERAL, _WIDESPREAD_SHARE * len(fleet.hosts))
+    return len(hosts) >= max(SEVERAL, _WIDESPREAD_SHARE * len(index.hosts))
 
 
 def _value_text(finding: Finding, name: str) -> str:

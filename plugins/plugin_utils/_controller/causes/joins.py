@@ -17,10 +17,10 @@ from msgspec import Struct
 
 from ..model import Finding
 from .conditions import Match, values_to_match
-from .finding_index import Fleet
+from .finding_index import FindingIndex
 
 Key = tuple[Hashable, ...]
-Keys = Callable[[Finding, Fleet], "list[Key]"]
+Keys = Callable[[Finding, FindingIndex], "list[Key]"]
 
 # The values of a finding that the functions below look at.
 JOINED_VALUES = ("link", "tunnel_link", "port_id", "namespace", "zone")
@@ -77,39 +77,39 @@ def zones_of(finding: Finding) -> set[Hashable]:
     return set()
 
 
-def _same_host_cause_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _same_host_cause_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return a cause's keys for the join `same`, which links findings on the same host.
 
     If both the cause and the effect name network interfaces, they must also have an interface in common.
     """
-    return _combine(_host_keys(finding, fleet), _cause_suffixes(links_of(finding), or_missing=True))
+    return _combine(_host_keys(finding, index), _cause_suffixes(links_of(finding), or_missing=True))
 
 
-def _same_host_effect_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _same_host_effect_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return an effect's keys for the join `same`, which requires the same host and, if both findings name one, the same interface."""
-    return _combine(_host_keys(finding, fleet), _effect_suffixes(links_of(finding), or_missing=True))
+    return _combine(_host_keys(finding, index), _effect_suffixes(links_of(finding), or_missing=True))
 
 
-def _pair_cause_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _pair_cause_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return a cause's keys for the join `pair`. It explains the effects that share one of them.
 
     A cause between two hosts explains effects between the same two hosts ("between") and on either host alone ("end"). A cause on a host
     explains every effect that involves that host ("touches").
     """
-    hosts = fleet.hosts_of(finding)
+    hosts = index.hosts_of(finding)
     peer = finding.subject.peer
     if peer and hosts == (finding.subject.host,):
         return [("between", *sorted((peer, *hosts))), ("end", peer), ("end", *hosts)]
     return [("touches", host) for host in hosts]
 
 
-def _pair_effect_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _pair_effect_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return an effect's keys for the join `pair`. It is explained by the causes that share one of them.
 
     An effect between two hosts matches causes between the same hosts ("between") and on either host ("touches"). An effect on a host
     matches causes on that host ("touches"), and between it and any other host ("end").
     """
-    hosts = fleet.hosts_of(finding)
+    hosts = index.hosts_of(finding)
     peer = finding.subject.peer
     if peer and hosts == (finding.subject.host,):
         return [("between", *sorted((peer, *hosts))), ("touches", peer), ("touches", *hosts)]
@@ -119,24 +119,24 @@ def _pair_effect_keys(finding: Finding, fleet: Fleet) -> list[Key]:
     return keys
 
 
-def _host_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _host_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return one join key for each host that the finding is about."""
-    return [(host,) for host in fleet.hosts_of(finding)]
+    return [(host,) for host in index.hosts_of(finding)]
 
 
-def _server_effect_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _server_effect_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return an effect's keys for the join `server`: the server that the client uses (its peer), or else the finding's own hosts."""
     if finding.subject.peer:
         return [(finding.subject.peer,)]
-    return _host_keys(finding, fleet)
+    return _host_keys(finding, index)
 
 
-def _centre_keys(finding: Finding, fleet: Fleet) -> list[Key]:
+def _centre_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return the keys for the join `centre`, which links findings that point to the same host as most likely at fault."""
-    return [(host,) for host in fleet.centres(finding)]
+    return [(host,) for host in index.blamed_hosts(finding)]
 
 
-def _constant_key(_finding: Finding, _fleet: Fleet) -> list[Key]:
+def _constant_key(_finding: Finding, _fleet: FindingIndex) -> list[Key]:
     """Return the same key for every finding, so that the join `all` links every cause to every effect."""
     return [()]
 
@@ -147,19 +147,19 @@ def _join_by_object(ids_of: Callable[[Finding], set[Hashable]]) -> Join:
     A finding without an ID concerns all objects on its hosts, so if either side has no ID, the two are linked by host instead.
     """
 
-    def cause(finding: Finding, fleet: Fleet) -> list[Key]:
+    def cause(finding: Finding, index: FindingIndex) -> list[Key]:
         """Return the keys that match effects with the same ID, and effects on the same host if either side has no ID."""
         ids = ids_of(finding)
-        hosts = fleet.hosts_of(finding)
+        hosts = index.hosts_of(finding)
         keys = _tagged("id", ids) + _tagged("effect without id", hosts)
         if not ids:
             keys += _tagged("cause without id", hosts)
         return keys
 
-    def effect(finding: Finding, fleet: Fleet) -> list[Key]:
+    def effect(finding: Finding, index: FindingIndex) -> list[Key]:
         """Return the keys that match causes with the same ID, and causes on the same host if either side has no ID."""
         ids = ids_of(finding)
-        hosts = fleet.hosts_of(finding)
+        hosts = index.hosts_of(finding)
         if not ids:
             return _tagged("effect without id", hosts)
         return _tagged("id", ids) + _tagged("cause without id", hosts)
@@ -184,29 +184,29 @@ JOINS = {
 }
 
 
-def cause_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fleet) -> list[Key]:
+def cause_keys(finding: Finding, join: str, matches: Iterable[Match], index: FindingIndex) -> list[Key]:
     """Return the join keys of a finding as a cause. It is linked to the effects for which effect_keys() gives one of these keys.
 
     Args:
         join: A name in JOINS.
         matches: The values that cause and effect must also share. They are appended to the keys.
     """
-    keys = JOINS[join].cause_keys(finding, fleet)
+    keys = JOINS[join].cause_keys(finding, index)
     for match in matches:
-        keys = _combine(keys, _cause_suffixes(values_to_match(finding, match.name, fleet), match.or_missing))
+        keys = _combine(keys, _cause_suffixes(values_to_match(finding, match.name, index), match.or_missing))
     return keys
 
 
-def effect_keys(finding: Finding, join: str, matches: Iterable[Match], fleet: Fleet) -> list[Key]:
+def effect_keys(finding: Finding, join: str, matches: Iterable[Match], index: FindingIndex) -> list[Key]:
     """Return the join keys of a finding as an effect. It is linked to the causes for which cause_keys() gives one of these keys.
 
     Args:
         join: A name in JOINS.
         matches: The values that cause and effect must also share. They are appended to the keys.
     """
-    keys = JOINS[join].effect_keys(finding, fleet)
+    keys = JOINS[join].effect_keys(finding, index)
     for match in matches:
-        keys = _combine(keys, _effect_suffixes(values_to_match(finding, match.name, fleet), match.or_missing))
+        keys = _combine(keys, _effect_suffixes(values_to_match(finding, match.name, index), match.or_missing))
     return keys
 
 

@@ -10,7 +10,7 @@ from itertools import chain
 from msgspec.structs import replace
 
 from ..model import Cause, Finding, Message
-from .finding_index import Fleet
+from .finding_index import FindingIndex
 from .graph import finding_sort_key
 from .groups import group_by
 
@@ -24,7 +24,7 @@ def by_message(findings: Iterable[Finding]) -> list[Message]:
     return list(map(tuple, grouped.values()))
 
 
-def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], fleet: Fleet) -> tuple[Cause, ...]:
+def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: FindingIndex) -> tuple[Cause, ...]:
     """Return copies of the causes, with the log messages of their failing hosts in `quotes`.
 
     A message is left out if a healthy host logs it too. Otherwise it goes to the cause that explains it, or else to the first cause that
@@ -34,8 +34,8 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], fleet: Fle
         causes: The causes, the most urgent first.
         messages: The findings from logs, grouped by by_message().
     """
-    blamed_hosts = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], fleet)
-    cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), fleet) | blamed_hosts
+    blamed_hosts = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], index)
+    cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), index) | blamed_hosts
     only_on_failing_hosts = chain.from_iterable(_unique_to(cause_position_by_host, message) for message in messages)
     # Old errors (status info) are quoted only from blamed hosts, not from those that suffer from a fault elsewhere.
     unassigned = {id(finding): finding for finding in only_on_failing_hosts if finding.status != "info" or finding.subject.host in blamed_hosts}
@@ -87,22 +87,22 @@ def _failed_symptoms(cause: Cause) -> list[Finding]:
     return [symptom.finding for symptom in cause.symptoms if symptom.finding.status == "fail"]
 
 
-def _first_position_by_host(findings_by_cause: Iterable[Iterable[Finding]], fleet: Fleet) -> dict[str, int]:
+def _first_position_by_host(findings_by_cause: Iterable[Iterable[Finding]], index: FindingIndex) -> dict[str, int]:
     """Map each failing host to the list position of the first cause whose findings show it to be failing."""
     positions: dict[str, int] = {}
     for position, findings in enumerate(findings_by_cause):
         for finding in findings:
-            for host in failing_hosts(finding, fleet):
+            for host in failing_hosts(finding, index):
                 positions.setdefault(host, position)
     return positions
 
 
-def failing_hosts(finding: Finding, fleet: Fleet) -> tuple[str, ...]:
+def failing_hosts(finding: Finding, index: FindingIndex) -> tuple[str, ...]:
     """Return the hosts that a finding shows to be failing, or none for a finding without a host.
 
     For a pair of hosts, that is the end that fails with more partners, or both ends in a tie.
     """
-    return fleet.centres(finding) if finding.subject.host else ()
+    return index.blamed_hosts(finding) if finding.subject.host else ()
 
 
 def _rank(finding: Finding) -> tuple[object, ...]:

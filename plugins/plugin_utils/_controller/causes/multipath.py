@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from ..model import Finding
 from ..texts import t
 from .conditions import has_allowed_values
-from .finding_index import PASSED, Fleet
+from .finding_index import PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, pairs_of, without
 from .labels import LOCATION_LABELS, hosts_by_label, other_side
 
@@ -25,21 +25,21 @@ _OTHER_PATH = "other_path_answered"
 _LOSS = "both_ways_loss_ratio"
 
 
-def merge_scattered(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGroup]:
+def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[FindingGroup]:
     """Merge the groups of failures that one bad member of a bond or ECMP group would explain, and return all groups.
 
     A group qualifies if another probe between the same hosts got through, or if it does not look like a fault of its own. Nothing is merged
     unless the qualifying groups together show the pattern of a bad path.
     """
-    per_path = [group for group in groups if all(_is_per_path(root, fleet) for root in group.findings)]
+    per_path = [group for group in groups if all(_is_per_path(root, index) for root in group.findings)]
     between_hosts = [group for group in per_path if all(map(has_peer, group.findings))]
-    scattered = [group for group in between_hosts if _has_working_path(group) or not _is_separate_fault(group, fleet)]
+    scattered = [group for group in between_hosts if _has_working_path(group) or not _is_separate_fault(group, index)]
     if not _indicates_bad_path(scattered):
         return groups
     # The title quotes the first root: preferably a failure, and one whose hosts answered on another path.
     roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
     pairs = pairs_of(roots)
-    combined = merge(scattered, "multipath", _describe_location(pairs, fleet))
+    combined = merge(scattered, "multipath", _describe_location(pairs, index))
     # Blame the hosts that all pairs have in common or, if there are none, every host involved.
     hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
     # Servers' reports about each other name no peer, so they cannot show the pattern. They join it if it involves their host.
@@ -48,14 +48,14 @@ def merge_scattered(groups: list[FindingGroup], fleet: Fleet) -> list[FindingGro
     return [*without(groups, scattered + reports), merged]
 
 
-def _is_per_path(root: Finding, fleet: Fleet) -> bool:
+def _is_per_path(root: Finding, index: FindingIndex) -> bool:
     """Return whether one bad member of a bond or ECMP group could produce this finding.
 
     The check's `per_path` trait is either a boolean, or the values that the finding must have.
     """
-    per_path = fleet.traits[root.check].per_path
+    per_path = index.traits[root.check].per_path
     if per_path and isinstance(per_path, dict):
-        return has_allowed_values(root, per_path, fleet)
+        return has_allowed_values(root, per_path, index)
     return bool(per_path)
 
 
@@ -64,7 +64,7 @@ def _has_working_path(group: FindingGroup) -> bool:
     return any(root.values.get(_OTHER_PATH) is True for root in group.findings)
 
 
-def _is_separate_fault(group: FindingGroup, fleet: Fleet) -> bool:
+def _is_separate_fault(group: FindingGroup, index: FindingIndex) -> bool:
     """Return whether a group of failed probes has a better explanation than one bad member of a bond or ECMP group.
 
     It does if it was attributed to something wider than one host, such as a rack boundary, or if its host or server loses packets at random
@@ -76,7 +76,7 @@ def _is_separate_fault(group: FindingGroup, fleet: Fleet) -> bool:
         return True
     [host] = group.hosts
     first = group.findings[0]
-    passed_probes = (finding.subject for finding in fleet.of_check(first.check) if finding.status in PASSED)
+    passed_probes = (finding.subject for finding in index.of_check(first.check) if finding.status in PASSED)
     # A fault may affect only what a host sends, or only what it receives.
     failing_ends = {"host" if root.subject.host == host else "peer" for root in group.findings}
     for subject in passed_probes:
@@ -115,7 +115,7 @@ def _indicates_bad_path(groups: Sequence[FindingGroup]) -> bool:
     return len(groups) > 1 and len(pairs) >= SEVERAL and bool(frozenset.intersection(*pairs))
 
 
-def _describe_location(pairs: set[Pair], fleet: Fleet) -> str:
+def _describe_location(pairs: set[Pair], index: FindingIndex) -> str:
     """Describe where the bad path is, from what all failing host pairs have in common.
 
     The result is like "between a and b", "to and from a", "between rack1 and the rest" or, as a last resort, "in the network".
@@ -126,7 +126,7 @@ def _describe_location(pairs: set[Pair], fleet: Fleet) -> str:
     if common_hosts:
         return t("title.around", host=common_hosts[0])
     for label in LOCATION_LABELS:
-        members = hosts_by_label(fleet.hosts, label, fleet.labels)
+        members = hosts_by_label(index.hosts, label, index.labels)
         for value, inside in sorted(members.items()):
             if value and all(len(pair & inside) == 1 for pair in pairs):
                 return t("title.between", one=value, other=other_side(value, members))

@@ -15,7 +15,7 @@ from msgspec import Struct
 from ..model import EVALUATED, Finding
 from ..texts import t
 from .conditions import has_allowed_values
-from .finding_index import FAILED, Fleet
+from .finding_index import FAILED, FindingIndex
 from .groups import Pair, has_peer, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, hosts_by_label, other_side
 
@@ -50,27 +50,27 @@ class Isolation(Struct, frozen=True):
     both_ways: bool
 
 
-def find_partitions(fleet: Fleet) -> list[Partition]:
+def find_partitions(index: FindingIndex) -> list[Partition]:
     """Find the locations, such as racks or subnets, whose hosts are cut off from all other hosts.
 
     Each failure is attributed to only one partition, so a cut is reported once, for its smaller side. If no probe succeeded anywhere, no
     boundary stands out and the list is empty.
     """
-    probes = _probes(fleet, with_unreported=False)
-    lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, fleet))
+    probes = _probes(index, with_unreported=False)
+    lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, index))
     if not lost_pairs or frozenset.intersection(*lost_pairs):  # if one host is in every lost pair, this is not a partition
         return []
-    neighbours = _neighbours(fleet)
+    neighbours = _neighbours(index)
     if not neighbours:
         return []
     # Servers that only report on each other also belong to a side.
-    all_hosts = set(neighbours).union(*lost_pairs, *map(fleet.evaluated_hosts, probing_checks(fleet)))
+    all_hosts = set(neighbours).union(*lost_pairs, *map(index.evaluated_hosts, probing_checks(index)))
     cut_off: list[Partition] = []
     attributed: list[Finding] = []
-    for name, hosts in _locations(all_hosts, fleet.labels):
+    for name, hosts in _locations(all_hosts, index.labels):
         if not _is_cut_off(hosts, neighbours, lost_pairs):
             continue
-        failures = without(_failures_across(hosts, fleet), attributed)
+        failures = without(_failures_across(hosts, index), attributed)
         if failures:
             attributed += failures
             shown_by = tuple(failure for failure in failures if failure.check == failures[0].check)
@@ -78,24 +78,24 @@ def find_partitions(fleet: Fleet) -> list[Partition]:
     return cut_off
 
 
-def isolated_hosts(fleet: Fleet) -> dict[str, Isolation]:
+def isolated_hosts(index: FindingIndex) -> dict[str, Isolation]:
     """Find the hosts that responded to the controller but are cut off from all other hosts, and return the evidence for each.
 
     Such a host lost every probe that it sent or was sent, with at least two other hosts, while probes elsewhere got through.
     """
     lost_probes_by_host: dict[str, list[Finding]] = {}
-    for probe in _probes(fleet, with_unreported=False):
-        if _is_lost(probe, fleet):
+    for probe in _probes(index, with_unreported=False):
+        if _is_lost(probe, index):
             lost_probes_by_host.setdefault(probe.subject.host, []).append(probe)
             lost_probes_by_host.setdefault(probe.subject.peer, []).append(probe)
-    neighbours = _neighbours(fleet) if lost_probes_by_host else {}
+    neighbours = _neighbours(index) if lost_probes_by_host else {}
     if not neighbours:
         return {}
     # The checks with this trait are the ones that fail when a host does not respond to the controller.
-    response_checks = fleet.traits.having("needs_confirmation")
+    response_checks = index.traits.having("needs_confirmation")
     isolated = {}
     for host, probes in lost_probes_by_host.items():
-        is_unresponsive = any(fleet.failed(check, host) for check in response_checks)
+        is_unresponsive = any(index.failed(check, host) for check in response_checks)
         if host in neighbours or is_unresponsive:
             continue
         hosts_involved = sorted_union(pairs_of(probes))  # includes the host itself
@@ -111,11 +111,11 @@ def _isolation(host: str, probes: list[Finding]) -> Isolation:
     return Isolation(clearest_probes, both_ways=len(directions) == 2)
 
 
-def _neighbours(fleet: Fleet) -> dict[str, list[str]]:
+def _neighbours(index: FindingIndex) -> dict[str, list[str]]:
     """Map each host to the hosts with which a probe got through, in either direction. Hosts without any are left out."""
     neighbours: dict[str, list[str]] = {}
-    for probe in _probes(fleet):
-        if not _is_lost(probe, fleet):
+    for probe in _probes(index):
+        if not _is_lost(probe, index):
             neighbours.setdefault(probe.subject.host, []).append(probe.subject.peer)
             neighbours.setdefault(probe.subject.peer, []).append(probe.subject.host)
     return neighbours
@@ -148,39 +148,39 @@ def _locations(hosts: set[str], labels: Labels) -> Iterator[tuple[str, frozenset
             yield t("title.between", one=value, other=other_side(value, members)), frozenset(members[value])
 
 
-def probing_checks(fleet: Fleet) -> list[str]:
+def probing_checks(index: FindingIndex) -> list[str]:
     """Return the IDs of the checks whose failures can show a network partition, the clearest evidence first."""
-    indicators = fleet.traits.having("shows_partition")
+    indicators = index.traits.having("shows_partition")
     return sorted(indicators, key=lambda check: indicators[check].rank)
 
 
-def _probes(fleet: Fleet, with_unreported: bool = True) -> Iterator[Finding]:
+def _probes(index: FindingIndex, with_unreported: bool = True) -> Iterator[Finding]:
     """Yield the findings of completed probes from one host to another, for the checks that can show a partition.
 
     With with_unreported=False, passed probes may be left out, which is faster.
     """
-    for check in probing_checks(fleet):
-        for finding in fleet.of_check(check, with_unreported):
+    for check in probing_checks(index):
+        for finding in index.of_check(check, with_unreported):
             if has_peer(finding) and finding.status in EVALUATED:
                 yield finding
 
 
-def _is_lost(finding: Finding, fleet: Fleet) -> bool:
+def _is_lost(finding: Finding, index: FindingIndex) -> bool:
     """Return whether a finding shows that no traffic got through: it failed or warned with the values in its check's `shows_partition`."""
-    indicator = fleet.traits[finding.check].shows_partition
-    return indicator is not None and finding.status in FAILED and has_allowed_values(finding, indicator.values, fleet)
+    indicator = index.traits[finding.check].shows_partition
+    return indicator is not None and finding.status in FAILED and has_allowed_values(finding, indicator.values, index)
 
 
-def _failures_across(hosts: frozenset[str], fleet: Fleet) -> Iterator[Finding]:
+def _failures_across(hosts: frozenset[str], index: FindingIndex) -> Iterator[Finding]:
     """Yield the findings that show lost traffic between `hosts` and all other hosts, the clearest evidence first.
 
     A finding that names no peer is included if its check ran on both sides of the boundary.
     """
-    for check in probing_checks(fleet):
-        evaluated = fleet.evaluated_hosts(check)
+    for check in probing_checks(index):
+        evaluated = index.evaluated_hosts(check)
         is_on_both_sides = 0 < len(hosts.intersection(evaluated)) < len(evaluated)
-        for finding in fleet.of_check(check, with_unreported=False):
+        for finding in index.of_check(check, with_unreported=False):
             subject = finding.subject
             crosses = (subject.host in hosts) != (subject.peer in hosts) if subject.peer else is_on_both_sides
-            if crosses and _is_lost(finding, fleet):
+            if crosses and _is_lost(finding, index):
                 yield finding

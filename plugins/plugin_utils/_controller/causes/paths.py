@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from ..model import EVALUATED, Finding
 from ..texts import t
-from .finding_index import FAILED, PASSED, Fleet
+from .finding_index import FAILED, PASSED, FindingIndex
 from .groups import SEVERAL, FindingGroup, Grouped, Pair, ends_of, group_by, hosts_of, pairs_of, sorted_union, without
 from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_label, label_order, other_side
 
@@ -20,7 +20,7 @@ from .labels import LOCATION_LABELS, Labels, distinguishing_label, hosts_by_labe
 MAJORITY_SHARE = 0.8
 
 
-def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
+def group_connections(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     """Group one check's failed client connections by the server, or the path to a server, that is at fault.
 
     If several clients tried and none reached any server, all failures form one fleet-wide group.
@@ -30,7 +30,7 @@ def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     """
     servers_tried: dict[str, set[str]] = defaultdict(set)  # client → servers
     reached_by: dict[str, set[str]] = defaultdict(set)  # server → clients
-    for finding in fleet.of_check(roots[0].check):
+    for finding in index.of_check(roots[0].check):
         if finding.status in EVALUATED:
             servers_tried[finding.subject.host].add(server_of(finding))
         if finding.status in PASSED:
@@ -52,7 +52,7 @@ def group_connections(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
         if len(hosts_of(failures)) < 2:
             remaining += failures
         else:
-            groups.append(_server_group(server, failures, reached_by[server], fleet.labels))
+            groups.append(_server_group(server, failures, reached_by[server], index.labels))
     return groups, remaining
 
 
@@ -74,7 +74,7 @@ def server_of(finding: Finding) -> str:
     return finding.subject.peer or finding.subject.name
 
 
-def group_pairs(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
+def group_pairs(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     """Group one check's failures between pairs of hosts by where the fault is likely to be.
 
     If all of several tested pairs fail and have no host in common, the whole network is blamed. Otherwise failures are attributed to a
@@ -85,23 +85,23 @@ def group_pairs(roots: Sequence[Finding], fleet: Fleet) -> Grouped:
     """
     check = roots[0].check
     pair_roots = list(filter(_is_pair, roots))
-    failed_by_pair = _pair_results(check, fleet)
+    failed_by_pair = _pair_results(check, index)
     all_pairs_fail = len(failed_by_pair) >= SEVERAL and failed_by_pair.keys() == pairs_of(pair_roots)
     if all_pairs_fail and not _have_common_end(failed_by_pair):
         everywhere = FindingGroup(tuple(pair_roots), "path", t("title.everywhere"), sorted_union(failed_by_pair))
         return [everywhere], without(roots, pair_roots)
-    path_groups, remaining = _group_by_boundary(pair_roots, failed_by_pair, fleet.labels)
-    if fleet.traits[check].one_way:
-        path_groups = [_with_direction(path, fleet) for path in path_groups]
+    path_groups, remaining = _group_by_boundary(pair_roots, failed_by_pair, index.labels)
+    if index.traits[check].one_way:
+        path_groups = [_with_direction(path, index) for path in path_groups]
     host_groups, remaining = _group_by_common_end(remaining, failed_by_pair)
     pair_groups = [_pair_group(pair, findings) for pair, findings in group_by(remaining, ends_of).items()]
     return path_groups + host_groups + pair_groups, without(roots, pair_roots)
 
 
-def _pair_results(check: str, fleet: Fleet) -> dict[Pair, bool]:
+def _pair_results(check: str, index: FindingIndex) -> dict[Pair, bool]:
     """Map each pair of hosts that the check tested to whether it failed or warned in either direction."""
     failed_by_pair: dict[Pair, bool] = {}
-    for finding in fleet.of_check(check):
+    for finding in index.of_check(check):
         if finding.status in EVALUATED and _is_pair(finding):
             pair = ends_of(finding)
             failed_by_pair[pair] = failed_by_pair.get(pair, False) or finding.status in FAILED
@@ -197,7 +197,7 @@ def _values_cut_off(members: Mapping[str, set[str]], failed_by_pair: Mapping[Pai
             yield value
 
 
-def _with_direction(path: FindingGroup, fleet: Fleet) -> FindingGroup:
+def _with_direction(path: FindingGroup, index: FindingIndex) -> FindingGroup:
     """Reword a failed path from "between A and B" to "from A to B" if it fails in only one direction.
 
     That requires all failures to have the same direction, and one of the failed pairs to pass in reverse. Otherwise the group is returned
@@ -211,7 +211,7 @@ def _with_direction(path: FindingGroup, fleet: Fleet) -> FindingGroup:
     failed_pairs = pairs_of(path.findings)
     near, far = path.sides
     source, target = (near, far) if fails_outward else (far, near)
-    for finding in fleet.of_check(path.findings[0].check):
+    for finding in index.of_check(path.findings[0].check):
         is_reverse = (finding.subject.host in inside) != fails_outward
         if finding.status in PASSED and is_reverse and ends_of(finding) in failed_pairs:
             return replace(path, shared=t("title.one_way", one=source, other=target))

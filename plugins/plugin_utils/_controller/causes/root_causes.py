@@ -26,7 +26,7 @@ from ..texts import t
 from . import titles
 from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
-from .finding_index import FAILED, Fleet, UnreportedLookup, is_historic
+from .finding_index import FAILED, FindingIndex, UnreportedLookup, is_historic
 from .graph import Graph, failed, finding_sort_key
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without
@@ -97,15 +97,15 @@ class _Analysis:
         self.edges = edges
         self.traits = edges.traits
         self.effect_checks = set(effect_checks).difference(self.traits.having("seen_directly"))
-        self.fleet = Fleet(findings, self.traits, labels, unreported_of)
+        self.index = FindingIndex(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
-        self.witnesses = {check: find_witnesses(rule, self.fleet) for check, rule in self.confirmation_rules.items()}
-        self.graph = Graph(failed(findings), edges, self.fleet, self._may_explain)
+        self.witnesses = {check: find_witnesses(rule, self.index) for check, rule in self.confirmation_rules.items()}
+        self.graph = Graph(failed(findings), edges, self.index, self._may_explain)
         self.nodes = self.graph.nodes
         self.node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
-        self.partitions = find_partitions(self.fleet)
+        self.partitions = find_partitions(self.index)
         self._add_partitions()
-        self.isolated = isolated_hosts(self.fleet)
+        self.isolated = isolated_hosts(self.index)
         self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
         outage_checks = {*effect_checks, *self.confirmation_rules}.difference(self.traits.having("from_log"))
@@ -119,7 +119,7 @@ class _Analysis:
         self.unconfirmed = without(candidates, self.roots)
         doubtful = filter(self._may_hide_cause, findings)
         explainers = filter(self._may_explain, self.nodes)
-        self.suspects = find_suspects(self.roots, edges, doubtful, explainers, self.fleet)
+        self.suspects = find_suspects(self.roots, edges, doubtful, explainers, self.index)
         self._symptom_cache: dict[tuple[int, ...], tuple[Symptom, ...]] = {}
 
     def root_causes(self) -> RootCauses:
@@ -132,8 +132,8 @@ class _Analysis:
         groups = self._group_partitions()
         groups += self._group_isolated(without(self.roots, findings_of(groups)))
         other_roots = without(self.roots, findings_of(groups))
-        groups += group_roots(other_roots, self.fleet, client_checks)
-        merged_groups = merge_scattered(groups, self.fleet)
+        groups += group_roots(other_roots, self.index, client_checks)
+        merged_groups = merge_scattered(groups, self.index)
         for check in self.traits.having("outage"):
             merged_groups = self._merge_outage(check, merged_groups)
         merged_groups = group_by_suspects(merged_groups, self._suspects_of)
@@ -146,8 +146,8 @@ class _Analysis:
 
     def _with_messages(self, ranked_causes: Sequence[Cause]) -> RootCauses:
         """Build the result, with log messages attached to the causes. A message that a cause quotes no longer counts as unexplained."""
-        log_findings = chain.from_iterable(self.fleet.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
-        causes = with_quotes(ranked_causes, by_message(log_findings), self.fleet)
+        log_findings = chain.from_iterable(self.index.of_check(check, with_unreported=False) for check in self.traits.having("from_log"))
+        causes = with_quotes(ranked_causes, by_message(log_findings), self.index)
         quoted: list[Finding] = []
         for cause in causes:
             quoted.extend(chain.from_iterable(cause.quotes))
@@ -187,7 +187,7 @@ class _Analysis:
     def _confirmation(self, finding: Finding) -> Certainty | None:
         """Return how certain it is that the finding's unresponsive host is down, or None if other hosts do not confirm it."""
         rule = self.confirmation_rules[finding.check]
-        return confirm_host_down(rule, finding.subject.host, self.fleet, self.witnesses[finding.check])
+        return confirm_host_down(rule, finding.subject.host, self.index, self.witnesses[finding.check])
 
     def _add_partitions(self) -> None:
         """Add each network partition to the graph, so that its clearest failures explain the other failures across its boundary."""
@@ -231,7 +231,7 @@ class _Analysis:
             is_outage = finding.status == "fail" and finding.check in outage_checks and self._may_explain(finding)
             if not is_outage:
                 continue
-            for host in sorted(messages_by_host.keys() & failing_hosts(finding, self.fleet)):
+            for host in sorted(messages_by_host.keys() & failing_hosts(finding, self.index)):
                 self.graph.add_effects([node], messages_by_host.pop(host), f"It is logged while {host} fails.")
 
     def _hosts_behind_message(self, finding: Finding) -> list[str]:
@@ -258,7 +258,7 @@ class _Analysis:
             return []
         failing_hosts: set[str] = set()
         for finding in self.nodes:
-            failing_hosts.update(self.fleet.centres(finding))
+            failing_hosts.update(self.index.blamed_hosts(finding))
         clues = []
         for check in self.traits.having("circumstantial"):
             clues += self._clues_of(check, failing_hosts)
@@ -274,9 +274,9 @@ class _Analysis:
         There are none if half of the fleet has such findings. A value on a failing host is also left out if a healthy host has the same
         one.
         """
-        findings = self.fleet.of_check(check, with_unreported=False)
+        findings = self.index.of_check(check, with_unreported=False)
         unusual = [finding for finding in findings if finding.status == "info"]
-        if is_widespread({finding.subject.host for finding in unusual}, self.fleet):
+        if is_widespread({finding.subject.host for finding in unusual}, self.index):
             return []
         harmless_messages = {finding.message for finding in unusual if finding.subject.host not in failing_hosts}
         clues = []
@@ -321,7 +321,7 @@ class _Analysis:
         parts = [group for group in groups if self._leads_to_failure(group, check)]
         if not parts:
             return groups
-        members = set(self.fleet.members(check))
+        members = set(self.index.members(check))
         combined = merge(parts, "set", check)
         if len(parts) == 1 and parts[0].rule and not members.issuperset(combined.hosts):
             return groups  # one wider fault, which also affects other hosts, keeps its own title

@@ -16,12 +16,12 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from ..model import Finding, PossibleCause
 from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, values_to_match, is_missing, value_of
 from .edges import Edge, Edges
-from .finding_index import PASSED, Fleet, by_check
+from .finding_index import PASSED, FindingIndex, by_check
 from .joins import Key, cause_keys, effect_keys, links_of
 
 
 def find_suspects(
-    roots: Sequence[Finding], edges: Edges, doubtful: Iterable[Finding], failed: Iterable[Finding], fleet: Fleet
+    roots: Sequence[Finding], edges: Edges, doubtful: Iterable[Finding], failed: Iterable[Finding], index: FindingIndex
 ) -> dict[int, list[PossibleCause]]:
     """Find the suspects of each root: the findings that might explain it if missing data were available.
 
@@ -36,15 +36,15 @@ def find_suspects(
     roots_by_check = by_check(roots)
     doubtful_by_check = by_check(doubtful)
     failed_by_check = by_check(failed)
-    passing = _Passing(fleet)
+    passing = _Passing(index)
     by_root: dict[int, dict[int, PossibleCause]] = defaultdict(dict)  # by the id() of the root and of the suspect
     for edge in edges:
         effects = roots_by_check.get(edge.effect)
         if not effects:
             continue
         links = [
-            *_links_to_incomplete_roots(edge, failed_by_check[edge.cause], effects, fleet),
-            *_links_from_unevaluated(edge, doubtful_by_check[edge.cause], effects, fleet, passing),
+            *_links_to_incomplete_roots(edge, failed_by_check[edge.cause], effects, index),
+            *_links_from_unevaluated(edge, doubtful_by_check[edge.cause], effects, index, passing),
         ]
         for cause, root in links:
             by_root[id(root)].setdefault(id(cause), PossibleCause(cause, edge.because))
@@ -52,22 +52,22 @@ def find_suspects(
 
 
 def _links_from_unevaluated(
-    edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet, passing: _Passing
+    edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], index: FindingIndex, passing: _Passing
 ) -> Iterator[tuple[Finding, Finding]]:
     """Yield (cause, root) for each unevaluated finding in `causes` that would explain a root over this edge if it had failed.
 
     A cause is dropped if something passed that would have failed with it: a check in its `ruled_out_by`, or an effect of an `always` edge.
     """
-    applicable = (cause for cause in causes if all(_may_hold(condition, cause, fleet) for condition in edge.on_cause))
+    applicable = (cause for cause in causes if all(_may_hold(condition, cause, index) for condition in edge.on_cause))
     unrefuted = [cause for cause in applicable if not passing.refutes(cause)]
     if not unrefuted:
         return
-    effects = (root for root in roots if all_hold(edge.on_effect, root, fleet))
-    yield from _joined(edge, unrefuted, effects, fleet, ruled_out=passing.effects_of(edge) if edge.always else ())
+    effects = (root for root in roots if all_hold(edge.on_effect, root, index))
+    yield from _joined(edge, unrefuted, effects, index, ruled_out=passing.effects_of(edge) if edge.always else ())
 
 
 def _links_to_incomplete_roots(
-    edge: Edge, failures: Sequence[Finding], roots: Sequence[Finding], fleet: Fleet
+    edge: Edge, failures: Sequence[Finding], roots: Sequence[Finding], index: FindingIndex
 ) -> Iterator[tuple[Finding, Finding]]:
     """Yield (cause, root) for each failure that might explain a root over this edge, but for a value of the root that is unknown.
 
@@ -75,18 +75,18 @@ def _links_to_incomplete_roots(
     """
     if not failures:
         return
-    incomplete_roots = [root for root in roots if _may_be_effect(edge, root, fleet)]
+    incomplete_roots = [root for root in roots if _may_be_effect(edge, root, index)]
     if not incomplete_roots:
         return
-    causes = (cause for cause in failures if all_hold(edge.on_cause, cause, fleet))
-    for cause, root in _joined(edge, causes, incomplete_roots, fleet):
+    causes = (cause for cause in failures if all_hold(edge.on_cause, cause, index))
+    for cause, root in _joined(edge, causes, incomplete_roots, index):
         is_severe_enough = cause.status == "fail" or root.status == "warn"
         if is_severe_enough:
             yield cause, root
 
 
 def _joined(
-    edge: Edge, causes: Iterable[Finding], roots: Iterable[Finding], fleet: Fleet, ruled_out: Container[Key] = ()
+    edge: Edge, causes: Iterable[Finding], roots: Iterable[Finding], index: FindingIndex, ruled_out: Container[Key] = ()
 ) -> Iterator[tuple[Finding, Finding]]:
     """Yield (cause, root) for the findings that share a join key of the edge, such as their host, and have no conflicting values.
 
@@ -95,23 +95,23 @@ def _joined(
     """
     causes_by_key: dict[Key, list[Finding]] = defaultdict(list)
     for cause in causes:
-        for key in set(cause_keys(cause, edge.join, (), fleet)):
+        for key in set(cause_keys(cause, edge.join, (), index)):
             if key not in ruled_out:
                 causes_by_key[key].append(cause)
     if not causes_by_key:
         return
     for root in roots:
-        for key in effect_keys(root, edge.join, (), fleet):
+        for key in effect_keys(root, edge.join, (), index):
             for cause in causes_by_key.get(key, ()):
-                if _may_match(edge, cause, root, fleet):
+                if _may_match(edge, cause, root, index):
                     yield cause, root
 
 
-def _may_be_effect(edge: Edge, root: Finding, fleet: Fleet) -> bool:
+def _may_be_effect(edge: Edge, root: Finding, index: FindingIndex) -> bool:
     """Return whether the edge depends on a value of the root that could not be read, and the root meets all its other conditions."""
     if not any(_needs_unknown_value(condition, root) for condition in (*edge.matches, *edge.on_effect)):
         return False
-    return all(condition.holds(root, fleet) or _needs_unknown_value(condition, root) for condition in edge.on_effect)
+    return all(condition.holds(root, index) or _needs_unknown_value(condition, root) for condition in edge.on_effect)
 
 
 def _needs_unknown_value(condition: Condition | Match, finding: Finding) -> bool:
@@ -126,8 +126,8 @@ def _needs_unknown_value(condition: Condition | Match, finding: Finding) -> bool
 class _Passing:
     """Passing findings, loaded only when needed to rule out a suspect."""
 
-    def __init__(self, fleet: Fleet) -> None:
-        self._fleet = fleet
+    def __init__(self, index: FindingIndex) -> None:
+        self._index = index
         self._effects: dict[tuple[str, str], set[Key]] = {}
 
     def refutes(self, finding: Finding) -> bool:
@@ -139,8 +139,8 @@ class _Passing:
         if not host:
             return False
         links = set(links_of(finding))
-        for check in self._fleet.traits[finding.check].ruled_out_by:
-            for other in self._fleet.on_host(check, host):
+        for check in self._index.traits[finding.check].ruled_out_by:
+            for other in self._index.on_host(check, host):
                 is_same_link = not links or links.intersection(links_of(other))
                 if other.status in PASSED and is_same_link:
                     return True
@@ -150,37 +150,37 @@ class _Passing:
         """Return the join keys, such as hosts or host pairs, for which the edge's effect check passed."""
         if (edge.effect, edge.join) not in self._effects:
             keys: set[Key] = set()
-            for finding in self._fleet.of_check(edge.effect):
+            for finding in self._index.of_check(edge.effect):
                 if finding.status in PASSED:
-                    keys.update(effect_keys(finding, edge.join, (), self._fleet))
+                    keys.update(effect_keys(finding, edge.join, (), self._index))
             self._effects[edge.effect, edge.join] = keys
         return self._effects[edge.effect, edge.join]
 
 
-def _may_hold(condition: Condition, finding: Finding, fleet: Fleet) -> bool:
+def _may_hold(condition: Condition, finding: Finding, index: FindingIndex) -> bool:
     """Return whether an edge's condition could hold for an unevaluated finding, assuming that the finding had failed.
 
     Whatever is unknown counts as met: conditions on the check's own results ("unanimous", "status", "share"), tests of missing values, and
     the required failure of another check unless that check passed.
     """
     if isinstance(condition, AnyOf):
-        return any(_may_hold(test, finding, fleet) for test in condition.tests)
+        return any(_may_hold(test, finding, index) for test in condition.tests)
     if isinstance(condition, HostCondition):
         if condition.kind == "unanimous":
             return True
-        if condition.kind == "failed" and not fleet.passed(condition.check, condition.host_of(finding)):
+        if condition.kind == "failed" and not index.passed(condition.check, condition.host_of(finding)):
             return True
-        return condition.holds(finding, fleet)
+        return condition.holds(finding, index)
     if condition.name in ("status", "share"):
         return True
-    return is_missing(value_of(finding, condition.name, fleet)) or condition.holds(finding, fleet)
+    return is_missing(value_of(finding, condition.name, index)) or condition.holds(finding, index)
 
 
-def _may_match(edge: Edge, cause: Finding, effect: Finding, fleet: Fleet) -> bool:
+def _may_match(edge: Edge, cause: Finding, effect: Finding, index: FindingIndex) -> bool:
     """Return whether cause and effect could agree on every value that the edge requires them to share. A missing value matches any."""
     for match in edge.matches:
-        cause_values = set(values_to_match(cause, match.name, fleet))
-        effect_values = set(values_to_match(effect, match.name, fleet))
+        cause_values = set(values_to_match(cause, match.name, index))
+        effect_values = set(values_to_match(effect, match.name, index))
         if cause_values and effect_values and cause_values.isdisjoint(effect_values):
             return False
     return True

@@ -11,7 +11,7 @@ from __future__ import annotations
 from .check import Check
 from .errors import CheckError
 from .evaluate import Evaluator, evaluate
-from .load import load_checks, load_thresholds, with_given
+from .load import load_checks, load_thresholds, override_thresholds
 
 __all__ = [
     "Check",
@@ -20,5 +20,5 @@ __all__ = [
     "evaluate",
     "load_checks",
     "load_thresholds",
-    "with_given",
+    "override_thresholds",
 ]

@@ -62,7 +62,7 @@ def load_thresholds(paths: Iterable[Path | str]) -> dict[str, Any]:
     return thresholds
 
 
-def with_given(defaults: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
+def override_thresholds(defaults: Mapping[str, Any], overrides: Mapping[str, Any]) -> dict[str, Any]:
     """Return the default thresholds with the operator's overrides applied.
 
     Each override is converted to the type of its default, so "0.5" from a command line becomes a number. Unknown names are ignored.

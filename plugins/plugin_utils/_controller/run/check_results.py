@@ -223,7 +223,7 @@ def _add_unreported(
     if results.every or _needs_unreported_subjects(check.id, evaluation.findings, check_config):
         value_names = None  # keep all values
         if not results.every:
-            for_causes = causes.values_to_know(check_config.edges, check.id)
+            for_causes = causes.required_passing_values(check_config.edges, check.id)
             for_pictures = checks_drawn(check_config.details).get(check.id, ())
             value_names = for_causes.union(for_pictures)
         results.quiet_subjects[check.id] = [

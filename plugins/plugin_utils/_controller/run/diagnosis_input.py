@@ -248,7 +248,7 @@ def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collectio
     # One probe that gets through shows that a host is not cut off.
     probing_checks = edges.traits.having("shows_partition")
     probes = probing_checks if with_problems.intersection(probing_checks) else ()
-    return with_problems.union(check_config.details.having("probes_peer"), probes, causes.checks_to_know(edges, undecided))
+    return with_problems.union(check_config.details.having("probes_peer"), probes, causes.required_passing_checks(edges, undecided))
 
 
 def _collection_errors(record: Record) -> list[str]:

@@ -11,7 +11,7 @@ from typing import get_args
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import Fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
@@ -76,7 +76,7 @@ def test_an_operator_s_check_has_edges_in_both_directions_and_traits(tmp_path: P
     own = [(edge.cause, edge.effect, len(edge.on_cause), edge.from_warning) for edge in edges if "site.mtu" in (edge.cause, edge.effect)]
     assert own == [("site.mtu", "underlay.mtu.path", 1, False), ("underlay.link.bond", "site.mtu", 0, True)]
     assert edges.traits["site.mtu"].ruled_out_by == ["underlay.mtu.path"]
-    assert probing_checks(Fleet([], edges.traits))[:2] == ["underlay.ping.peer", "site.mtu"]
+    assert probing_checks(FindingIndex([], edges.traits))[:2] == ["underlay.ping.peer", "site.mtu"]
     assert "site.mtu" not in collection_edges().traits.having("ruled_out_by")
 
 

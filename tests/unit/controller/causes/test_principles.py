@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import Fleet
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
@@ -536,7 +536,7 @@ def work(computes: int) -> tuple[int, int]:
         ],
         warn=["underlay.link.errors", "overlay.tunnel.dropped"],
     )
-    fleet = Fleet(findings, EDGES.traits)
+    fleet = FindingIndex(findings, EDGES.traits)
     return Graph(failed(findings), EDGES, fleet, lambda _: True).work, len(findings)
 
 
@@ -560,7 +560,7 @@ def test_a_hundred_thousand_findings_take_seconds() -> None:
 @pytest.mark.slow
 def test_everything_failing_at_once_is_no_worse() -> None:
     findings = [replace(one, status="fail") for one in healthy(200, 10, taps=5)]
-    fleet = Fleet(findings, EDGES.traits)
+    fleet = FindingIndex(findings, EDGES.traits)
     graph = Graph(failed(findings), EDGES, fleet, lambda _: True)
     assert graph.work < 30 * len(findings)
     assert sum(map(len, graph.links)) < 30 * len(findings)

@@ -353,7 +353,7 @@ def test_thresholds(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("given", "result"), [("0.5", 0.5), ("3", 3), (7, 7)])
 def test_a_threshold_takes_the_type_of_its_default(given: Any, result: Any) -> None:
-    assert checks.with_given({"a": 1.5}, {"a": given, "other": "x"}) == {"a": result}
+    assert checks.override_thresholds({"a": 1.5}, {"a": given, "other": "x"}) == {"a": result}
 
 
 @pytest.mark.parametrize(
@@ -361,7 +361,7 @@ def test_a_threshold_takes_the_type_of_its_default(given: Any, result: Any) -> N
 )
 def test_a_threshold_of_another_type_is_refused(default: Any, given: Any) -> None:
     with pytest.raises(checks.CheckError, match="threshold a"):
-        checks.with_given({"a": default}, {"a": given})
+        checks.override_thresholds({"a": default}, {"a": given})
 
 
 FLEET_CHECK = """

@@ -24,7 +24,7 @@ from .....module_utils._host.collector.script import compile_script
 from .....module_utils._host.collector.stream import NOT_RUN, decode
 from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ... import COLLECTION
-from ...checks import with_given
+from ...checks import override_thresholds
 from ...record import merge as merging
 from ...record.commands import select
 from ...record.files import Directory
@@ -170,7 +170,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        criteria.limits = with_given(loaders.default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
+        criteria.limits = override_thresholds(loaders.default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
