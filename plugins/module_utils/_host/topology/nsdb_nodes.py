@@ -49,7 +49,7 @@ class Tree(NamedTuple):
         server: The ZooKeeper server that was read.
         mode: That server's mode, such as "follower".
         generation: The MidoNet generation, "legacy" or "v5".
-        time_s: When the read ended, in epoch seconds by the reading host's clock.
+        time_s: When the read ended, in epoch seconds by the clock of the host that ran it.
         listed: The number of nodes that exist, by kind.
         changing: The IDs of the objects that had changed again each time they were read.
         nodes: The nodes by kind. The kind "changes" lists the most recently written objects.
