@@ -28,6 +28,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import BGP, FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import Suspects
 from msgspec.structs import replace
 
 from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, said, sent, there
@@ -115,15 +116,16 @@ def test_the_hosts_to_inspect_follow_from_the_reason():
     ]
     assert described(ALL_LOST, forward(b_on="c1")).hosts == ("c1",)
     result = described(DROPPED, forward(b_outside=True), expected=expectation("blocked", subject="edge"))
-    assert (result.hosts, result.checks) == (("c3",), ROUTING_CHECKS)
+    assert (result.hosts, result.checks) == Suspects(("c3",), ROUTING_CHECKS)
 
 
 def test_suspects_are_the_host_of_an_unplugged_port_or_the_gateways():
     def suspects(subject, **options):
         return find_suspects(forward(**options), expectation("blocked", subject=subject).explanation)
 
-    assert [suspects("port-a", a_active=False), suspects("port-b", b_active=False)] == [(("c1",), AGENT_CHECKS), (("c2",), AGENT_CHECKS)]
-    assert suspects("edge", a_outside=True) == suspects("edge", b_outside=True) == (("c3",), ROUTING_CHECKS)
+    assert suspects("port-a", a_active=False) == Suspects(("c1",), AGENT_CHECKS)
+    assert suspects("port-b", b_active=False) == Suspects(("c2",), AGENT_CHECKS)
+    assert suspects("edge", a_outside=True) == suspects("edge", b_outside=True) == Suspects(("c3",), ROUTING_CHECKS)
     assert suspects("port-a", b_active=False) is suspects("edge") is suspects("net", a_outside=True) is None
 
 

@@ -194,7 +194,8 @@ def test_a_firewall_is_changed_in_neutron():
 
 def test_a_dropping_rule_is_named_once_with_its_chain():
     log = [f"Testing against Chain [name=logged id={UUID}", RULE, REFUSED]
-    assert traced(log)[1:] == (t("agent_trace.rule", chain="logged", rule="DROP (nw-proto=1)"), t("trace_fix.chain", chain=UUID))
+    assert traced(log).drop_reason == t("agent_trace.rule", chain="logged", rule="DROP (nw-proto=1)")
+    assert traced(log).fix == t("trace_fix.chain", chain=UUID)
     assert len(traced(log).lines) == 2
     port = UUID.replace("1", "2")
     neutron = traced(log, names={UUID: f"OS_PORT_{port}_INBOUND", port: "web"})
@@ -240,5 +241,6 @@ def test_a_capture_is_summarised_by_outer_addresses_without_arp():
 
 def test_the_tracers_drop_is_kept_with_its_fix():
     results = read("mm_trace", f"### mm_trace\n[cookie:1] NetworkSrc={A}, NetworkDst={B}\n[cookie:1] {RULE}\n")
-    assert (results.drop_reason, results.fix) == traced([RULE])[1:]
+    expected = traced([RULE])
+    assert (results.drop_reason, results.fix) == (expected.drop_reason, expected.fix)
     assert traced([RULE, "towards local dp port 3"]).drop_reason == ""
