@@ -20,17 +20,21 @@ _COMPARED_CAUSES = 3  # as many as the screen shows in full
 
 
 def with_differences(
-    record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], effects: Collection[str]
+    record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], effect_checks: Collection[str]
 ) -> tuple[Cause, ...]:
-    """Add the unusual firewall rules to the causes that may only be effects.
+    """Return the causes, with notes on how the firewalls of the suspected hosts differ from those of their peers.
 
-    groups   by host that answered
-    effects  the checks that show only an effect
+    Only the first few causes are examined. If a cause is about traffic between hosts and a difference is found, its fix is changed to point
+    at the firewall first.
+
+    Args:
+        groups: The groups of each host that responded.
+        effect_checks: The IDs of the checks that detect only an effect, such as packet loss, which a firewall rule could explain.
     """
     result = list(root_causes)
     firewall_facts = partial(facts_of, record, skip=SUBSYSTEMS.keys() - firewall_rules.SUBSYSTEMS)
     for position, cause in enumerate(result[:_COMPARED_CAUSES]):
-        suspects = [host for host in firewall_rules.suspected_hosts(cause, effects) if host in groups]
+        suspects = [host for host in firewall_rules.suspected_hosts(cause, effect_checks) if host in groups]
         remarks = firewall_rules.remarks(suspects, groups, firewall_facts)
         is_between_hosts = all(root.subject.peer for root in cause.findings)
         remedy = t("cause.rule_first", host=remarks[0].host, fix=cause.remedy) if remarks and is_between_hosts else cause.remedy

@@ -11,7 +11,11 @@ from contextlib import contextmanager
 
 @contextmanager
 def without_garbage_collection() -> Iterator[None]:
-    """Pause the cycle collector, which takes an eighth of the time. Only the topology has cycles, and it lives as long as its run."""
+    """Disable Python's cyclic garbage collector within a block or a decorated function.
+
+    The collector would take an eighth of the run time for no gain: only the topology has reference cycles, and it is needed until the run
+    ends.
+    """
     was_enabled = gc.isenabled()
     gc.disable()
     try:

@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find out which causes are new and which are fixed, by the diagnoses of earlier runs. Neither changes the verdict.
+"""Compare a diagnosis with those of earlier runs, to show which causes are new and which are fixed.
 
-Each diagnosis passes on the ages of its causes, and the earlier causes that it could not check, so no record is analysed again.
+This never changes the verdict. Each diagnosis stores the ages of its causes and the earlier causes that it could not check, so old records
+do not have to be analysed again.
 """
 
 from __future__ import annotations
@@ -28,27 +29,35 @@ from .diagnosis_input import gather_input
 from .previous_causes import PreviousCauses, open_causes
 
 _RECORDS_SEARCHED = 20
-_DAMAGE = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
+_DAMAGED_RECORD_ERRORS = (RecordError, OSError, LookupError, TypeError, ValueError, AttributeError)
 
 
 class _Cloud(Struct, frozen=True):
+    """The host names and tunnel zones that identify the cloud of a record."""
+
     hosts: set[str]
     zones: set[str]
 
     def is_same_as(self, other: _Cloud) -> bool:
-        """Tell whether both share a tunnel zone. Host names are only the fallback, because two clouds may use the same ones."""
+        """Return whether the two clouds share a tunnel zone or, if either has no known zones, a host name.
+
+        Host names are only the fallback, because different clouds may use the same ones.
+        """
         if self.zones and other.zones:
             return not self.zones.isdisjoint(other.zones)
         return not self.hosts.isdisjoint(other.hosts)
 
 
 class DiagnosedRun:
-    """What a run has seen. Raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis."""
+    """The failures that a run found and the checks and hosts that it covered, for comparison with another run.
+
+    The constructor raises LookupError, TypeError, ValueError or AttributeError for a damaged diagnosis.
+    """
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         self.cloud = _Cloud(set(record.hosts()), set(diagnosis.get("zones", ())))
         self.since: dict[FindingKey, str] = {}  # when each failure's cause was first seen
-        self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, because they come and go behind an old cause
+        self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, which come and go while a cause stays the same
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
@@ -57,21 +66,28 @@ class DiagnosedRun:
             self.affected_hosts |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
         self._seen_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
-        self._set_aside = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
-        self._blind_spots = {(check, host) for gap in diagnosis["unknown"] for check in gap["checks"] for host in gap["hosts"] or [""]}
+        self._waived_or_unconfirmed = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
+        self._blind_spots: set[tuple[str, str]] = set()  # (check ID, host) without a result; the host "" is the whole fleet
+        for gap in diagnosis["unknown"]:
+            for check in gap["checks"]:
+                self._blind_spots.update((check, host) for host in gap["hosts"] or [""])
         self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
         self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
 
     def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
-        """Whether this run was able to detect the other run's failure `key`, and did not find it."""
+        """Return whether this run could have detected the failure `key` of the other run, and did not find it.
+
+        A check that has no results here still counts if both runs have the same playbook and scope, and both or neither tested
+        connectivity.
+        """
         check, subject = key
-        has_looked = check in self._evaluated or self._extent == other._extent
-        could_see = {subject.host, subject.peer} <= self._seen_hosts and (check, subject.host) not in self._blind_spots
-        return has_looked and could_see and key not in self.since and key not in self._set_aside
+        ran_check = check in self._evaluated or self._extent == other._extent
+        covered_hosts = {subject.host, subject.peer} <= self._seen_hosts and (check, subject.host) not in self._blind_spots
+        return ran_check and covered_hosts and key not in self.since and key not in self._waived_or_unconfirmed
 
 
 def diagnose_with_history(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults]) -> Diagnosis:
-    """Build the diagnosis with the age of each cause, and with what became of the earlier ones."""
+    """Build the diagnosis from each role's results, including the age of each cause and the outcome of earlier causes."""
     inputs = gather_input(record, check_config, results)
     diagnosis = _diagnose_with_ages(inputs, record)
     earlier = _earlier_causes(record, inputs.zones)
@@ -79,12 +95,18 @@ def diagnose_with_history(record: Record, check_config: CheckConfig, results: Ma
 
 
 def checks_to_follow_up(record: Record, zones: Collection[str]) -> set[str]:
-    """Return the checks that found the earlier causes. Counting their passes is not enough to call a cause fixed."""
+    """Return the IDs of the checks that found the previous run's open causes.
+
+    These checks must keep a result for every subject, because a count of passes cannot show that a particular cause is fixed.
+
+    Args:
+        zones: The tunnel zones of this cloud, which identify its earlier records.
+    """
     return {root["check"] for cause in _earlier_causes(record, zones) for root in cause["findings"]}
 
 
 def _earlier_records(record: Record) -> list[Path]:
-    """Return the records to compare this one with, newest first."""
+    """Return the paths of the latest older records in the same directory, newest first; none if the playbook keeps no history."""
     records = records_in(record.path.parent)
     if record.path not in records or not record.run.playbook.has_history:
         return []
@@ -92,10 +114,10 @@ def _earlier_records(record: Record) -> list[Path]:
 
 
 def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause]:
-    """Return the causes that the last run on this cloud left open, even if it was limited or interrupted."""
+    """Return the causes that the last run on the same cloud left open, even if that run was limited or interrupted."""
     cloud = _Cloud(set(record.hosts()), set(zones))
     for path in _earlier_records(record):
-        with contextlib.suppress(*_DAMAGE):  # _run_before() reports it
+        with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
             earlier = Record.open(path)
             if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
                 diagnosis = earlier.read_json("diagnosis.json")
@@ -105,25 +127,32 @@ def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause
 
 
 def _diagnose_with_ages(inputs: DiagnosisInput, record: Record) -> Diagnosis:
-    without_history = build_diagnosis(inputs)
-    earlier = _earlier_records(record)
-    if not earlier or inputs.times["seconds"] is None:
-        return without_history
-    now = DiagnosedRun(record, without_history)
-    before, notes = _run_before(now, earlier, inputs.scope)
-    if before is None:
-        return {**without_history, "history": notes}
-    dated = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now)) if without_history["causes"] else without_history
-    return {**dated, "history": notes}
+    """Build the diagnosis, and mark each cause as new or old if there is a comparable earlier run.
+
+    A run with no known duration, such as an interrupted one, is not compared.
+    """
+    diagnosis = build_diagnosis(inputs)
+    earlier_records = _earlier_records(record)
+    if not earlier_records or inputs.times["seconds"] is None:
+        return diagnosis
+    now = DiagnosedRun(record, diagnosis)
+    before, notes = _find_previous_run(now, earlier_records, inputs.scope)
+    if before is not None and diagnosis["causes"]:
+        diagnosis = build_diagnosis(inputs, lambda cause: _with_age(cause, before, now))
+    return {**diagnosis, "history": notes}
 
 
-def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:
-    """The last diagnosed run on the same cloud that was not narrower, and a note if a later record was unusable."""
+def _find_previous_run(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple[DiagnosedRun | None, list[str]]:
+    """Find the latest diagnosed run on the same cloud that was either complete or limited to the same `scope`.
+
+    Returns:
+        The run or None, and at most one note about a newer record that was skipped because it is damaged or from another cloud.
+    """
     notes = []
     for path in earlier:
         try:
-            run = _read_unless_narrower(Record.open(path), scope)
-        except _DAMAGE:
+            run = _read_comparable_run(Record.open(path), scope)
+        except _DAMAGED_RECORD_ERRORS:
             notes.append(t("history.damaged", record=path.name))
             continue
         if run and run.cloud.is_same_as(now.cloud):
@@ -133,28 +162,33 @@ def _run_before(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -> tuple
     return None, notes[:1]
 
 
-def _read_unless_narrower(record: Record, scope: str) -> DiagnosedRun | None:
-    """The record's run; None if it is unfinished, has no comparable diagnosis, or was limited to a scope other than `scope`."""
+def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
+    """Load a record's run; return None if it is unfinished, has no comparable diagnosis, or was limited to a different scope."""
     if "diagnosis.json" not in record.files.names() or not record.run.playbook.has_history or record.run.finished is None:
         return None
     if not record.run.kind or not record.run.finished:
         raise RecordError(f"{record.path} has a damaged manifest")
     diagnosis = record.read_json("diagnosis.json")
     is_partial = record.run.left_out or set(roles_of(record)) != set(roles())
-    is_as_partial = bool(scope) and diagnosis["verdict"]["scope"] == scope
-    return None if is_partial and not is_as_partial else DiagnosedRun(record, diagnosis)
+    has_same_scope = bool(scope) and diagnosis["verdict"]["scope"] == scope
+    return None if is_partial and not has_same_scope else DiagnosedRun(record, diagnosis)
 
 
 def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> NumberedCause:
-    """Set `is_new` if the cause has appeared or spread, `since` if it is old, and neither if the previous run could not have seen it."""
+    """Return the cause with `is_new` set if it has appeared or spread to more hosts, or with `since` set if it is old.
+
+    Neither key is set if the previous run was unable to detect some of the cause's findings.
+    """
     roots = set(map(entry_key, cause["findings"]))
     if any(before.rules_out(root, now) for root in roots):
         return {**cause, "is_new": True}
-    known = roots & before.since.keys()
-    if not known:
+    old_roots = roots & before.since.keys()
+    if not old_roots:
         return cause
-    affected_before = {before.affected_hosts[root] for root in known}
-    has_spread = set(cause["impact"]["hosts"]).difference(*affected_before)
-    if has_spread:
+    affected_before = {before.affected_hosts[root] for root in old_roots}
+    newly_affected_hosts = set(cause["impact"]["hosts"]).difference(*affected_before)
+    if newly_affected_hosts:
         return {**cause, "is_new": True}
-    return {**cause, "since": max(before.since[root] for root in known)} if known == roots else cause
+    if old_roots != roots:
+        return cause
+    return {**cause, "since": max(before.since[root] for root in old_roots)}

@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From the evidence of hosts to their facts: the first step of pipeline.py. Facts are never stored in the record.
+"""Build the hosts' facts and the virtual topology from the output in a record. This is the first step of pipeline.py.
 
-Facts and topology are cached with the Record object. Callers share them, and must not change them.
+Facts are never written to the record. Facts and topology are cached in memory with the Record object, so callers share them and must not
+modify them.
 """
 
 from __future__ import annotations
@@ -24,12 +25,16 @@ from .gc_tuning import without_garbage_collection
 from .vm_names import directory_of
 
 _HOSTS_AT_ONCE = 20  # hosts whose evidence is in memory at the same time
-_SNAPSHOT_COMMAND = "topology.nsdb"  # its file has the output of the other sources too
+_SNAPSHOT_COMMAND = "topology.nsdb"  # its evidence file also holds the output of the other topology sources
 _API_PROBE = "api.http"  # explains why the API returned no topology
 
 
 def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.HostFacts:
-    """Return the facts of one host. skip: subsystems that may be left unknown."""
+    """Return the facts of one host.
+
+    Args:
+        skip: The subsystems that the caller does not need. They are left unknown to save time, unless all facts are already cached.
+    """
     if skip and not record.has_memo(*_facts_key(record, host)):
         return facts.build(*_read_host_output(record, host, skip))
     return _cached_facts(record, [host])[0]
@@ -37,7 +42,7 @@ def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.Hos
 
 @without_garbage_collection()
 def topology_of(record: Record) -> Topology:
-    """Return the cloud's virtual topology."""
+    """Return the cloud's virtual topology, with the record's names of VMs and projects attached."""
     readers = _topology_key(record)
     topology = record.memo("topology", readers, lambda: loading.load(_read_host_output(record, host) for host in readers))
     topology.directory = directory_of(record)
@@ -47,12 +52,13 @@ def topology_of(record: Record) -> Topology:
 
 
 def _topology_key(record: Record) -> dict[str, object]:
-    """Return the topology's cache key, by host that may have read it. It does not cover the names of VMs."""
+    """Return the topology's cache key, with one entry for each host that may have read it. VM names are not part of the key."""
     with record.files.holding("hosts"):
         return {host: _reader_key(record, host) for host in record.hosts() if _may_have_read_topology(record, host)}
 
 
 def _reader_key(record: Record, host: str) -> object:
+    """Return one host's part of the topology's cache key: its snapshot file, its groups, and any failure of the host or its API."""
     entry = record.host(host)
     failure = (entry.state, entry.reason) if entry.state in NOT_COLLECTED else None
     api_failure = no_response_reason(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
@@ -60,17 +66,22 @@ def _reader_key(record: Record, host: str) -> object:
 
 
 def _may_have_read_topology(record: Record, host: str) -> bool:
+    """Return whether the host is an API host, or has a file of topology output in the record."""
     return "api" in record.planned(host).groups or evidence_file_of(_SNAPSHOT_COMMAND) in record.evidence_files(record.directory(host))
 
 
 def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFacts]:
-    """The facts of all hosts, sorted by name. A host on which our own code crashes is left out, and gets a line in `errors`."""
+    """Yield the facts of all hosts, sorted by name.
+
+    If building a host's facts crashes, the host is left out and a line is appended to `errors`.
+    """
     hosts = record.hosts()
     for start in range(0, len(hosts), _HOSTS_AT_ONCE):
-        yield from _facts_of_some(record, hosts[start : start + _HOSTS_AT_ONCE], errors)
+        yield from _facts_of_batch(record, hosts[start : start + _HOSTS_AT_ONCE], errors)
 
 
-def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> list[facts.HostFacts]:
+def _facts_of_batch(record: Record, hosts: Sequence[str], errors: list[str]) -> list[facts.HostFacts]:
+    """Return the facts of a batch of hosts. A host whose facts crash our code is left out, and reported in `errors`."""
     try:
         with record.files.holding("hosts"):
             return _cached_facts(record, hosts)
@@ -78,13 +89,13 @@ def _facts_of_some(record: Record, hosts: Sequence[str], errors: list[str]) -> l
         raise
     except Exception as error:
         if len(hosts) > 1:  # try again host by host, so that only the host that causes the crash is lost
-            return [built for host in hosts for built in _facts_of_some(record, [host], errors)]
+            return [built for host in hosts for built in _facts_of_batch(record, [host], errors)]
         errors.append(f"facts of {hosts[0]}: {crash_text(error)}")
         return []
 
 
 def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]:
-    """Return the facts of these hosts, and read only the hosts whose files have changed."""
+    """Return the facts of these hosts, and rebuild only those that are not cached or whose files have changed."""
     keys = {host: _facts_key(record, host) for host in hosts}
     changed = [host for host in hosts if not record.has_memo(*keys[host])]
     built = facts.build_each([_read_host_output(record, host) for host in changed])
@@ -93,11 +104,12 @@ def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]
 
 
 def _facts_key(record: Record, host: str) -> tuple[str, object]:
+    """Return the name and the cache key under which Record.memo() keeps a host's facts."""
     return f"facts of {host}", (record.cache_key(host), record.planned(host))
 
 
 def _read_host_output(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:
-    """The arguments of facts.build() for a host."""
+    """Read a host's command outputs and its entry in the record, as the two arguments of facts.build()."""
     with record.files.holding("hosts", record.directory(host)):
         entry = record.host(host)
         outputs = record.outputs(host)

@@ -22,31 +22,41 @@ from . import cache_keys
 from .errors import log_internal_error
 from .host_facts import topology_of
 
-LARGE_CLOUD_PORTS = 200  # the promises of a smaller one take under a second
+LARGE_CLOUD_PORTS = 200  # the intents of a smaller cloud are verified in under a second
 
 
 def is_large_run(record: Record, topology: Topology) -> bool:
-    """Whether the run asks the hosts of a cloud whose promises are slow to verify."""
+    """Return whether the run's playbook collects from hosts, and the cloud is so large that its intents are slow to verify."""
     return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
 
 
 def verified(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
-    """Return the violations of a snapshot's intents. snapshot: the run itself, or one of its confirmation passes."""
+    """Return the intent violations in a topology snapshot, from the record's cache if possible.
+
+    Args:
+        snapshot: The record that `topology` comes from: either `run` or one of its confirmation rounds.
+        run: The main record of the run.
+    """
     return _cache(snapshot, run).get_or_compute(lambda: verify(topology))
 
 
 def is_verified(record: Record) -> bool:
+    """Return whether the record has an up-to-date cached result of intent verification."""
     return _cache(record, record).read() is not None
 
 
 def _cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
+    """Return the cache of intent violations in `snapshot`, which is either the record `run` or one of its confirmation rounds."""
     # No threshold or waiver changes the result, but the run's names of VMs do.
     inputs = [(cache_keys.facts_key(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
     return Cache(snapshot, "promises", list[TopologyProblem], cache_keys.findings_key(inputs))
 
 
 class Verification:
-    """A forked process that verifies a record's intents. It sends lines of progress and then its result, as JSON."""
+    """A forked process that verifies a record's intents in the background. The constructor starts it.
+
+    The process sends JSON messages through a pipe: progress lines as strings, and finally the list of violations.
+    """
 
     def __init__(self, record: Record) -> None:
         self._record = record
@@ -59,11 +69,15 @@ class Verification:
         sender.close()
 
     def finish(self, say: Callable[[str], None]) -> None:
-        """Wait for the result, and cache it. If the process has died, log an internal error: verified() then does the work itself."""
+        """Wait for the process, print its progress with `say`, and cache its result.
+
+        The result is discarded if the topology or the VM names have changed since the process started. If the process has died, an internal
+        error is logged. In both cases find_violations() later repeats the work.
+        """
         record = self._record
         try:
             while isinstance(message := json.loads(self._messages.recv_bytes()), str):
-                if not self._messages.poll():  # otherwise it is out of date
+                if not self._messages.poll():  # skip a progress line if a newer message is waiting
                     say(message)
         except (EOFError, OSError):
             log_internal_error(str(record.path), "verifying the intents", ChildProcessError("its process ended without a result"))
@@ -75,6 +89,7 @@ class Verification:
             _cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
 
     def _verify(self, sender: Connection) -> None:
+        """Verify the intents in the child process, and send the progress and the result to the parent."""
         def send(message: object) -> None:
             sender.send_bytes(json.dumps(msgspec.to_builtins(message)).encode())
 
@@ -84,6 +99,7 @@ class Verification:
 
 
 def _exit_with_parent() -> None:
+    """Wait for the parent process to end and then exit, so that a killed run leaves no process behind."""
     if parent := multiprocessing.parent_process():
         parent.join()
         os._exit(1)

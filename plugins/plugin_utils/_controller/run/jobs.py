@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The jobs that a step can give to a host. The action collect runs them."""
+"""The jobs that a step can assign to a host. The `collect` action plugin runs them."""
 
 from __future__ import annotations
 
@@ -13,54 +13,60 @@ from .topology_readers import Source
 
 
 class _Job(Struct, tag=True):
-    """The base of all jobs. The tag tells them apart in JSON."""
+    """The base class of all jobs. The tag identifies a job's type in JSON."""
 
 
 class Round(_Job):
-    """Run the commands of one round."""
+    """A job that runs the commands of one collection round."""
 
     number: int
     params: dict[str, Any] = {}
-    tools: list[str] = []  # IDs of opt-in commands, to run instead
+    tools: list[str] = []  # IDs of opt-in commands to run instead of the round's usual ones
     replaces_earlier: bool = False
 
 
 class WatchAgent(_Job):
-    """Repeat round 2 until the agent shows what it does with its packets."""
+    """A job that repeats round 2 until it is clear whether the host's agent is processing packets."""
 
     params: dict[str, Any]
 
 
 class Watch(_Job):
-    """Sample paths, links and sessions once a second."""
+    """A job that samples paths, links and sessions once a second."""
 
     seconds: int
     params: dict[str, Any]
 
 
 class ReadTopology(_Job):
-    """Try one source of the topology, unless an earlier attempt has made that unnecessary."""
+    """A job that tries one source of the topology, unless an earlier attempt has made that unnecessary."""
 
     source: Source
 
 
 class ListVms(_Job):
-    """Return the VMs in libvirt that may match these names."""
+    """A job that lists the VMs in libvirt that may match the given names."""
 
     names: list[str]
 
 
 class RunTestCommand(_Job):
-    """Run one command of the connectivity test."""
+    """A job that runs one command of the connectivity test."""
 
     command: str
     params: dict[str, Any]
     timeout_s: int
-    expires_s: float | None = None  # since 1970; what the command creates must remove itself by then
+    expires_s: float | None = None  # the Unix time by which anything that the command creates must remove itself
 
 
 class Fetch(_Job):
-    """Copy the files whose names match a regular expression from midonet_handover to the controller."""
+    """A job that copies files from the shared directory (midonet_handover) to the controller.
+
+    Attributes:
+        place: The shared directory, as HOST:/DIRECTORY.
+        pattern: A regular expression for the names of the files.
+        directory: The destination on the controller.
+    """
 
     place: str
     pattern: str
@@ -68,7 +74,7 @@ class Fetch(_Job):
 
 
 class Store(_Job):
-    """Copy files from the controller to midonet_handover."""
+    """A job that copies files from the controller to the shared directory (midonet_handover), given as HOST:/DIRECTORY."""
 
     place: str
     files: list[str]
@@ -78,9 +84,9 @@ Job = Round | WatchAgent | Watch | ReadTopology | ListVms | RunTestCommand | Fet
 
 
 class Result(Struct):
-    """What a job returns, besides the output that it writes to the record."""
+    """The return value of a job. Command output is written to the record instead."""
 
-    error: str = ""  # why Ansible could not run it
+    error: str = ""  # why Ansible could not run the job
     vms: list[NovaVm] = []
     has_all_vms: bool = False
 
@@ -94,15 +100,22 @@ class Counter(Struct, frozen=True):
 
 
 class Step(Struct):
-    """Work for the hosts, which Ansible runs as one play. The results are there when the stage that yielded it resumes."""
+    """A set of jobs that Ansible runs as one play.
+
+    Attributes:
+        jobs: One job per host. They run in parallel, and start in this order.
+        then: Pairs of (host, job) that run afterwards, one at a time.
+        confirmation: The number of the confirmation round that the output belongs to, or 0 for the main record.
+        results: The result of each host's last job. It is filled in before the stage that yielded the step resumes.
+    """
 
     title: str
-    jobs: dict[str, Job] = {}  # by host; they run in parallel, and start in this order
-    then: list[tuple[str, Job]] = []  # hosts with jobs that run afterwards, one at a time
-    confirmation: int = 0  # the number of the confirmation pass that the output belongs to
+    jobs: dict[str, Job] = {}
+    then: list[tuple[str, Job]] = []
+    confirmation: int = 0
     counter: Counter | None = None
-    results: dict[str, Result] = {}  # by host, of its last job
+    results: dict[str, Result] = {}
 
 
-# Instead of jobs, the playbook runs its own plays for the layers.
+# A marker step without jobs, at which the playbook runs its own play for each layer.
 LAYER_PLAYS = Step("Show the layers")

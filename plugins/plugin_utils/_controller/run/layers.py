@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The layers in the order they are checked, and their host groups.
+"""The layers in the order in which they are checked, and their host groups.
 
-Data only. playbooks/troubleshoot.yml has the same in its `hosts`; a test compares the two.
+playbooks/troubleshoot.yml repeats the groups in its `hosts` lines, and a test keeps the two in sync.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from .. import COLLECTION
 # The five node groups of a cloud. Users map their own names with midonet_<group>_group.
 GROUPS: tuple[str, ...] = ("compute", "gateway", "zookeeper", "cassandra", "api")
 
-# The groups whose members stand in for each other. Whether one of them may be stopped depends on the others.
+# The groups whose members can take over from each other. A member may only be stopped if enough others are healthy.
 REDUNDANT_GROUPS = frozenset(GROUPS) - {"compute"}
 
 # The groups that each role checks, lowest layer first. The report role checks the run itself.
@@ -38,11 +38,11 @@ LAYERS: tuple[str, ...] = tuple(name for name in ROLES if name != "report")
 
 
 def role_file(role: str, *parts: str) -> Path:
-    """A file of one of our roles, wherever the collection is installed."""
+    """Return the path of a file in one of our roles, wherever the collection is installed."""
     return COLLECTION.joinpath("roles", role, *parts)
 
 
 def role_files(*parts: str) -> list[Path]:
-    """That file from every role that has it, in layer order."""
+    """Return the path of a file, such as "commands.yml", in every role that has it, in layer order."""
     paths = (role_file(role, *parts) for role in ROLES)
     return [path for path in paths if path.exists()]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load the commands and the records that the options name."""
+"""Load the commands, records, files and thresholds that a run's options refer to."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from .options import CommandOptions
 
 @contextmanager
 def as_user_error() -> Iterator[None]:
-    """In this block or function, an invalid or unwritable file is the user's to fix, and no crash."""
+    """Convert FileError to UserError within a block or function, so that an invalid or unwritable file is not reported as a crash."""
     try:
         yield
     except FileError as error:
@@ -37,12 +37,16 @@ def as_user_error() -> Iterator[None]:
 @lru_cache(maxsize=1)
 @as_user_error()
 def commands() -> tuple[Command, ...]:
-    """All commands of our roles, read once per process. Raises UserError when a file is wrong."""
+    """Load the commands of all roles, once per process. Raises UserError if a commands.yml is invalid."""
     return tuple(load_commands(layers.role_files("commands.yml")))
 
 
 def commands_of_run(options: CommandOptions) -> list[Command]:
-    """All commands except those in midonet_skip_evidence. Raises UserError if a pattern matches nothing."""
+    """Return all commands except those in midonet_skip_evidence, with the user's size and time limits applied.
+
+    Raises:
+        UserError: A pattern in midonet_skip_evidence matches no command.
+    """
     all_commands = commands()
     known_ids = [command.id for command in all_commands]
     skipped_ids: set[str] = set()
@@ -55,7 +59,7 @@ def commands_of_run(options: CommandOptions) -> list[Command]:
 
 
 def runs_on(command: Command, groups: Iterable[str]) -> bool:
-    """Whether a command is meant for a host in these groups."""
+    """Return whether a command applies to a host that is in these groups."""
     return not set(command.groups).isdisjoint(groups)
 
 
@@ -63,7 +67,10 @@ _LONG_LISTINGS = tuple(f"topology.{name}" for name in ("nsdb", "nsdb_files", "re
 
 
 def with_limits(command: Command, options: CommandOptions) -> Command:
-    """Apply the user's limits to the commands that read the API's lists: midonet_api_bytes, and two thirds of a longer host deadline."""
+    """Apply the user's size and time limits to a command that lists the topology. Other commands are returned unchanged.
+
+    midonet_api_bytes replaces the cap on the output. The timeout is raised to two thirds of midonet_host_deadline if that is longer.
+    """
     if command.id not in _LONG_LISTINGS:
         return command
     timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
@@ -72,14 +79,18 @@ def with_limits(command: Command, options: CommandOptions) -> Command:
 
 @as_user_error()
 def open_record(path: object) -> Record:
-    """The record at `path`. Raises UserError when there is none."""
+    """Open the record at `path`. Raises UserError if the path is empty or holds no record."""
     if not path:
         raise UserError("no record specified: use -e midonet_record=PATH")
     return Record.open(str(path))
 
 
 def history_window_of(record: Record, since: Since) -> HistoryWindow:
-    """The time since midonet_since. Raises UserError if the reading does not reach back so far."""
+    """Return the topology's history from midonet_since until the record's snapshot.
+
+    Raises:
+        UserError: The recorded history does not reach back that far.
+    """
     try:
         return HistoryWindow(topology_of(record), since, topology_readers.Progress.of(record).ensemble.failure)
     except HistoryUnavailable as error:
@@ -87,7 +98,7 @@ def history_window_of(record: Record, since: Since) -> HistoryWindow:
 
 
 def file_option(name: str, value: str) -> Path:
-    """Resolve a file option against the working directory. Raises UserError if it cannot be read."""
+    """Return the path in the option `name`, with "~" expanded. Raises UserError if the file does not exist."""
     path = Path(value).expanduser()
     if not path.exists():
         raise UserError(f"{name}={value}: there is no such file")
@@ -96,5 +107,5 @@ def file_option(name: str, value: str) -> Path:
 
 @lru_cache(maxsize=1)
 def default_thresholds() -> Mapping[str, Any]:
-    """Return the thresholds in the defaults of our roles."""
+    """Return the default thresholds of all roles, by variable name."""
     return load_thresholds(layers.role_files("defaults", "main.yml"))

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask Nova for what NSDB does not have: the names and states of VMs, and the hosts that are disabled."""
+"""Query Nova for data that NSDB lacks: the names and states of VMs, and the disabled compute hosts.
+
+Nova is optional. Throughout this module, `cloud` is the entry in clouds.yaml, and `note` prints a line if a query fails.
+"""
 
 from __future__ import annotations
 
@@ -28,24 +31,30 @@ from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]
 
-_SEARCH_S = 15
-_LISTING_S = 60  # for all servers of the cloud
+_SEARCH_TIMEOUT_S = 15
+_LISTING_TIMEOUT_S = 60  # for listing all VMs of the cloud
 _MAX_STATES = 100
 _MAX_NAMES = 20
 _SECONDS_PER_STATE = 0.5
 
 
 def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, note: Note) -> None:
-    """Save Nova's state of these servers (UUIDs, at most _MAX_STATES), if there are credentials. Raises RecordError."""
+    """Fetch the state of the first _MAX_STATES of these VMs from Nova, and save it in the record's manifest.
+
+    Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
+
+    Raises:
+        RecordError: The manifest cannot be written.
+    """
     uuids = list(dict.fromkeys(filter(None, vm_ids)))[:_MAX_STATES]
     if not uuids or not has_openstack_settings(cloud):
         return
     try:
-        states = nova.vm_states(cloud, uuids, _SEARCH_S + len(uuids) * _SECONDS_PER_STATE)
+        states = nova.vm_states(cloud, uuids, _SEARCH_TIMEOUT_S + len(uuids) * _SECONDS_PER_STATE)
     except ApiError as error:
         note(plain.plain(t("lookup.no_states", why=error)))
         return
-    # A fault may quote a command line, or the URL of a database.
+    # Nova's fault message may quote a command line or a database URL, and so contain a password.
     redact = Pseudonymiser(secrets.token_bytes(32)).scrub_text
     lookup = record.run.lookup
     lookup.states = {uuid: structs.replace(state, fault=state.fault and one_line(redact(state.fault))) for uuid, state in states.items()}
@@ -53,56 +62,76 @@ def fetch_vm_states(record: Record, vm_ids: Iterable[str | None], cloud: str, no
 
 
 def fetch_vm_names(record: Record, diagnosis: Diagnosis, cloud: str, note: Note) -> bool:
-    """Save the names of the first affected servers that no host has named, if there are credentials. Returns whether there are any."""
+    """Fetch the names of the first affected VMs that are still unnamed in the diagnosis, and save them in the record.
+
+    Returns:
+        Whether any names were saved, so that the diagnosis should be rebuilt. False if there are no OpenStack credentials.
+    """
     affected = (vm for cause in diagnosis["causes"] for vm in cause["impact"]["vms"])
     uuids = list(dict.fromkeys(vm["server"] for vm in affected if vm["server"] and not vm["server_name"]))[:_MAX_NAMES]
     if not uuids or not has_openstack_settings(cloud):
         return False
     try:
-        vms = nova.look_up_names(cloud, uuids, _SEARCH_S)
+        vms = nova.look_up_names(cloud, uuids, _SEARCH_TIMEOUT_S)
     except ApiError as error:
         note(plain.plain(t("lookup.no_nova", why=error)))
         return False
-    return bool(vms) and late_names(record).write(list(map(owner_of, vms)))
+    if not vms:
+        return False
+    return late_names(record).write(list(map(owner_of, vms)))
 
 
 def fetch_maintenance_state(record: Record, cloud: str, note: Note) -> None:
-    """Save which compute hosts Nova has as disabled or idle, if there are credentials. Raises RecordError."""
+    """Query Nova for disabled and idle compute hosts, and save their inventory names in the record's manifest.
+
+    Nothing happens without OpenStack credentials. A failed query is only reported through `note`.
+
+    Raises:
+        RecordError: The manifest cannot be written.
+    """
     hosts = record.hosts_in("compute")
     if not hosts or not has_openstack_settings(cloud):
         return
     by_short_name = group_by(hosts, host_key)
-    declared = set(filter(CheckConfig.of(record).is_in_maintenance, hosts))
+    in_maintenance = set(filter(CheckConfig.of(record).is_in_maintenance, hosts))
 
-    def in_inventory(name: str) -> str:
-        namesakes = [name] if name in hosts else by_short_name.get(host_key(name), [])
-        return namesakes[0] if len(namesakes) == 1 else ""
+    def inventory_name(name: str) -> str:
+        """Return the inventory name of a Nova host, or "" if no host or several hosts match."""
+        matches = [name] if name in hosts else by_short_name.get(host_key(name), [])
+        return matches[0] if len(matches) == 1 else ""
 
     try:
-        in_nova = nova.compute_hosts(cloud, lambda name: in_inventory(name) in declared, _SEARCH_S)
+        nova_hosts = nova.compute_hosts(cloud, lambda name: inventory_name(name) in in_maintenance, _SEARCH_TIMEOUT_S)
     except ApiError as error:
         note(plain.plain(t("service.no_nova", why=error)))
         return
-    # A gateway or a server is not out of service because it takes no more VMs.
-    disabled = [host for host in map(in_inventory, in_nova.disabled) if record.planned(host).groups == ["compute"]]
-    record.update_manifest({"nova": NovaHosts(disabled, idle=list(filter(None, map(in_inventory, in_nova.idle))))})
+    # A host that is also a gateway or a server stays in service when Nova stops scheduling VMs on it.
+    disabled = [host for host in map(inventory_name, nova_hosts.disabled) if record.planned(host).groups == ["compute"]]
+    idle = [host for host in map(inventory_name, nova_hosts.idle) if host]
+    record.update_manifest({"nova": NovaHosts(disabled, idle=idle)})
 
 
 def hosts_with_vms(record: Record) -> set[str]:
-    """The hosts on which the lookup has found a server of the question, wherever its ports are bound."""
-    found = {vm["host"] for vm in record.run.lookup.vms}
-    return {host for host in record.hosts() if host in found}
+    """Return the hosts on which Nova or libvirt found a VM that the user named, regardless of where its ports are bound."""
+    vm_hosts = {vm["host"] for vm in record.run.lookup.vms}
+    return {host for host in record.hosts() if host in vm_hosts}
 
 
-def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: str, note: Note) -> NameDirectory:
-    """The names for a module, which cannot ask other hosts: from a record if one is given, else from Nova. Raises UserError.
+def directory_for_module(record_path: str, endpoints: Iterable[str] | None, cloud: str, note: Note) -> NameDirectory:
+    """Return the names of VMs and projects for an Ansible module, from a record if one is given and otherwise from Nova.
 
-    asked  the ends of its questions; None for the names of all servers
+    Unlike a playbook, a module cannot search libvirt on other hosts.
+
+    Args:
+        endpoints: The endpoints in the module's arguments, as the user wrote them; None to fetch the names of all VMs.
+
+    Raises:
+        UserError: There is no record at `record_path`.
     """
     if record_path:
         return directory_of(loaders.open_record(record_path))
     directory = NameDirectory()
-    names = None if asked is None else free_names(asked)
+    names = None if endpoints is None else free_names(endpoints)
     if names is None or names:
         vms, directory.gaps = fetch_vms(names, cloud, note)
         directory.add(map(owner_of, vms))
@@ -110,15 +139,20 @@ def directory_for_module(record_path: str, asked: Iterable[str] | None, cloud: s
 
 
 def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[list[NovaVm], list[str]]:
-    """The servers that may match these names (None: all), and a list with the reason if Nova could not be asked."""
+    """Fetch the VMs that may match these names from Nova, or all VMs if `names` is None.
+
+    Returns:
+        The VMs, and a list that is empty on success and otherwise holds the reason why Nova could not be queried.
+    """
     if not has_openstack_settings(cloud):
         return [], [t("lookup.no_credentials")]
     try:
-        return nova.find_vms(cloud, names, _LISTING_S if names is None else _SEARCH_S), []
+        return nova.find_vms(cloud, names, _LISTING_TIMEOUT_S if names is None else _SEARCH_TIMEOUT_S), []
     except ApiError as error:
         note(plain.plain(t("lookup.no_nova", why=error)))
         return [], [t("lookup.no_nova", why="")]
 
 
-def free_names(asked: Iterable[str]) -> list[str]:
-    return sorted(set(filter(None, map(extract_vm_name, asked))))
+def free_names(endpoints: Iterable[str]) -> list[str]:
+    """Return the distinct VM names among the endpoints that the user gave, sorted. Addresses, UUIDs and the like are left out."""
+    return sorted(set(filter(None, map(extract_vm_name, endpoints))))

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What to ask of the reader of ZooKeeper's files, and the answers of members that cannot use theirs (docs/internals/topology-code.md)."""
+"""Build the requests that read NSDB from ZooKeeper's data files, and track the servers whose files were not usable.
+
+See docs/internals/topology-code.md.
+"""
 
 from __future__ import annotations
 
@@ -23,31 +26,37 @@ Accepts = Literal["whole", "shorter", "unconfirmed"]
 
 
 class MemberFiles(Struct):
-    """One member's files."""
+    """A summary of one ZooKeeper server's data files, which the server reports if it cannot satisfy a request."""
 
     serves: bool
-    zxid: int  # their last
+    zxid: int  # the last transaction in the files
     crossings: frozenset[tuple[int, int]]  # the last zxid of each epoch, with the first of the next; none from an observer
-    reach: int  # their oldest state, in milliseconds since 1970
+    reach: int  # the time of the oldest state in the files, in milliseconds since 1970
 
 
 class Ensemble(Struct):
-    """What the attempts so far have shown."""
+    """The knowledge about the ZooKeeper ensemble that the read attempts have gathered so far."""
 
-    size: int = 0  # members in the run
-    generation: str = ""  # of MidoNet, according to one of its hosts; "-" if that does not know
+    size: int = 0  # the number of ZooKeeper servers in the run
+    generation: str = ""  # MidoNet's generation as one of its hosts reports it; "-" if the host does not know
     root: str | None = None  # that host's root_key
     surveys: dict[str, MemberFiles] = {}  # by host
-    failure: str = ""  # what the first member has met, or the best at its second attempt
-    wasted_s: float = 0  # on members that told nothing
+    failure: str = ""  # "HOST: reason" for the first failure, or for the latest failure of a second attempt
+    wasted_s: float = 0  # time spent on servers that did not even summarise their files
 
     def add_root(self, output: Output) -> None:
+        """Store MidoNet's generation and its root path in ZooKeeper, from the output of the "root" attempt on a MidoNet host."""
         header = nsdb_journal.header_of(output)
         self.generation = get_str(header, "type") or ""
         self.root = get_str(header, "name")
 
     def add_failure(self, host: str, accepts: Accepts, output: Output, seconds: float) -> None:
-        """A member that fails at its second attempt gives way to the next best."""
+        """Record that a ZooKeeper server failed to read the topology from its data files.
+
+        After the server's first attempt (`accepts` is "whole"), the summary of its files is kept, to choose a server for a second, less
+        demanding attempt. If there is no summary, the attempt's `seconds` count as wasted. After a second attempt the summary is dropped,
+        so that the next best server is chosen.
+        """
         if accepts != "whole" or not self.failure:
             self.failure = f"{host}: {nsdb_failure(output)}"
         self.surveys.pop(host, None)
@@ -58,27 +67,35 @@ class Ensemble(Struct):
             self.wasted_s += seconds
 
     def furthest_back(self) -> str:
-        """The serving member whose files reach furthest back; empty if there is none."""
+        """Return the serving ZooKeeper host whose files have the longest history, or "" if there is none."""
         serving = (host for host, survey in self.surveys.items() if survey.serves)
         return min(serving, key=lambda host: self.surveys[host].reach, default="")
 
     def furthest_on(self) -> str:
+        """Return the ZooKeeper host whose files have the highest zxid, or "" if no host has summarised its files."""
         return max(self.surveys, key=lambda host: self.surveys[host].zxid, default="")
 
     def requested(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
-        """The reader's command for this member."""
+        """Return the command that reads ZooKeeper's files, with the request for this host in the variable NSDB_REQUEST.
+
+        Args:
+            accepts: The least that is acceptable: all of the requested history ("whole"), less of it ("shorter"), or files that no quorum
+                confirms ("unconfirmed"). A single server may return less at once, as there is no other to try.
+            since: The start of the history that the user wants; None for the last hour.
+        """
+        other_surveys = [survey for other, survey in self.surveys.items() if other != host]
         request = {
             **asdict(since or LAST_HOUR),
             "is_asked": since is not None,
             "generation": self.generation or "-",
             "members": self.size,
             "root": self.root,
-            "crossings": sorted(crossing for other, survey in self.surveys.items() if other != host for crossing in survey.crossings),
+            "crossings": sorted(crossing for survey in other_surveys for crossing in survey.crossings),
             "accepts": "shorter" if accepts == "whole" and self.size == 1 else accepts,
         }
         return preceded_by(f"export NSDB_REQUEST={quote(json.dumps(request))}", command)
 
 
 def preceded_by(line: str, command: Command) -> Command:
-    """The command with a line of shell before it."""
+    """Return a copy of the command that first runs a line of shell code, in its variant for each MidoNet generation."""
     return replace(command, commands={generation: f"{line}\n{text}" for generation, text in command.commands.items()})

@@ -47,50 +47,61 @@ Template = Callable[[Any], Any]
 SomeOptions = TypeVar("SomeOptions", bound=Struct)
 
 
-def _verbatim(value: Any) -> str:
+def _parse_scalar(value: Any) -> str:
+    """Convert a string or a number to a string, keeping whitespace. Raises ValueError for any other type, including bool."""
     if isinstance(value, bool) or not isinstance(value, str | int | float):
         raise ValueError
     return str(value)
 
 
-def _text(value: Any) -> str:
-    return _verbatim(value).strip()
+def _parse_text(value: Any) -> str:
+    return _parse_scalar(value).strip()
 
 
-def _word(value: Any) -> str:
+def _parse_keyword(value: Any) -> str:
+    """Convert an option's value to a lower-case keyword. True becomes "always"; False and "none" become "never"."""
     if isinstance(value, bool):  # YAML reads the bare words on/off/yes/no as booleans
         return "always" if value else "never"
-    word = _text(value).lower()
+    word = _parse_text(value).lower()
     return "never" if word == "none" else word
 
 
-def _switch(value: Any) -> bool | None:
-    return _SWITCH_WORDS.get(_word(value))
+def _parse_switch(value: Any) -> bool | None:
+    """Parse a boolean option. An unknown word gives None, which then fails validation."""
+    return _SWITCH_WORDS.get(_parse_keyword(value))
 
 
-def _number(value: Any) -> float | None:
-    return float(value) if _text(value) else None
+def _parse_number(value: Any) -> float | None:
+    """Parse a number, or return None for a blank value."""
+    return float(value) if _parse_text(value) else None
 
 
-def _list(value: Any) -> list[str]:
-    entries = value if isinstance(value, list | tuple) else _text(value).split(",")
-    return list(filter(None, map(_text, entries)))
+def _parse_list(value: Any) -> list[str]:
+    """Parse a list or a comma-separated string into its stripped, non-empty entries."""
+    entries = value if isinstance(value, list | tuple) else _parse_text(value).split(",")
+    return list(filter(None, map(_parse_text, entries)))
 
 
-def _path(value: Any) -> str:
-    return _text(value) and str(Path(_text(value)).expanduser())
+def _parse_path(value: Any) -> str:
+    """Expand "~" in a path. A blank value stays empty."""
+    text = _parse_text(value)
+    return str(Path(text).expanduser()) if text else ""
 
 
-def _paths(value: Any) -> list[str]:
-    return list(map(_path, _list(value)))
+def _parse_paths(value: Any) -> list[str]:
+    return list(map(_parse_path, _parse_list(value)))
 
 
-def _service(value: Any) -> Service:
-    return parse_service(_word(value)) if _text(value) else ANY
+def _parse_service(value: Any) -> Service:
+    """Parse a service such as "icmp" or "tcp/22". A blank value means any traffic."""
+    return parse_service(_parse_keyword(value)) if _parse_text(value) else ANY
 
 
-def _since(value: Any) -> Since:
-    """A duration, a date with a time, or the last such time of day. Times are in UTC unless they have an offset."""
+def _parse_since(value: Any) -> Since:
+    """Parse midonet_since: a duration ("2h"), a date and time ("2026-11-22T03:00"), or a time within the last day ("03:00").
+
+    Times are in UTC unless they have an offset. Raises ValueError for other text, and for a time in the future or before 1970.
+    """
     text = str(value).strip().upper().removesuffix(" UTC").removesuffix("Z")
     if match := re.fullmatch(r"([1-9]\d{0,6}) ?(S|M|MIN|H|D)", text):
         return Since(ago_s=int(match[1]) * _SECONDS[match[2][0]])
@@ -105,43 +116,47 @@ def _since(value: Any) -> Since:
     return Since(since_s=round(now.timestamp() - ago_s, 3))
 
 
-def _address(value: Any) -> str:
-    text = _text(value)
+def _parse_address(value: Any) -> str:
+    """Return an IPv4 address or an empty string, and raise ValueError for anything else."""
+    text = _parse_text(value)
     if text and not is_ipv4_address(text):
         raise ValueError
     return text
 
 
-def _target(value: Any) -> str:
-    address, colon, port = _text(value).partition(":")
+def _parse_target(value: Any) -> str:
+    """Validate an IPv4 address with an optional port, such as "203.0.113.9:443", and return it as text."""
+    address, colon, port = _parse_text(value).partition(":")
     if colon and not (address and port.isdigit() and 0 < int(port) < 65536):
         raise ValueError
-    return _address(address) + colon + port
+    return _parse_address(address) + colon + port
 
 
-def _slice(value: Any) -> tuple[int, int]:
-    number, total = map(int, _text(value).split("/"))
+def _parse_slice(value: Any) -> tuple[int, int]:
+    """Parse a slice such as "2/7" into its number, counted from 1, and the total number of slices."""
+    number, total = map(int, _parse_text(value).split("/"))
     if not 1 <= number <= total:
         raise ValueError
     return number, total
 
 
 def _between(low: float, high: float, unit: str) -> Meta:
+    """Return the msgspec constraint for an inclusive range, with the description that the error message uses."""
     return Meta(ge=low, le=high, description=f"a number of {unit} from {low} to {high}")
 
 
-_Text = Annotated[str, _verbatim, Meta(description="a text")]
-_Switch = Annotated[bool, _switch, Meta(description="true or false")]
-_Names = Annotated[list[str], _list, Meta(description="a list, or names separated by commas")]
-_Group = Annotated[str, _text, Meta(pattern=r"^[^:,&!*\[\]~ ]+$", description="the name of one inventory group")]
+_Text = Annotated[str, _parse_scalar, Meta(description="a text")]
+_Switch = Annotated[bool, _parse_switch, Meta(description="true or false")]
+_Names = Annotated[list[str], _parse_list, Meta(description="a list, or names separated by commas")]
+_Group = Annotated[str, _parse_text, Meta(pattern=r"^[^:,&!*\[\]~ ]+$", description="the name of one inventory group")]
 _OneLine = Annotated[str, Meta(pattern=r"^[^\0\n]*$")]
-_Path = Annotated[_OneLine, _path, Meta(description="a path")]
-_Paths = Annotated[list[_OneLine], _paths, Meta(description="a list of paths")]
-_Target = Annotated[str, _target, Meta(description="an IPv4 address, or one with a TCP port such as 203.0.113.9:443")]
+_Path = Annotated[_OneLine, _parse_path, Meta(description="a path")]
+_Paths = Annotated[list[_OneLine], _parse_paths, Meta(description="a list of paths")]
+_Target = Annotated[str, _parse_target, Meta(description="an IPv4 address, or one with a TCP port such as 203.0.113.9:443")]
 # sftp and scp would expand other characters.
 _Handover = Annotated[
     str,
-    _path,
+    _parse_path,
     Meta(
         pattern=r"^(\w[\w.-]*:(/[\w.+-]+)+)?$", description="a host and a plain, absolute directory, such as bastion:/srv/midonet/nightly"
     ),
@@ -160,24 +175,25 @@ class GroupOptions(Struct, frozen=True):
 
     @property
     def group_names(self) -> dict[str, str]:
+        """The inventory's name for each of the five standard groups."""
         return {group: getattr(self, f"{group}_group") for group in GROUPS}
 
 
 class CommandOptions(GroupOptions, frozen=True):
     """The options that shape the commands for a host."""
 
-    host_deadline: Annotated[float, _number, _between(1, 3600, "seconds")] = 30.0  # for each round
+    host_deadline: Annotated[float, _parse_number, _between(1, 3600, "seconds")] = 30.0  # for each round
     skip_evidence: _Names = []  # IDs of commands, or patterns such as cassandra.*
-    api_bytes: Annotated[int, _number, _between(100_000, 200_000_000, "bytes")] | None = None  # to keep of the API's lists
-    log_bytes: Annotated[int, _number, _between(1000, 100_000_000, "bytes")] | None = None  # to read from each log
-    log_age_s: Annotated[int, _number, _between(1, 31_536_000, "seconds")] | None = None  # older log entries are ignored
+    api_bytes: Annotated[int, _parse_number, _between(100_000, 200_000_000, "bytes")] | None = None  # size limit of the API's lists
+    log_bytes: Annotated[int, _parse_number, _between(1000, 100_000_000, "bytes")] | None = None  # to read from each log
+    log_age_s: Annotated[int, _parse_number, _between(1, 31_536_000, "seconds")] | None = None  # older log entries are ignored
     pseudonym_key: _Text = ""  # keeps pseudonyms stable across runs; random by default
-    external_address: Annotated[str, _address, Meta(description="an IPv4 address")] = ""  # unused; gateways are tested from it
-    external_target: _Target = ""  # what that test reaches
+    external_address: Annotated[str, _parse_address, Meta(description="an IPv4 address")] = ""  # a free one, to test gateways from
+    external_target: _Target = ""  # the destination of that test
 
 
 class HostOptions(CommandOptions, frozen=True):
-    """The options of a task that asks one host."""
+    """The options of a task that collects from one host."""
 
     replay: _Path = ""  # read its evidence from this record instead of connecting to it
 
@@ -186,56 +202,60 @@ class Options(CommandOptions, frozen=True):
     """The options of a whole run."""
 
     record_dir: _Path = ""  # where records are written, one directory per run
-    keep_records: Annotated[int, _number, _between(1, 100_000, "records")] | None = None  # all by default
-    slice: Annotated[tuple[int, int], _slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
+    keep_records: Annotated[int, _parse_number, _between(1, 100_000, "records")] | None = None  # all by default
+    slice: Annotated[tuple[int, int], _parse_slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
     handover: _Handover = ""  # where split, gather and merge pass their records
-    record: _Path = ""  # to analyse
-    records: _Paths = []  # to merge, as directories or tar archives
+    record: _Path = ""  # the record to analyse
+    records: _Paths = []  # the records to merge, as directories or tar archives
     before: _Path = ""  # the earlier record to compare
     after: _Path = ""  # the later one
-    since: Annotated[Since, _since, Meta(description="a duration such as 2h, or a past time such as 2026-11-22T03:00")] | None = None
+    since: Annotated[Since, _parse_since, Meta(description="a duration such as 2h, or a past time such as 2026-11-22T03:00")] | None = None
     anonymise: _Switch = False  # analyse a copy without names and addresses, for sharing
     dry_run: _Switch = False  # only write the scripts that the hosts would run
-    color: Annotated[Literal["auto", "always", "never"], _word, Meta(description="one of")] = "auto"
+    color: Annotated[Literal["auto", "always", "never"], _parse_keyword, Meta(description="one of")] = "auto"
 
-    minutes: Annotated[float, _number, _between(0.05, MAX_WATCH_MINUTES, "minutes")] | None = None  # to watch
-    wait: Annotated[int, _number, _between(0, 7200, "seconds")] | None = None  # for the cloud to be healthy
+    minutes: Annotated[float, _parse_number, _between(0.05, MAX_WATCH_MINUTES, "minutes")] | None = None  # how long to watch
+    wait: Annotated[int, _parse_number, _between(0, 7200, "seconds")] | None = None  # how long to wait for a healthy cloud
     connectivity: _Switch = False  # add the connectivity test
 
-    vm: _Text = ""  # to locate, by PROJECT/NAME, name, UUID of server or port, address, MAC address or tap
+    vm: _Text = ""  # the VM to locate, by PROJECT/NAME, name, UUID of the VM or its port, address, MAC address or tap
     from_: _Text = ""  # the source VM of a trace, or external
     to: _Text = ""  # the destination VM of a trace, external, dhcp or metadata
-    service: Annotated[Service, _service, Meta(description="a protocol such as icmp, or a port such as tcp/22")] = ANY
-    probe: _Switch = False  # trace sends test packets between two VMs and their hosts, and locate asks the guest
+    service: Annotated[Service, _parse_service, Meta(description="a protocol such as icmp, or a port such as tcp/22")] = ANY
+    probe: _Switch = False  # trace sends test packets between two VMs and their hosts, and locate probes the VM
     capture: _Switch = False  # run tcpdump along the path
     mm_trace: _Switch = False  # add a tracer to the sender's agent, and explain its log
-    debug_minutes: Annotated[int, _number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
+    debug_minutes: Annotated[int, _parse_number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
 
-    repair: Annotated[api_repairs.Name, _word, Meta(description="one of")] | None = None  # as a fix names it
-    object: Annotated[str, _word, Meta(pattern=rf"^({UUID.pattern}|[\d.]+|all)$", description="a whole UUID")] | None = None
+    repair: Annotated[api_repairs.Name, _parse_keyword, Meta(description="one of")] | None = None  # the name given in a cause's fix
+    object: Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.]+|all)$", description="a whole UUID")] | None = None
 
-    fail_on: Annotated[Threshold, _word, Meta(description="one of")] = "fail"
+    fail_on: Annotated[Threshold, _parse_keyword, Meta(description="one of")] = "fail"
     accept_incomplete: _Switch = False  # exit with 0 if no fault was found, even if the run is incomplete
-    accept_neutron_changes: _Switch = False  # compare passes changed connections that Neutron accounts for
-    require: Annotated[list[Function], _list, Meta(description="a list of the functions")] = []  # these must be seen working
-    layers: Annotated[list[_Layer], _list, Meta(description="a list of the layers")] = []  # check only these; all by default
+    accept_neutron_changes: _Switch = False  # compare accepts changed connections that a change in Neutron explains
+    require: Annotated[list[Function], _parse_list, Meta(description="a list of the functions")] = []  # these must be seen working
+    layers: Annotated[list[_Layer], _parse_list, Meta(description="a list of the layers")] = []  # check only these; all by default
     maintenance: _Names = []  # hosts that are out of service on purpose: names, groups, or patterns such as rack3-*
     waivers: _Path = ""  # a file of accepted findings, each with a reason and an expiry date
     check_paths: _Paths = []  # files or directories with the operator's own checks
-    rules: Annotated[Literal["ours", "record"], _word, Meta(description="one of")] = "ours"  # for an existing record
+    rules: Annotated[Literal["ours", "record"], _parse_keyword, Meta(description="one of")] = "ours"  # for an existing record
 
     def is_offline(self, playbook: Playbook) -> bool:
-        """Tell whether the playbook works on existing records alone."""
-        if playbook.question:
+        """Return whether, with these options, the playbook works on existing records and contacts no host."""
+        if playbook.question:  # locate and trace
             return bool(self.record)
-        if playbook.reads_only_topology:
+        if playbook.reads_only_topology:  # compare, which reads the live topology only if given midonet_since and no record
             return bool(self.before or self.after or not self.since)
         if playbook.merges:
             return not self.handover
         return playbook.is_offline
 
     def question(self, playbook: Playbook) -> tuple[str, ...]:
-        """The VMs that the user has named: one for locate, two for trace, else none. Raises UserError if one is missing."""
+        """Return the endpoints that the user has named: one for locate, two for trace, and none for other playbooks.
+
+        Raises:
+            UserError: A required endpoint is missing, or both endpoints are the same.
+        """
         missing = [f"-e {variable_of(field)}=…" for field in playbook.question if not getattr(self, field)]
         if missing:
             raise UserError(f"{' '.join(missing)} is missing: name a VM by PROJECT/NAME, name, UUID, address, MAC address or tap")
@@ -246,7 +266,7 @@ class Options(CommandOptions, frozen=True):
 
 
 def variable_of(field: str) -> str:
-    """The name under which users set an option."""
+    """Return the Ansible variable for a field of Options, such as "midonet_from" for "from_"."""
     return PREFIX + field.rstrip("_")
 
 
@@ -258,51 +278,63 @@ OF_FILES = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Path
 
 
 def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
-    """These options, from the task's variables. Raises UserError for an invalid value."""
+    """Build an instance of the options class `kind` from the task's variables. Raises UserError for an invalid value."""
     values = {field: read_one(variable_of(field), task_vars, template) for field in kind.__struct_fields__}
     return kind(**{field: value for field, value in values.items() if value is not None})
 
 
 def read_one(name: str, task_vars: Mapping[str, Any], template: Template, like: str = "") -> Any:
-    """The value of one option; None if it is not set. like: validate `name` as if it were this option. Raises UserError."""
-    value = _evaluate(name, task_vars, template) if name in task_vars else None
+    """Return the templated and validated value of the variable `name`, or None if it is not set.
+
+    Args:
+        like: The option whose type to validate against, for a variable that is not itself an option.
+
+    Raises:
+        UserError: The value is invalid or cannot be templated.
+    """
+    value = _template_variable(name, task_vars, template) if name in task_vars else None
     return None if value is None else _convert(name, value, OPTIONS[like or name])
 
 
 def service(text: str) -> Service:
-    """A module's option in the form of midonet_service. Raises UserError."""
+    """Parse a module's `service` argument in the format of midonet_service. Blank means ICMP. Raises UserError if it is invalid."""
     parsed: Service = _convert("service", text.strip() or "icmp", OPTIONS["midonet_service"])
     return parsed
 
 
-def _convert(name: str, value: Any, kind: Any) -> Any:
-    parse = next(filter(isfunction, _parts_of(kind)))
+def _convert(name: str, value: Any, option_type: Any) -> Any:
+    """Parse an option's value with the function in its Annotated type, and validate the result. Raises UserError if it is invalid."""
+    parse = next(filter(isfunction, _type_arguments(option_type)))
     try:
-        return msgspec.convert(parse(value), kind, strict=False)  # not strict, so that 600.0 is a whole number
+        return msgspec.convert(parse(value), option_type, strict=False)  # not strict, so that 600.0 is a whole number
     except (ValueError, OverflowError, msgspec.ValidationError):
         shown = "…" if name == SECRET else value
-        raise UserError(f"{name}={shown} is not {_expected(kind, value)}") from None
+        raise UserError(f"{name}={shown} is not {_describe_valid_values(option_type, value)}") from None
 
 
-def _expected(kind: Any, value: Any) -> str:
-    """The end of the error "NAME=VALUE is not …": the type's description, and for a choice the valid words and the closest one."""
-    parts = list(_parts_of(kind))
+def _describe_valid_values(option_type: Any, value: Any) -> str:
+    """Return the end of the error message "NAME=VALUE is not …".
+
+    This is the description in the option's Annotated type. For a Literal type, the valid choices and the closest match follow.
+    """
+    parts = list(_type_arguments(option_type))
     description = next(part.description for part in parts if isinstance(part, Meta) and part.description)
-    words = [part for part in parts if isinstance(part, str)]
-    if not words:
+    choices = [part for part in parts if isinstance(part, str)]
+    if not choices:
         return description
-    unknown = next((word for word in re.findall(r"\w+", str(value)) if word not in words), "")
-    return f"{description} {', '.join(words)}{did_you_mean(unknown.lower(), words, lists_known=False)}"
+    unknown = next((word for word in re.findall(r"\w+", str(value)) if word not in choices), "")
+    return f"{description} {', '.join(choices)}{did_you_mean(unknown.lower(), choices, lists_known=False)}"
 
 
-def _parts_of(kind: Any) -> Iterator[Any]:
-    """Everything between the brackets of a type, at any depth."""
-    for part in get_args(kind):
+def _type_arguments(option_type: Any) -> Iterator[Any]:
+    """Yield the arguments of a type at any depth, including Annotated metadata and Literal values."""
+    for part in get_args(option_type):
         yield part
-        yield from _parts_of(part)
+        yield from _type_arguments(part)
 
 
-def _evaluate(name: str, task_vars: Mapping[str, Any], template: Template) -> Any:
+def _template_variable(name: str, task_vars: Mapping[str, Any], template: Template) -> Any:
+    """Return the value of a variable with its Jinja expressions evaluated. Raises UserError if that fails."""
     try:
         return template(task_vars[name])
     except Exception as error:  # the exception for undefined variables varies
@@ -310,7 +342,11 @@ def _evaluate(name: str, task_vars: Mapping[str, Any], template: Template) -> An
 
 
 def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None:
-    """Raise UserError for an unknown option passed with -e."""
+    """Raise UserError for an extra variable (-e) that is an unknown midonet_* option, or looks like a misspelt threshold.
+
+    Thresholds begin with a role's name, such as "api_". Other tools may use the same prefixes, so such a variable is only refused if its
+    name is very close to a known one.
+    """
     known_thresholds = set(thresholds)
     for name in sorted(extra_vars):
         if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
@@ -323,12 +359,12 @@ def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None
 
 
 def given(task_vars: Mapping[str, Any], template: Template, names: Iterable[str]) -> dict[str, Any]:
-    """The templated values of the variables that are set. Raises UserError if templating fails."""
-    return {name: _evaluate(name, task_vars, template) for name in names if name in task_vars}
+    """Return the templated value of each of these variables that is set, by name. Raises UserError if templating fails."""
+    return {name: _template_variable(name, task_vars, template) for name in names if name in task_vars}
 
 
 def fail_on_of(role: str) -> str:
-    """The name of a role's fail_on variable."""
+    """Return the name of a role's fail_on variable."""
     return f"{role}_fail_on"
 
 
@@ -342,7 +378,7 @@ def validate_fail_on(task_vars: Mapping[str, Any], template: Template, roles: It
 
 
 def record_dir(configured: str) -> Path:
-    """The directory for records: the given one, ./records, or the user's state directory."""
+    """Return the directory for records: the configured one, else ./records if it is writable, else one in the user's state directory."""
     if configured:
         return Path(configured).absolute()
     local = Path.cwd() / "records"

@@ -22,7 +22,7 @@ Stage = Callable[[RunState], Iterable[Step] | None]
 
 _TROUBLESHOOT: Sequence[Stage] = (
     records.create,
-    collect.round_1_and_topology,  # in this order; in a large fleet the servers first, and then the rest beside the topology
+    collect.round_1_and_topology,  # a large fleet collects from its servers first, and from the rest while reading the topology
     confirm.start_verifying_intents,  # a large cloud is simulated in the background, until check_and_confirm needs the result
     collect.plan_round_2,  # also shows the causes that are certain already
     connectivity.begin_test,  # with midonet_connectivity
@@ -31,7 +31,7 @@ _TROUBLESHOOT: Sequence[Stage] = (
     collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
     check.show_layers,  # the plays of the layers in troubleshoot.yml run here
-    records.close,  # or the diagnosis would take the run for an interrupted one
+    records.close,  # before the diagnosis, which would otherwise treat the run as interrupted
     report.diagnose,  # prints the causes, and writes the reports
 )
 _INSPECT_VMS: Sequence[Stage] = (
@@ -63,7 +63,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         records.close,
         report.diagnose,
     ),
-    "role": (  # one layer's role in a playbook of the user's
+    "role": (  # one layer's role in the user's own playbook
         records.create,
         collect.round_1_and_topology,
         collect.plan_round_2,
@@ -116,7 +116,7 @@ _CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools)
 
 
 def stages_of(invocation: Invocation) -> Sequence[Stage]:
-    """Return the row of the tables that applies to a run."""
+    """Return the stages to run for a playbook and its options. A dry run only creates the record."""
     if invocation.options.dry_run:
         return (records.create,)
     table = OFFLINE_STAGES if invocation.options.is_offline(invocation.playbook) else STAGES
@@ -124,16 +124,19 @@ def stages_of(invocation: Invocation) -> Sequence[Stage]:
 
 
 def steps_of(run: RunState) -> Iterator[Step]:
-    """Run the stages in order, and yield their steps. Errors are not raised, but become part of the run's outcome.
+    """Run the stages in order, and yield the steps that have work for Ansible. Errors are stored in run.outcome instead of raised.
 
-    A mistake of the user's or a full disk ends the run. After a crash of our own code it goes on, to report what it can.
+    After a user error or a full disk, only the cleanup stages still run. After a crash in our own code the run continues and reports what
+    it can, unless it has no record yet.
     """
     outcome = run.outcome
     for stage in stages_of(run.invocation):
         if outcome.error and stage not in _CLEANUP:
             continue
         try:
-            yield from (step for step in stage(run) or () if step.jobs or step.then or step is LAYER_PLAYS)
+            for step in stage(run) or ():
+                if step.jobs or step.then or step is LAYER_PLAYS:
+                    yield step
         except (errors.UserError, FileError) as error:
             outcome.error = outcome.error or errors.refused(error)
         except (Exception, SystemExit) as error:

@@ -20,23 +20,26 @@ from .errors import NAME, UserError
 _BYTES_PER_RUN = 2_000_000
 _BYTES_PER_HOST = 400_000
 
-_RECORDS_SEARCHED = 20  # for a healthy one
+_RECORDS_SEARCHED = 20  # how many recent records are searched for a healthy one
 
-_ABANDONED_S = 86400  # after which an unfinished record no longer belongs to a running playbook
+_ABANDONED_S = 86400  # an unfinished record of this age is assumed to have no running playbook
 
 
-def has_free_space(directory: Path, hosts: int) -> bool:
-    """Whether `directory`, which need not exist yet, has room for a record of this size. True if it is not on a disk."""
+def has_free_space(directory: Path, host_count: int) -> bool:
+    """Return whether `directory`, which need not exist yet, is writable and has space for a record of that many hosts.
+
+    A file system that reports no size, because it is not on a disk, always passes.
+    """
     existing = next(path for path in (directory, *directory.parents) if path.exists())
     disk = shutil.disk_usage(existing)
     if not disk.total:
         return True
-    needed = _BYTES_PER_RUN + hosts * _BYTES_PER_HOST
+    needed = _BYTES_PER_RUN + host_count * _BYTES_PER_HOST
     return os.access(existing, os.W_OK) and disk.free >= needed
 
 
 def last_healthy(directory: Path) -> str:
-    """The newest record in `directory` without a fault or a gap; empty if there is none."""
+    """Return the path of the newest record in `directory` that covers the whole cloud without a fault or a gap, or "" if none does."""
     newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_RECORDS_SEARCHED]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
@@ -53,12 +56,18 @@ def last_healthy(directory: Path) -> str:
 
 
 def free_path(directory: Path) -> Path:
-    """An unused path for a record that is named after the local time."""
+    """Reserve a directory for a new record, named after the local time, and return its path."""
     return unused_path(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
 
 
 def unused_path(directory: Path, name: str) -> Path:
-    """Reserve a name, adding a number if it is taken. The directory is created immediately, because slices start concurrently."""
+    """Reserve the subdirectory `name`, or "name-2" and so on if it is taken, and return its path.
+
+    The directory is created immediately, because the jobs of a sliced run start concurrently.
+
+    Raises:
+        UserError: All 99 names are taken.
+    """
     for number in range(1, 100):
         path = directory / (name if number == 1 else f"{name}-{number}")
         try:
@@ -66,13 +75,17 @@ def unused_path(directory: Path, name: str) -> Path:
         except FileExistsError:
             continue
         except OSError:
-            pass  # Record.create explains it
+            pass  # Record.create() will fail too, and report the reason
         return path
     raise UserError(f"{directory} already has 99 records named {name}")
 
 
 def prune(latest: Path, keep: int | None) -> None:
-    """Delete all but the last `keep` records up to `latest`, except the last healthy one and those still being written. Never raises."""
+    """Delete old records in the directory of `latest`, and keep the last `keep` up to and including `latest`.
+
+    Newer records, the last healthy record and records that are still being written are kept too. Nothing is deleted if `keep` is None.
+    Errors are ignored.
+    """
     records = records_in(latest.parent)
     if not keep or latest not in records:
         return
@@ -85,7 +98,7 @@ def prune(latest: Path, keep: int | None) -> None:
 
 
 def _may_delete(path: Path, latest: Path) -> bool:
-    """Whether this collection wrote the record, and has finished or abandoned it."""
+    """Return whether this collection wrote the record, and its run has finished or was abandoned over a day before `latest`."""
     run = Record.open(path).run
     age_s = latest.stat().st_mtime - path.stat().st_mtime
     is_abandoned = run.finished is None and age_s > _ABANDONED_S
@@ -93,7 +106,7 @@ def _may_delete(path: Path, latest: Path) -> bool:
 
 
 def short_path(path: Path) -> str:
-    """The path relative to the working directory if it is below it."""
+    """Return the path relative to the working directory if it is inside it, and otherwise unchanged."""
     with contextlib.suppress(ValueError):
         return str(path.relative_to(Path.cwd()))
     return str(path)

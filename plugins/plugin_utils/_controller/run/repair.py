@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find a repair in a new reading of the cloud, and send its requests (docs/tasks/repair.md). Everything here raises ApiError."""
+"""Find a repair in a fresh snapshot of the cloud, and send its API requests (docs/tasks/repair.md). Failures raise ApiError."""
 
 from __future__ import annotations
 
@@ -14,24 +14,33 @@ from ..record.record import Record
 from ..topology.explain.api_repairs import Request, collecting_offers
 from .facts import LoadedFacts
 
-# Sends a request (method, path, body) to Neutron, and returns the decoded answer; None if there is no such object.
+# Sends a request (method, path, body) to Neutron, and returns the decoded response; None if there is no such object.
 Neutron = Callable[[str, str, object], Any]
 
-# Parts of a path come from hosts, and must not lead to another object.
+# Parts of a path come from the hosts' output, so segments such as ".." that lead to another object are refused.
 _PATH = re.compile(r"[a-z_-]+(/\w[\w.:-]*)*", re.ASCII)
 
 
 def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
-    """The fault whose fix names this repair, and its requests. Both are empty if there is no such fault."""
+    """Find the fault whose fix offers the repair `name` for the object `uuid`.
+
+    Repairs are offered as a side effect of building the fleet facts, so those facts are built here while the offers are collected.
+
+    Returns:
+        A description of the fault and the requests that repair it. Both are empty if there is no such fault.
+
+    Raises:
+        ApiError: Neutron could not be compared with MidoNet, or the fault was not found and the data is incomplete.
+    """
     fleet = FleetFacts(facts.hosts, facts.topology)
     with collecting_offers() as offers:
         differences = fleet["neutron_differences"]
         if differences is None:
             raise ApiError(f"Neutron could not be compared with MidoNet: {fleet['about']['neutron_differences']['reason']}")
-        faults = [(f"{one.name} {one.difference}", one.fix) for one in differences]
-        faults += [(one.problem, one.fix) for one in fleet["topology_problems"] or ()]
-    named = [offer for offer in offers if offer.name == name and uuid in offer.ids]
-    for offer in named:
+        faults = [(f"{entry.name} {entry.difference}", entry.fix) for entry in differences]
+        faults += [(entry.problem, entry.fix) for entry in fleet["topology_problems"] or ()]
+    matching_offers = [offer for offer in offers if offer.name == name and uuid in offer.ids]
+    for offer in matching_offers:
         for fault, fix in faults:
             if offer.command in fix:
                 return fault, offer.requests
@@ -40,14 +49,21 @@ def find(facts: LoadedFacts, name: str, uuid: str) -> tuple[str, list[Request]]:
 
 
 def _require_complete_snapshot(record: Record, fleet: FleetFacts) -> None:
-    gaps = [one.reason for one in (fleet["topology_coverage"], *fleet["neutron_differences"]) if one and one.reason]
+    """Raise ApiError if a gap in the topology or in Neutron's data, or an unresponsive compute host, could hide the fault."""
+    gaps = [entry.reason for entry in (fleet["topology_coverage"], *fleet["neutron_differences"]) if entry and entry.reason]
     gaps += [f"{host} did not respond" for host in record.hosts_in("compute") if record.failed_to_respond(host)]
     if gaps:
         raise ApiError(f"the fault was not found, but may still exist: {gaps[0]}")
 
 
 def prepare(requests: Sequence[Request], neutron: Neutron) -> list[tuple[Request, object]]:
-    """Each request with its body. This only reads, and comes first, so that nothing is deleted that cannot be created again."""
+    """Validate the requests of a repair, and return each with the body to send.
+
+    This only reads. It runs before any request is sent, so that nothing is deleted that cannot be created again.
+
+    Raises:
+        ApiError: A path is malformed, Neutron still uses an object that would be deleted, or Neutron does not return a body.
+    """
     for request in requests:
         if not _PATH.fullmatch(request.path):
             raise ApiError(f"{request.path!r} is not the path of an object")
@@ -57,9 +73,16 @@ def prepare(requests: Sequence[Request], neutron: Neutron) -> list[tuple[Request
 
 
 def send(request: Request, body: object, midonet: Client, neutron: Neutron) -> None:
-    """Send one request. One that can be undone is, unless Neutron confirms it afterwards."""
+    """Send one request of a repair to Neutron or to MidoNet's API.
+
+    A request that has an `undo` is validated against Neutron again afterwards, in case Neutron changed meanwhile, and is undone if that
+    fails.
+
+    Raises:
+        ApiError: The request failed or was undone.
+    """
     if request.is_for_neutron:
-        _unwrapped(neutron(request.method, request.path, body), request.path)
+        _unwrap(neutron(request.method, request.path, body), request.path)
         return
     midonet.write(request.method, f"/{request.path}", request.media_type, body)
     if request.undo is None:
@@ -72,6 +95,7 @@ def send(request: Request, body: object, midonet: Client, neutron: Neutron) -> N
 
 
 def _is_in_use(request: Request, neutron: Neutron) -> bool:
+    """Return whether Neutron still refers to the UUID in the request's guard (`unless`), so that the request must not be sent."""
     if request.unless is None:
         return False
     path, uuid = request.unless
@@ -79,14 +103,15 @@ def _is_in_use(request: Request, neutron: Neutron) -> bool:
 
 
 def _body_of(request: Request, neutron: Neutron) -> object:
+    """Return the body to send: the Neutron object at request.source, if there is one, overlaid with request.body."""
     if not request.source:
         return request.body
-    original = _unwrapped(neutron("GET", request.source, None), request.source)
+    original = _unwrap(neutron("GET", request.source, None), request.source)
     return {**original, **request.body} if request.body else original
 
 
-def _unwrapped(response: object, path: str) -> Any:
-    """Neutron wraps an object as {"port": {…}}, and MidoNet takes it bare."""
+def _unwrap(response: object, path: str) -> Any:
+    """Extract the object from a Neutron response such as {"port": {…}}, because MidoNet's API takes it without the wrapper."""
     if not isinstance(response, dict) or len(response) != 1:
         raise ApiError(f"Neutron did not return {path}")
     return next(iter(response.values()))

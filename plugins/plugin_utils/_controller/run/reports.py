@@ -32,28 +32,35 @@ from .diagnosis_input import latest_vms
 from .facts import HostOverview
 from .host_facts import topology_of
 
-# A description goes on with special values after its first clause.
+# Only the first clause of a description is a useful label. The rest explains special values.
 _FIRST_CLAUSE = re.compile(r"(.*?)(?: \(count\)|, 0 to 1|[;:]|\.$|\. |$)")
 _MAX_DESCRIPTION_LENGTH = 90
 
 
 def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]:
-    """Returns one line for each report that crashed. Raises RecordError when the record cannot be written."""
+    """Write all report files into the record, and return one error line for each report that crashed.
+
+    Args:
+        width: The number of columns in screen.txt.
+
+    Raises:
+        RecordError: The record cannot be written.
+    """
     check_config = CheckConfig.of(record)
     results = results_by_role(record, roles_of(record), check_config).values()
     hosts = HostOverview.of(record, check_config)
-    quote = _quotes_from(record)
+    quote = _evidence_reader(record)
     to_draw = _findings_to_draw(results, check_config.details)
 
-    def page() -> str:
-        return html(diagnosis, quote, hosts.labels, to_draw, meanings(check_config.checks), _drawings(diagnosis, record))
+    def render_html() -> str:
+        return html(diagnosis, quote, hosts.labels, to_draw, meanings(check_config.checks), _draw_affected_projects(diagnosis, record))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
         "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
         "affected.csv": lambda: affected_csv(diagnosis["causes"], latest_vms(record, hosts, next(iter(results)).latest)),
         "report.md": lambda: markdown(diagnosis, quote),
-        "report.html": page,
+        "report.html": render_html,
     }
     errors = []
     for name, render in renderers.items():
@@ -66,32 +73,38 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     return errors
 
 
-def _drawings(diagnosis: Diagnosis, record: Record) -> AffectedProjects | None:
-    """Draw the projects that the causes affect; None if there are none."""
+def _draw_affected_projects(diagnosis: Diagnosis, record: Record) -> AffectedProjects | None:
+    """Draw the projects whose VMs the causes affect, or return None if no VM is affected."""
     with_impact = [cause for cause in diagnosis["causes"] if cause["impact"]["vm_count"]]
     return affected_projects(topology_of(record), with_impact) if with_impact else None
 
 
 def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], hosts: HostOverview) -> str:
+    """Render junit.xml from the reported findings of all roles and their counts of passed and skipped subjects."""
     findings = chain.from_iterable(role_results.reported() for role_results in results)
-    quiet_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
-    return junit(diagnosis, findings, hosts.roles, quiet_counts)
+    unreported_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
+    return junit(diagnosis, findings, hosts.roles, unreported_counts)
 
 
 def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[Finding]:
-    """The findings for the pictures, including those that passed."""
+    """Yield the findings of the checks that the HTML report draws as pictures, including those that passed."""
     for role_results in results:
         for check in checks_drawn(details):
             yield from role_results.reported(check)
             yield from role_results.unreported_of(check)
 
 
-def _quotes_from(record: Record) -> Quote:
-    """A function that gives a command's file in the record, and its output in the first round that has any."""
+def _evidence_reader(record: Record) -> Quote:
+    """Return a function with which reports look up the output of a command, in order to quote it.
+
+    The function takes a host and a command ID. It returns the path of the evidence file in the record and the output of the first round
+    that has any, or two empty strings for an unknown host.
+    """
     hosts = set(record.hosts())
 
     @lru_cache(maxsize=16)  # many findings also quote the same few servers
     def outputs_of(host: str) -> dict[str, str]:
+        """Return the host's first non-empty output of each command, by command ID."""
         texts: dict[str, str] = {}
         for (command_id, _round), output in sorted(record.outputs(host).items()):
             text = output.stdout + output.stderr
@@ -109,11 +122,18 @@ def _quotes_from(record: Record) -> Quote:
 
 
 def meanings(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
-    """By check and by path within its subjects, a short description. Paths without one of their own are left out."""
+    """Return short labels for the values that findings show, as {check ID: {dotted field path: label}}.
+
+    Fields without a distinctive description are left out.
+    """
     return {check.id: _describe_paths(check) for check in checks}
 
 
 def _describe_paths(check: Check) -> dict[str, str]:
+    """Return a label for each field that a check reads, by dotted path: the first clause of the field's description in the schema.
+
+    A label is left out if it is ambiguous, a single word or too long.
+    """
     clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
     # Two sources of one type, such as two pings, have the same descriptions.
     uses = Counter(clauses.values())
@@ -123,14 +143,15 @@ def _describe_paths(check: Check) -> dict[str, str]:
 
 
 def _description(path: list[str]) -> str:
-    """The schema's description of the fact at this path, which begins with "facts" or "fleet"; empty if it has none."""
+    """Return the schema's description of the fact at a path that begins with "facts" or "fleet", or "" if it has none."""
     schema: Mapping[str, Any] = known_schemas()[path[0]]
     for name in path[1:]:
-        record = schema.get("items", schema)
-        schema = record.get("properties", {}).get(name, {})
+        object_schema = schema.get("items", schema)
+        schema = object_schema.get("properties", {}).get(name, {})
     return str(schema.get("description", ""))
 
 
 def _first_clause(description: str) -> str:
+    """Return a field's description up to the first full stop, colon or semicolon, or up to a remark such as "(count)"."""
     match = _FIRST_CLAUSE.match(description)
     return match[1] if match else ""

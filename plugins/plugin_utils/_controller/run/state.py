@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of a run: what it was asked to do, and what its stages pass on to each other."""
+"""The state of a run: how it was invoked, and the data that its stages pass to each other."""
 
 from __future__ import annotations
 
@@ -29,61 +29,61 @@ ParamsByHost = Mapping[str, Mapping[str, Any]]
 
 
 class Invocation(Struct, frozen=True):
-    """What Ansible knows about a run, validated before any host is contacted."""
+    """The options, inventory and Ansible settings of a run, validated before any host is contacted."""
 
     playbook: Playbook
     options: Options
     criteria: Criteria
     scratch: Path  # a private directory, which is removed when Ansible ends
-    log_in: Callable[[], Client]  # to MidoNet's API; raises ApiError
-    hosts: Hosts = field(default_factory=dict)  # for a new record
-    default_groups: Sequence[str] = ()  # if a role is used alone, those of a host that is in none of the five
+    log_in: Callable[[], Client]  # logs in to MidoNet's API; raises ApiError
+    hosts: Hosts = field(default_factory=dict)  # the hosts that a new record will list
+    default_groups: Sequence[str] = ()  # for a standalone role, the groups assumed for a host that is in none of the five
     available: Collection[str] = ()  # the hosts within the play and --limit
-    members: Mapping[str, set[str]] = field(default_factory=dict)  # of the five groups and of "all", regardless of --limit
-    given: Mapping[str, Any] = field(default_factory=dict)  # as in the manifest
+    members: Mapping[str, set[str]] = field(default_factory=dict)  # hosts of the five groups and "all", regardless of --limit
+    given: Mapping[str, Any] = field(default_factory=dict)  # stored under "given" in the manifest
     thresholds: Mapping[str, Any] = field(default_factory=dict)  # the thresholds that variables set
     cloud: str = ""  # the entry of clouds.yaml
     forks: int = 1
-    width: int = 100  # of the terminal
+    width: int = 100  # the terminal's columns
     is_coloured: bool = False
     is_verbose: bool = False
     tests_connectivity: bool = False
     has_limit: bool = False
     is_check_mode: bool = False
     is_diff_mode: bool = False
-    is_replay: bool = False  # of any host
-    has_live_host: bool = False  # one that is not replayed
-    is_under_runner: bool = False  # as in AWX, where the files of a job are gone when it ends
+    is_replay: bool = False  # at least one host's output is replayed from a record
+    has_live_host: bool = False  # at least one host is not replayed
+    is_under_runner: bool = False  # run by ansible-runner, as in AWX, where a job's files are deleted when it ends
 
     def left_out(self, collected: Collection[str], groups: Collection[str] = GROUPS) -> list[str]:
-        """Return the inventory's members of these groups that are not in `asked`, sorted."""
+        """Return the inventory's members of these groups that are not among the `collected` hosts, sorted."""
         members = {host for group in groups for host in self.members.get(group, ())}
         return sorted(members.difference(collected))
 
     def fork_batches(self, host_count: int) -> int:
-        """Return in how many turns Ansible gets to all hosts: it works on one host for each fork."""
+        """Return how many batches Ansible needs for that many hosts, as each fork handles one host at a time."""
         return math.ceil(host_count / self.forks)
 
 
 class ConnectivityTest(Struct):
-    """A connectivity test whose objects may exist."""
+    """A connectivity test that has begun, and whose virtual objects may have to be removed."""
 
     plan: Plan
-    expires_s: float  # since 1970
-    params: dict[str, dict[str, Any]] = field(default_factory=dict)  # by host, for those with endpoints
+    expires_s: float  # the Unix time at which the test's objects expire
+    params: dict[str, dict[str, Any]] = field(default_factory=dict)  # command parameters for each host with test endpoints
     is_created_by_controller: bool = False
 
 
 class RunState(Struct):
-    """One run. It lives in the memory of one process, from the first stage to the last."""
+    """The mutable state of one run, which stays in one process's memory from the first stage to the last."""
 
     invocation: Invocation
     say: Callable[[str], None]  # prints text
-    record: Record = SET_LATER  # once one is open
-    hosts: list[str] = field(default_factory=list)  # to collect from, in this order
-    skipped_commands: Collection[str] = ()  # IDs of those that its layers do not need
-    sample_addresses: Mapping[str, list[str]] = field(default_factory=dict)  # by host, those of the flows to sample first
-    flow_search: Mapping[str, list[str]] | None = None  # of locate and trace: the parameters by which hosts search their flows
+    record: Record = SET_LATER  # set by open()
+    hosts: list[str] = field(default_factory=list)  # the hosts to collect from, in this order
+    skipped_commands: Collection[str] = ()  # IDs of the commands that the selected layers do not need
+    sample_addresses: Mapping[str, list[str]] = field(default_factory=dict)  # by host, the addresses whose flows are sampled first
+    flow_search: Mapping[str, list[str]] | None = None  # for locate and trace: the parameters by which hosts search their flows
     tools: dict[str, Round] = field(default_factory=dict)  # by host, the job that starts its opt-in tools
     round_2: ParamsByHost = field(default_factory=dict)
     watch: ParamsByHost = field(default_factory=dict)
@@ -93,13 +93,14 @@ class RunState(Struct):
 
     @property
     def options(self) -> Options:
+        """The midonet_* options of the run."""
         return self.invocation.options
 
     def open(self, record: Record) -> None:
-        """Make this the record of the run."""
+        """Set the run's record, and store its path in the outcome."""
         self.record = record
         self.outcome.record = str(record.path)
 
     def note(self, text: str, label: str = "note") -> None:
-        """Print one labelled line."""
+        """Print a line with a label in the left margin. `label` is a key under "word" in texts/en.yml."""
         self.say(f"{t(f'word.{label}'):<7} {text}")

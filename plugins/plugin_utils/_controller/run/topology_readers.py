@@ -1,16 +1,16 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which host reads the virtual topology, once for the whole run.
+"""Choose the host that reads the virtual topology, once for the whole run.
 
-The attempts come in this order, and end when one has read enough:
+The sources are tried in this order, until one attempt has read enough:
 
-part         for locate, trace or a confirmation, a client reads only the objects in question
-root         a client of NSDB tells where its tree is, which ZooKeeper's hosts need not know
-whole        each ZooKeeper server tries its files, with all the history that is wanted
-shorter      the one whose files reach furthest back makes do with less
-nsdb         a few hosts try as clients
-api          an API host reads what the API gives
-unconfirmed  the server whose files are furthest on reads them without a quorum
+part         For locate, trace or a confirmation round, a ZooKeeper client reads only the relevant objects.
+root         A MidoNet host reports NSDB's root path, which the ZooKeeper hosts may not know.
+whole        Each ZooKeeper server tries to read its data files, with all the requested history.
+shorter      The server whose files reach furthest back reads them with less history.
+nsdb         A few hosts try to read NSDB as ZooKeeper clients.
+api          An API host reads as much as MidoNet's API provides.
+unconfirmed  The server with the latest transaction reads its files without a quorum.
 """
 
 from __future__ import annotations
@@ -37,10 +37,10 @@ SNAPSHOT_COMMANDS = (NSDB_COMMAND, FILES_COMMAND, NEUTRON_COMMAND)
 # Every API host runs a brief form of this in round 1, which tests the API itself.
 LISTING_COMMAND = "topology.rest"
 API_LISTS = ("api.http", LISTING_COMMAND)
-# These take a request for each object, so they only stand in for NSDB.
+# These take a request for each object, so they only run if NSDB cannot be read.
 API_DETAILS = ("topology.host_bindings", "topology.subnets", "topology.neutron_copy", "topology.rules")
 
-# Different kinds of host fail for different reasons: no Python, no configuration, a firewall.
+# Readers are taken from each group in turn, because kinds of host fail for different reasons: no Python, no configuration, a firewall.
 _GROUPS_IN_TURN = ("api", "zookeeper", "gateway", "compute")
 _NSDB_READERS = 4
 _API_READERS = 3
@@ -54,46 +54,56 @@ _PROGRESS_FILE = "plan/topology.json"
 
 
 class Attempt(TypedDict):
-    """A host, and what it is to read."""
+    """A host, and the source from which it should try to read the topology."""
 
     host: str
     source: Source
 
 
 class Progress(Struct):
-    """How far the reading has come. It is kept in the record, because each attempt may run in a process of its own."""
+    """The state of the attempts to read the topology. It is stored in the record, because each attempt may run in its own process."""
 
     outdated: list[str] = field(default_factory=list)  # API hosts whose lists are from an earlier attempt
-    source: Source | None = None  # of the attempt that succeeded
+    source: Source | None = None  # the source of the successful attempt; None until there is one
     reader: str = ""  # the host of that attempt
     of_files: Attempt | None = None  # that attempt, if it read ZooKeeper's files
-    wants_neutron: bool = False  # Neutron is yet to be asked
-    nsdb_failure: str = ""  # what the first host that could not read NSDB has met
-    nsdb_s: float = 0  # spent on NSDB, by all hosts
-    reading_s: float = 0  # spent by the attempt that succeeded, and on Neutron
+    wants_neutron: bool = False  # Neutron still has to be queried
+    nsdb_failure: str = ""  # "HOST: reason" for the first client that could not read NSDB
+    nsdb_s: float = 0  # the total time of the clients' failed attempts
+    reading_s: float = 0  # the time of the successful attempt and of the query of Neutron
     is_replayed: bool = False
-    is_final: bool = False  # it was replayed from a record that has no second look
-    part: list[str] = field(default_factory=list)  # for a confirmation, the UUIDs of the ports and hosts that are enough
+    is_final: bool = False  # replayed from a record without confirmation rounds, so nothing can be collected again
+    part: list[str] = field(default_factory=list)  # for a confirmation round's partial read, the UUIDs of its ports and hosts
     needs_whole: bool = False  # a part was read, and is not enough
     failed_clients: list[str] = field(default_factory=list)
     ensemble: Ensemble = field(default_factory=Ensemble)
 
     @classmethod
     def of(cls, record: Record) -> Progress:
+        """Load the progress from a record, or return the initial state if it is missing or invalid."""
         try:
             return msgspec.convert(record.read_json(_PROGRESS_FILE) or {}, cls)
-        except msgspec.ValidationError:  # a foreign record, in which nothing is going to be read
+        except msgspec.ValidationError:  # a record from elsewhere, for which no attempts will be made
             return cls()
 
     def save(self, record: Record) -> None:
+        """Write the progress to the record, for the next attempt. Raises RecordError if that fails."""
         record.write_json(_PROGRESS_FILE, msgspec.to_builtins(self))
 
     def wants_neutron_before(self, source: Source) -> bool:
-        """Tell whether to list Neutron's objects now. The part of a confirmation is not compared with them."""
-        return self.wants_neutron and not self.source and not (source == "part" and self.part)
+        """Return whether Neutron's objects should be listed before an attempt to read the topology from `source`.
+
+        The lists are only useful before the topology has been read. The partial read of a confirmation round is not compared with them.
+        """
+        is_partial_confirmation = source == "part" and bool(self.part)
+        return self.wants_neutron and not self.source and not is_partial_confirmation
 
     def wants(self, host: str, source: Source) -> bool:
-        """Whether this attempt should still be made."""
+        """Return whether the host should still try this source: no attempt has succeeded, and the failures have not ruled it out.
+
+        Hosts stop reading ZooKeeper once failed attempts have taken too long. The fallbacks "shorter" (less history) and "unconfirmed" (no
+        quorum) are only tried on the server with the most suitable data files.
+        """
         may_query_zookeeper = self.nsdb_s < _NSDB_TIMEOUT_S and host not in self.failed_clients
         is_useful = {
             "part": may_query_zookeeper and not self.needs_whole,
@@ -107,7 +117,7 @@ class Progress(Struct):
         return not self.source and is_useful[source]
 
     def add(self, host: str, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
-        """Count an attempt."""
+        """Record an attempt's result: the host and duration of a success, or the lost time and the error of a failed NSDB client."""
         seconds = sum(output.duration_ms for output in outputs) / 1000
         if source == "nsdb" and not succeeded:
             self.nsdb_s += seconds
@@ -121,10 +131,15 @@ class Progress(Struct):
 
 
 def plan(record: Record, available: Collection[str], collected_again: Collection[str] | None = None) -> list[Attempt]:
-    """The attempts to make, in their order. Raises RecordError.
+    """Return the attempts to read the topology, in order, and reset the progress in the record.
 
-    available    the hosts that this run may ask
-    collected_again  if the record has answers from an earlier attempt, the hosts whose answers are new
+    Args:
+        available: The hosts that this run may contact.
+        collected_again: When the run repeats its collection (midonet_wait), the hosts that get new output. The previous snapshot is then
+            deleted. None for the first collection.
+
+    Raises:
+        RecordError: The record cannot be written.
     """
     attempts = _attempts(record, available)
     api_readers = [attempt["host"] for attempt in attempts if attempt["source"] == "api"]
@@ -137,29 +152,43 @@ def plan(record: Record, available: Collection[str], collected_again: Collection
 
 
 def attempts_again(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
-    """The attempts for a second look. It skips files that could not be used before, and NSDB if the API had to stand in."""
+    """Return the attempts to read the topology again in a confirmation round.
+
+    Sources that failed the first time are skipped: ZooKeeper's files are only read where that worked, and NSDB is not tried if the run had
+    to fall back on the API.
+
+    Args:
+        available: The hosts that this run may contact.
+        reads_part: Whether to try a partial read first.
+    """
     progress = Progress.of(record)
     sources = ["api"] if progress.source == "api" else ["part", "nsdb", "api"]
     if progress.of_files:
-        sources.append("root")  # it is known by now, but the first attempt asks Neutron, for which only an API host may have a login
+        # The root path is already known. But the first attempt also queries Neutron, and only an API host may have credentials for that.
+        sources.append("root")
     attempts = _attempts(record, available, reads_part)
     return [attempt for attempt in attempts if attempt["source"] in sources or attempt == progress.of_files]
 
 
 def wants_neutron(record: Record) -> bool:
+    """Return whether the run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
     return not record.run.playbook.reads_only_topology and not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
 
 
 def _attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
+    """Return every attempt that the available hosts can make to read the topology, in order; none if no selected role needs it.
+
+    A partial read comes first if `reads_part` is set or the playbook is about particular VMs. The module's docstring explains the sources.
+    """
     if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles or ["topology"]):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
-    clients = _in_turn(candidates)[:_NSDB_READERS]
+    clients = _interleave_groups(candidates)[:_NSDB_READERS]
     servers = candidates["zookeeper"]
-    of_midonet = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
+    midonet_hosts = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
     hosts_by_source: dict[Source, list[str]] = {
         "part": clients if reads_part or record.run.playbook.question else [],
-        "root": [host for host in clients if servers and host in of_midonet],
+        "root": [host for host in clients if servers and host in midonet_hosts],
         "whole": servers,
         "shorter": servers,
         "nsdb": clients,
@@ -170,33 +199,35 @@ def _attempts(record: Record, available: Collection[str], reads_part: bool = Fal
 
 
 def without_api_details(commands: Iterable[Command]) -> list[Command]:
-    """The commands, without the requests that wait until NSDB has been tried."""
-    return [_brief(command) if command.id == LISTING_COMMAND else command for command in commands if command.id not in API_DETAILS]
+    """Return the commands without the slow API requests, which are only sent if NSDB cannot be read."""
+    return [_in_brief_mode(command) if command.id == LISTING_COMMAND else command for command in commands if command.id not in API_DETAILS]
 
 
-def _brief(listing: Command) -> Command:
-    """The listing command in its brief mode, because the API of a large cloud needs many seconds to list its ports and chains."""
+def _in_brief_mode(listing: Command) -> Command:
+    """Return the API listing command in its brief mode, because a large cloud needs many seconds to list its ports and chains."""
     return preceded_by("brief=yes", listing)
 
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:
-    """Whether the outputs include all of NSDB's topology."""
+    """Return whether the NSDB command succeeded and its output was not truncated."""
     return any(output.command_id == NSDB_COMMAND and output.state == "ok" and not output.truncated for output in outputs)
 
 
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
-    """The first few hosts of a group, without those that failed to answer."""
+    """Return the first few available hosts of a group that could read the topology, skipping those that did not respond."""
     members = (host for host in record.hosts_in(group) if host in available)
     return list(islice((host for host in members if not record.failed_to_respond(host)), _FILE_READERS))
 
 
-def _in_turn(candidates: Mapping[str, list[str]]) -> list[str]:
-    """The first host of each group, then the second of each, and so on."""
-    hosts = (members[turn] for turn in range(_NSDB_READERS) for members in candidates.values() if turn < len(members))
+def _interleave_groups(candidates: Mapping[str, list[str]]) -> list[str]:
+    """Return the first host of each group, then the second of each, and so on, without duplicates."""
+    hosts = []
+    for position in range(_NSDB_READERS):
+        hosts += [members[position] for members in candidates.values() if position < len(members)]
     return list(dict.fromkeys(hosts))
 
 
 def _forget_snapshot(record: Record, command_ids: Collection[str]) -> None:
-    """Drop an earlier reading, which would otherwise be preferred to a new one from another host."""
+    """Delete these commands' output from all hosts, so that an old snapshot is not preferred to a new one from another host."""
     for host in record.hosts():
         record.forget_outputs(host, command_ids)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The names of servers and projects in a record: those that its run looked up, and those in its compute hosts' libvirt."""
+"""Collect the names of VMs and projects in a record, from the run's name lookup and from libvirt on its compute hosts."""
 
 from __future__ import annotations
 
@@ -23,18 +23,19 @@ from ..topology.model import NameDirectory, Owner
 
 
 def resolve_names(lookup: Lookup, vms: list[NovaVm]) -> None:
-    """Fill in the matching servers for each name of the lookup that has none yet."""
+    """Match each unresolved name in the lookup against `vms`, and store the matching VMs in the lookup."""
     directory = NameDirectory()
     directory.add(map(owner_of, vms))
     for queried in lookup.names:
-        meant = set(directory.vms_named(queried.name))
-        # The project's name may be known only from another of its servers.
+        matching_ids = set(directory.vms_named(queried.name))
+        # The project's name may be known only from another of its VMs.
         queried.servers = queried.servers or [
-            {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name} for vm in vms if vm["id"] in meant
+            {**vm, "project": vm["project"] or directory.owner(vm["id"]).project_name} for vm in vms if vm["id"] in matching_ids
         ]
 
 
 def directory_of_lookup(lookup: Lookup) -> NameDirectory:
+    """Build a directory of the VM names and states that the run looked up in Nova or libvirt, and of the gaps in that search."""
     uuids = {queried.name: sorted({str(vm["id"]) for vm in queried.servers}) for queried in lookup.names}
     directory = NameDirectory(resolved=uuids, gaps=list(lookup.gaps), absent=dict(lookup.absent), states=dict(lookup.states))
     directory.add(map(owner_of, lookup.vms))
@@ -42,49 +43,60 @@ def directory_of_lookup(lookup: Lookup) -> NameDirectory:
 
 
 def directory_of(record: Record) -> NameDirectory:
-    """All names in a record. What was looked up comes first, because Nova's names are newer than libvirt's."""
+    """Return a directory of all VM and project names in a record.
+
+    The results of the run's lookup take precedence, because Nova's names are newer than libvirt's.
+    """
     with record.files.holding("hosts"):
         keys = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, LIBVIRT_COMMAND))}
-        in_libvirt = record.memo("libvirt", keys, lambda: list(_owners_in_libvirt(record, keys)))
+        libvirt_owners = record.memo("libvirt", keys, lambda: list(_owners_in_libvirt(record, keys)))
     directory = record.memo("names", (keys, to_json(record.run.lookup)), lambda: directory_of_lookup(record.run.lookup))
-    directory.add(in_libvirt)
+    directory.add(libvirt_owners)
     return directory
 
 
 def _owners_in_libvirt(record: Record, hosts: Iterable[str]) -> Iterator[Owner]:
+    """Yield the UUID, name and project of each VM in the recorded libvirt output of these hosts."""
     for host in hosts:
         vms, _is_complete = vms_on(host, record.outputs_beside(host, LIBVIRT_COMMAND))
         yield from map(owner_of, vms)
 
 
 def vms_on(host: str, outputs: Outputs) -> tuple[list[NovaVm], bool]:
-    """The servers in a host's libvirt, running or not, and whether these are all."""
-    facts, about = build_subsystem("libvirt", outputs, {"name": host, "groups": ["compute"]})
+    """Return the VMs in a host's libvirt output, running or not, and whether the list is complete."""
+    facts, status = build_subsystem("libvirt", outputs, {"name": host, "groups": ["compute"]})
     domains: Iterable[Mapping[str, Any]] = facts["domains"] if facts else ()
     vms = [
         NovaVm(id=domain["uuid"], name=domain["server_name"], project_id=domain["project_id"], project=domain["project_name"], host=host)
         for domain in domains
     ]
-    return vms, about["state"] in ("known", "not_applicable")
+    return vms, status["state"] in ("known", "not_applicable")
 
 
 def owner_of(vm: NovaVm) -> Owner:
+    """Convert a VM to an Owner, which holds the IDs and names of the VM and project that a port belongs to."""
     return Owner(vm["id"], vm["name"], vm["project_id"], vm["project"])
 
 
 def late_names(record: Record) -> Cache[list[Owner]]:
-    """What Nova told after the diagnosis. It is kept apart from the manifest, so that it outdates no finding."""
+    """Return the cache of the VM names that were fetched from Nova after the diagnosis.
+
+    They are stored outside the manifest, so that adding them does not invalidate the cached findings.
+    """
     return Cache(record, "names", list[Owner], key="")
 
 
 def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:
+    """Return the VMs, with missing VM and project names filled in from those fetched from Nova after the diagnosis."""
     directory = NameDirectory()
     directory.add(late_names(record).read() or ())
 
-    def named(vm: Vm) -> Vm:
+    def with_names(vm: Vm) -> Vm:
+        """Fill in the VM's name and display name if it has none and Nova has one; otherwise fill in only a missing project name."""
         owner = directory.owner(vm.server, vm.project)
         if vm.server_name or not owner.server_name:
             return replace(vm, project_name=vm.project_name or owner.project_name)
-        return replace(vm, name=names.quoted(*filter(None, (owner.project_name, owner.server_name))), **asdict(owner))
+        name_parts = [name for name in (owner.project_name, owner.server_name) if name]
+        return replace(vm, name=names.quoted(*name_parts), **asdict(owner))
 
-    return list(map(named, vms))
+    return list(map(with_names, vms))
