@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A disagreement between two readings is only a suspicion, until a second look shows it unchanged (docs/internals/confirmation.md).
+"""Confirm findings that may only result from reading the hosts, NSDB and Neutron at different moments.
 
-suspicions  which findings are in doubt
-review      whom to ask again, and what becomes of each suspicion
-hindsight   what a record without a second look tells instead
+Such a finding is unconfirmed until a confirmation round collects again and shows it unchanged (docs/internals/confirmation.md).
+
+Start with rounds.py, which plans the rounds and applies their results. unconfirmed.py selects the findings that need confirmation,
+resampling.py handles traffic samples that were too small, and concurrent_changes.py is the fallback for records without any round.
 """

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a record without a second look tells about a suspicion: the links of round 2, and when the port last changed."""
+"""Detect findings that a change during the run explains, for records that have no confirmation round.
+
+The evidence is each host's list of links in round 2, and the time at which a port last changed in NSDB.
+"""
 
 from __future__ import annotations
 
@@ -21,13 +24,15 @@ from ..host_facts import topology_of
 
 
 class _Tap(Struct, frozen=True):
+    """The state of a tap in one collection round. The defaults describe a tap that does not exist."""
+
     ifindex: int | None = None  # None if it does not exist
     has_vm: bool = False
     is_in_datapath: bool = False
 
 
 class ConcurrentChanges:
-    """Detects findings that a concurrent change explains. Each file of the record is read at most once, and only if needed."""
+    """A detector of findings that a concurrent change explains. It reads each file of the record at most once, and only if needed."""
 
     def __init__(self, record: Record) -> None:
         self._record = record
@@ -39,19 +44,26 @@ class ConcurrentChanges:
         return topology_of(self._record)
 
     def was_being_written(self, finding: Finding) -> bool:
-        """Whether it is about an object that changed each time that it was read."""
+        """Return whether the finding is about an NSDB object that changed every time it was read."""
         return finding.subject.kind == "object" and finding.subject.key in self._topology.changing
 
     def is_overtaken(self, findings: Sequence[Finding]) -> bool:
-        """Whether these findings about one port all rest on answers that were out of date when the topology was read."""
+        """Return whether these findings about one port are all based on tap states that were outdated when the topology was read.
+
+        The result is False if the port is missing or administratively down.
+        """
         port = self._topology.ports.get(findings[0].subject.key) if findings else None
         if port is None or port.admin_up is False:
             return False
         return all(finding.subject.name.startswith("tap") and self._is_outdated(port, finding.subject) for finding in findings)
 
     def _is_outdated(self, port: Port, tap: Subject) -> bool:
-        """Whether the host's round 1 view of the tap is stale: the port was rebound since, or the tap disagreed with it and changed."""
-        first_taps, later_taps = self._taps(tap.host, 1), self._taps(tap.host, 2)
+        """Return whether the state of a tap in round 1 was already outdated when its port was read from NSDB.
+
+        That is the case if the port was bound or unbound in between, or if the tap disagreed with the port and had changed by round 2.
+        """
+        first_taps = self._taps(tap.host, 1)
+        later_taps = self._taps(tap.host, 2)
         if first_taps is None:
             return False
         first = first_taps.get(tap.name, _Tap())
@@ -59,14 +71,17 @@ class ConcurrentChanges:
         if later_taps is None:
             return was_rebound
         later = later_taps.get(tap.name, _Tap())
-        if later.has_vm and not later.is_in_datapath:  # cut off for good, unless it is the source of a migration
+        if later.has_vm and not later.is_in_datapath:
+            # The VM is still cut off in round 2. That is a real fault, unless this host is the source of a migration.
             return was_rebound and port.is_active and first.is_in_datapath
-        return was_rebound or (later != first and first.is_in_datapath != port.is_active)
+        disagreed_with_port = first.is_in_datapath != port.is_active
+        return was_rebound or (disagreed_with_port and later != first)
 
     def _was_bound_since_collection(self, port: Port, host: str, tap: _Tap) -> bool:
-        """Whether the port was bound or unbound after the host listed its links in round 1.
+        """Return whether the port was bound or unbound after the host listed its links in round 1.
 
-        A later write by Neutron hides a binding. But Nova binds only existing taps, so an active port without a tap also counts.
+        Only the port's last write is known, so a later write by Neutron hides a binding. But Nova only binds taps that exist, so any write
+        counts if the port is active and its tap did not exist in round 1.
         """
         change = self._topology.last_changes.get(port.id)
         if change is None:
@@ -74,11 +89,14 @@ class ConcurrentChanges:
         may_be_binding = change.writer == "binding" or (not tap.ifindex and port.is_active)
         if not may_be_binding:
             return False
-        collected_s, read_s = self._ended_s(host, _LINKS_COMMAND), self._ended_s(self._topology.origin.host, NSDB_COMMAND)
-        return collected_s is not None and read_s is not None and read_s - change.age_s > collected_s
+        links_listed_at = self._command_end_time(host, _LINKS_COMMAND)
+        topology_read_at = self._command_end_time(self._topology.origin.host, NSDB_COMMAND)
+        if links_listed_at is None or topology_read_at is None:
+            return False
+        return topology_read_at - change.age_s > links_listed_at
 
-    def _ended_s(self, host: str, command_id: str) -> float | None:
-        """When a command of round 1 ended, in seconds since 1970 by the controller's clock."""
+    def _command_end_time(self, host: str, command_id: str) -> float | None:
+        """Return when a command of round 1 ended, as Unix time on the controller's clock, or None if that is unknown."""
         output = self._outputs(host, command_id).get((command_id, 1))
         started_s = epoch_seconds(output.started) if output else None
         if output is None or started_s is None:
@@ -86,11 +104,11 @@ class ConcurrentChanges:
         return float(started_s + output.duration_ms / 1000 - self._record.host(host).clock.get("skew_s", 0))
 
     def _read_taps(self, host: str, round_number: int) -> dict[str, _Tap] | None:
-        """The state of the host's links in that round, by name; None unless it listed all of them."""
+        """Return the state of the host's links in a collection round, by name, or None if the list is missing or truncated."""
         output = self._outputs(host, _LINKS_COMMAND).get((_LINKS_COMMAND, round_number)) if host else None
         if output is None:
             return None
-        listed, about = build_subsystem("links", {(_LINKS_COMMAND, 1): output}, {"name": host, "groups": ["compute"]})
-        if listed is None or about["cut"]:
+        links, status = build_subsystem("links", {(_LINKS_COMMAND, 1): output}, {"name": host, "groups": ["compute"]})
+        if links is None or status["cut"]:
             return None
-        return {link["name"]: _Tap(link["index"], bool(link["carrier"]), bool(link["master"])) for link in listed}
+        return {link["name"]: _Tap(link["index"], bool(link["carrier"]), bool(link["master"])) for link in links}

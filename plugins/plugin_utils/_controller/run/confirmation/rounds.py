@@ -1,10 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The suspicions of a run, from the first findings to the final ones.
+"""Plan a run's confirmation rounds, and turn its unconfirmed findings into final ones.
 
-A suspicion is a group of findings that may only come from reading the hosts and the topology at different times.
-A look asks some hosts again, and then reads the topology again. So their answers lie between two readings, and a disagreement with both
-cannot come from a change in between. No clocks are compared.
+An unconfirmed problem is a group of findings that may only result from reading the hosts and the topology at different times. A
+confirmation round collects from some hosts again, and then takes a new snapshot of the topology. The hosts' output then lies between two
+snapshots, so a disagreement with both cannot come from a change in between. No clocks are compared.
 """
 
 from __future__ import annotations
@@ -52,25 +52,27 @@ from .unconfirmed import (
     worst,
 )
 
-MAX_HOSTS = 100  # in one look
+MAX_HOSTS = 100  # per confirmation round
 
 
 class RoundPlan(Struct, frozen=True):
-    """What the next look asks."""
+    """The data that the next confirmation round must collect."""
 
     problem_count: int
     hosts: list[str]
-    suspected_hosts: list[str]  # including those that must wait for a later look
-    vm_ids: list[str | None]  # UUIDs, for Nova
-    rounds: list[int]
+    suspected_hosts: list[str]  # `hosts`, plus the hosts of the problems that must wait for a later round
+    vm_ids: list[str | None]  # the UUIDs of the VMs whose state is fetched from Nova
+    rounds: list[int]  # the collection rounds to repeat: [1] or [1, 2]
     reads_topology: bool
-    watched: list[str]  # hosts
-    addresses: dict[str, list[str]]  # by host, those of the flows to sample first
-    waits_for_flow_expiry: bool  # it must not see a flow that is older than the first reading
-    part: list[str]  # the UUIDs of the ports and hosts to read, without asking Neutron; empty to read everything
+    watched: list[str]  # the hosts whose agent may be hung, and is sampled repeatedly
+    addresses: dict[str, list[str]]  # by host, the addresses whose flows are sampled first
+    waits_for_flow_expiry: bool  # whether flows that are older than the first snapshot must expire before the round starts
+    part: list[str]  # the UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything
 
 
 class PortState(Struct, frozen=True):
+    """A virtual port's binding in one snapshot: the UUID of its host, or None if it is unbound, and whether it is active."""
+
     host_id: str | None
     is_active: bool
 
@@ -80,7 +82,15 @@ def _port_states(topology: Topology) -> dict[str, PortState]:
 
 
 class ConfirmationRound:
-    """What a look has shown. The absence of a finding counts only where it was able to see."""
+    """The results of one confirmation round. The absence of a finding only counts where the round could have detected it.
+
+    Attributes:
+        facts: The run's facts, updated with this round's output.
+        is_narrow: Whether the round read only the part of the topology in RoundPlan.part.
+        findings: The findings of the checks that the round repeated.
+        collected: The hosts that the round tried to collect from.
+        passed: The keys of the findings that passed, only for the checks that had inconclusive findings.
+    """
 
     def __init__(
         self,
@@ -93,24 +103,27 @@ class ConfirmationRound:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
-        self.is_narrow = bool(self.topology.searched_hosts)  # it has read only RoundPlan.part
+        self.is_narrow = bool(self.topology.searched_hosts)
         self.findings = findings
         self.collected = collected
-        self.passed = passed  # only of the checks with inconclusive findings
+        self.passed = passed
         self._earlier_vms = earlier_vms
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
         # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
-        self._blind_spots = {(finding.check, finding.subject.host, finding.subject.host and finding.subject.key) for finding in undecided}
+        self._blind_spots = {
+            (finding.check, finding.subject.host, finding.subject.key if finding.subject.host else "") for finding in undecided
+        }
 
     @cached_property
     def vms(self) -> dict[str, Vm]:
+        """The VMs by port ID. After a partial read, the VMs outside that part keep their earlier state."""
         vms = {vm.port: vm for vm in all_vms(self.fleet)}
         if not self.is_narrow:
             return vms
-        # A part does not show whether a network is linked to the outside.
+        # A partial snapshot does not show whether a network has external connectivity, so the earlier value is kept.
         earlier = self._earlier_vms
-        read = {port: replace(vm, has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
-        return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | read
+        updated_vms = {port: replace(vm, has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
+        return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | updated_vms
 
     @property
     def follows_a_move(self) -> bool:
@@ -118,7 +131,11 @@ class ConfirmationRound:
         return any(change.age_s <= PLUG_LIMIT_S and change.kind in ("Port", "Host") for change in self.topology.changes)
 
     def clears_flow(self, finding: Finding) -> bool:
-        """Tell whether an outdated flow that is no longer seen was harmless. Its absence shows nothing: traffic may have paused."""
+        """Return whether there is evidence that a datapath flow which disagreed with the topology was harmless.
+
+        That is so if one of its ports has been deleted, it expired in time, or the same traffic now has a correct flow. The flow's absence
+        alone proves nothing, because its traffic may have paused.
+        """
         has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
         if has_lost_port or self._has_expired_in_time(finding):
             return True
@@ -126,25 +143,37 @@ class ConfirmationRound:
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
 
     def has_caught_up_with(self, flow: Finding) -> bool:
-        """Tell whether the flow was only newer than the earlier snapshot, and agrees with this one."""
+        """Return whether a flow that seemed wrong agrees with this round's snapshot, and so was merely newer than the previous one."""
         traffic = flow.values.get("traffic", "")
-        same = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.carries(traffic))
-        return {replay.verdict for replay in same} == {"agrees"}
+        matching_replays = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.carries(traffic))
+        return {replay.verdict for replay in matching_replays} == {"agrees"}
 
     @cached_property
     def _earlier_replays(self) -> list[FlowReplay]:
+        """The results of simulating the previously sampled flows against this round's topology."""
         return build_replays(index_hosts(self.facts.replaced, self.topology))
 
     def _has_expired_in_time(self, flow: Finding) -> bool:
-        """Tell whether a flow was still right when it was sampled, or this pass came within a minute of the change."""
-        outdated_at, sampled_at = flow.values.get("outdated_at"), flow.values.get("sampled_at")
+        """Return whether an outdated flow was still correct when sampled, or this round came within a minute of the topology change.
+
+        A healthy agent may leave an outdated flow to expire for that long. The result is False if any of the times is unknown.
+        """
+        outdated_at = flow.values.get("outdated_at")
+        sampled_at = flow.values.get("sampled_at")
         now = next(host.collected_at for host in self.facts.hosts if host.name == flow.subject.host)
         if not (outdated_at and sampled_at and now):
             return False
         return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
 
     def is_changing(self, problem: UnconfirmedProblem, earlier: Mapping[str, PortState]) -> bool:
-        """Tell whether a change in progress explains a disagreement. earlier: the ports in the snapshot before this pass."""
+        """Return whether a change in progress explains a problem that this round shows.
+
+        For a VM's port, that means the VM is stopped or in a transitional state, or the port has just been created, moved, bound, activated
+        or deactivated. A wrong flow must be shown to be harmless. For other problems, any recent write to NSDB is enough.
+
+        Args:
+            earlier: The state of the ports before this round, by port ID.
+        """
         if problem.kind == "flow":
             return self.clears_flow(problem.findings[0])
         vm = self.vms.get(problem.findings[0].subject.key)
@@ -153,20 +182,29 @@ class ConfirmationRound:
             return not is_consistent_snapshot(self.topology)
         if vm.attachment in ("stopped", "in_transition"):
             return True
-        before, now = earlier.get(port.id), PortState(port.host_id, port.is_active)
+        before = earlier.get(port.id)
+        now = PortState(port.host_id, port.is_active)
         if before is None or before.host_id != now.host_id:
             return True
-        if before.is_active and not now.is_active:  # if its host still had it plugged in, that happened after the host's output
+        if before.is_active and not now.is_active:
+            # If the tap was still in the datapath, the port was deactivated after the host's output was collected.
             host = self.fleet.by_name.get(vm.host)
             return bool(host and is_in_datapath(host, vm.interface))
         return before != now or is_newly_bound(self.topology, port)
 
     def has_failed(self, problem: UnconfirmedProblem) -> bool:
+        """Return whether this round lacks data that the problem needs: new output from one of its hosts, or the topology.
+
+        A possibly hung agent is checked by watching its host, which needs no topology.
+        """
         lacks_topology = not self.topology.origin.host and not problem.needs_watch
         return lacks_topology or not problem.hosts <= self.facts.renewed
 
     def covers_its_hosts(self, earlier: Mapping[str, PortState]) -> bool:
-        """Tell whether a part has the port of each tap on the collected hosts, and each port that was bound to them earlier."""
+        """Return whether this round's partial snapshot has all the ports of the hosts that it collected from.
+
+        It must have a port for each tap on those hosts, every port that was bound to them in `earlier`, and no malformed port.
+        """
         ports = self.topology.ports
         were_bound = {port for port, state in earlier.items() if state.host_id in self.topology.searched_hosts}
         taps = {tap for host in self.facts.renewed for tap in self.fleet.by_name[host].taps if tap.startswith("tap")}
@@ -174,18 +212,20 @@ class ConfirmationRound:
         return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
 
     def covers(self, problem: UnconfirmedProblem) -> bool:
-        """Tell whether a part has all that the suspicion rests on."""
+        """Return whether this round's partial snapshot can decide a problem: it has the problem's port, and the checks gave a result."""
         return problem.fits_part and problem.findings[0].subject.key in self.topology.ports and not self.could_miss(problem)
 
     def could_miss(self, problem: UnconfirmedProblem) -> bool:
-        """Whether this look could have overlooked the problem: its check gave no result, or the topology is incomplete."""
+        """Return whether this round could have overlooked the problem, because a check gave no result or the snapshot is incomplete."""
         for finding in filter(is_problem, problem.findings):
-            places = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
-            if not self._blind_spots.isdisjoint(places):
+            result_keys = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
+            if not self._blind_spots.isdisjoint(result_keys):
                 return True
         if self.topology.is_part:
             return not self.topology.is_finished_part
-        return not (self._has_every_object if problem.kind == "object" else self.topology.ports.is_intact)
+        if problem.kind == "object":
+            return not self._has_every_object
+        return not self.topology.ports.is_intact
 
     @cached_property
     def _has_every_object(self) -> bool:
@@ -193,33 +233,41 @@ class ConfirmationRound:
 
 
 class Confirmation(Struct):
-    """The results of a record while its suspicions are settled."""
+    """The state of a run's confirmation: the first check results, and the problems that are still open or have been settled.
+
+    Create it with begin(), alternate plan_next_round() and apply_round(), and finish with concluded(). A "comparing check" is one that
+    compares data read at different times, so that its findings may need confirmation.
+    """
 
     results: dict[str, CheckResults]  # by role
-    rests_on: dict[str, Sequence[str]]  # for each check that compares readings, the fields in question
-    of_slices: bool
-    open: dict[str, UnconfirmedProblem] = field(default_factory=dict)  # by topic
-    settled: dict[str, list[Finding]] = field(default_factory=dict)
+    rests_on: dict[str, Sequence[str]]  # for each comparing check, the fields that must be the same in the next round
+    of_slices: bool  # the record was merged from slices
+    open: dict[str, UnconfirmedProblem] = field(default_factory=dict)  # by problem_key_of()
+    settled: dict[str, list[Finding]] = field(default_factory=dict)  # the final findings of each closed problem
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
     ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
-    host_ids: dict[str, str] = field(default_factory=dict)  # by inventory name, of the agents in NSDB
-    oldest_version: int = 0  # in the first snapshot, which dates only its newest objects
-    unresponsive: set[str] = field(default_factory=set)  # hosts that have not answered from the start
-    revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that compare no readings
+    host_ids: dict[str, str] = field(default_factory=dict)  # the UUIDs of the agents in NSDB, by inventory name
+    oldest_version: int = 0  # the lowest in the first snapshot, which has versions only for its newest objects
+    unresponsive: set[str] = field(default_factory=set)  # hosts that did not respond to the first collection
+    revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that need no confirmation
     resampling: Resampling = field(default_factory=Resampling)
     latest: LatestState = field(default_factory=LatestState)
     rounds_done: int = 0
     rounds_with_changes: int = 0
-    tool_errors: list[str] = field(default_factory=list)  # of the looks
+    tool_errors: list[str] = field(default_factory=list)  # crashes of our own code in the confirmation rounds
     is_preliminary: bool = False  # the slow checks are still to come
-    has_broken_nodes: bool = False  # as far as that is known without them
+    has_broken_nodes: bool = False  # NSDB has broken nodes, as far as is known without the slow checks
 
     @classmethod
     def begin(cls, facts: LoadedFacts, check_config: CheckConfig, results: dict[str, CheckResults]) -> Confirmation:
-        """Find the suspicions: problems that come from comparing readings of different moments, grouped by the object they are about."""
+        """Start the confirmation of a run's first results, which are given by role.
+
+        Findings that may only result from reading their sources at different moments are grouped by the object they are about. Each group
+        becomes an open problem.
+        """
         record = facts.record
-        comparing = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
-        confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing}, is_sliced(record))
+        comparing_checks = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
+        confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing_checks}, is_sliced(record))
         unconfirmed = find_unconfirmed(record, check_config, results, confirmation._first_findings())
         topology = topology_of(record)
         confirmation.ports = _port_states(topology)
@@ -237,36 +285,45 @@ class Confirmation(Struct):
         return confirmation
 
     def plan_resampling(self, check_config: CheckConfig) -> None:
-        """Note the inconclusive findings that no failure explains, and that no test has ruled out."""
+        """Choose the inconclusive findings of packet loss for which the next round should sample more traffic.
+
+        A finding is skipped if a definite failure explains it. It is marked as refuted if a check that rules it out has passed for the same
+        hosts.
+        """
         results = self.results_so_far()
-        findings = (finding for of_role in results.values() for finding in of_role.reported() if finding.check not in self.rests_on)
+        findings = (finding for role_results in results.values() for finding in role_results.reported() if finding.check not in self.rests_on)
         self.resampling.open = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
             tests = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
-            if any(_has_passed(of_role, test, finding) for of_role, test in tests):
-                self.revised[finding_key(finding)] = _gone(finding, "refuted")
+            if any(_has_passed(role_results, test, finding) for role_results, test in tests):
+                self.revised[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
             else:
                 self.resampling.open[finding_key(finding)] = finding
 
     @property
-    def _is_busy(self) -> bool:
+    def _is_cloud_busy(self) -> bool:
+        """Whether more than one round has run into changes in progress."""
         return self.rounds_with_changes > 1
 
     def plan_next_round(self, record: Record, available: Collection[str]) -> RoundPlan | None:
-        """What the next look must ask; None if no further look can settle anything."""
+        """Plan the next confirmation round, or return None if no round is left or another could not settle anything.
+
+        Args:
+            available: The hosts that the run may contact.
+        """
         chosen, hosts = self._choose_for_next_round(set(available))
-        # Even a first look that can ask nobody is taken: a record without looks is treated as one from an older version.
+        # The first round runs even if it has no hosts, because a record without rounds is treated as one from an older version.
         is_first = bool(self.open) and not self.rounds_done
-        # In a busy cloud each pass meets new changes, so only the first that are met get a pass of their own.
-        is_needed = is_first or any(problem.blocker != "overtaken" or not self._is_busy for problem in chosen)
+        # In a busy cloud every round runs into new changes, so only the first problems that a change explains get an extra round.
+        is_needed = is_first or any(problem.blocker != "overtaken" or not self._is_cloud_busy for problem in chosen)
         samples = self.resampling.addresses(set(available) - self.unresponsive)
         if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
         keys = [finding.subject.key for problem in chosen for finding in problem.findings]
         vm_ids = [self.vms[key].server for key in keys if key in self.vms]
-        if self.of_slices:
+        if self.of_slices:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
-        return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._part(record, keys, hosts))
+        return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._ids_for_partial_read(record, keys, hosts))
 
     def _build_plan(
         self,
@@ -276,6 +333,15 @@ class Confirmation(Struct):
         samples: Mapping[str, list[str]],
         part: list[str],
     ) -> RoundPlan:
+        """Assemble the plan of a confirmation round for the chosen problems.
+
+        Collection round 2 is included only if counters must be read twice. The topology is read unless the round does nothing but watch
+        agents that may be hung.
+
+        Args:
+            samples: The addresses whose flows must be sampled again, by host.
+            part: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
+        """
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
         needs_counters = self.of_slices or watched or samples or any(problem.kind == "pair" for problem in chosen)
         flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]
@@ -293,25 +359,29 @@ class Confirmation(Struct):
         )
 
     def _may_read_part(self, record: Record) -> bool:
-        """Tell whether the next pass should read only a part. What the first pass leaves open needs everything."""
+        """Return whether the next round may read only a part of the topology, to save time in a large cloud.
+
+        Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
+        locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
+        """
         if self.rounds_done or self.of_slices or self.resampling.open or record.run.playbook.question:
             return False
         topology = topology_of(record)
-        if self.is_preliminary and not is_consistent_snapshot(topology):  # each finding of the intents may need all passes
+        if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full
             return False
-        has_parts = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
-        return has_parts and intent_verification.is_large_run(record, topology) and all(problem.fits_part for problem in self.open.values())
+        supports_partial_read = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
+        return supports_partial_read and intent_verification.is_large_run(record, topology) and all(problem.fits_part for problem in self.open.values())
 
-    def _part(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
-        """Return the UUIDs of these ports and hosts, or none if everything must be read."""
+    def _ids_for_partial_read(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
+        """Return the UUIDs of these ports and hosts for a partial read of NSDB, or an empty list if everything must be read."""
         if not (hosts and hosts.issubset(self.host_ids) and self._may_read_part(record)):
             return []
         return sorted({*ports, *(self.host_ids[host] for host in hosts)})
 
     def _choose_for_next_round(self, available: set[str]) -> tuple[list[UnconfirmedProblem], set[str]]:
-        """The suspicions that the next look will check, worst first, and the hosts to ask for them (at most MAX_HOSTS).
+        """Return the problems for the next round, worst first, and the hosts to collect from for them (at most MAX_HOSTS).
 
-        A suspicion is skipped if one of its hosts is not available, or if an earlier look could not read its evidence ("unread").
+        A problem is skipped if one of its hosts is not available, or if an earlier round could not read its evidence ("unread").
         """
         chosen = []
         hosts: set[str] = set()
@@ -323,49 +393,62 @@ class Confirmation(Struct):
         return chosen, hosts
 
     def checks_to_repeat(self, check_config: CheckConfig, topology: Topology) -> list[Check]:
-        """Return all checks of the run. Those that simulate a large cloud are repeated only if its topology is in question."""
-        doubts_topology = any(problem.kind in ("object", "fleet") for problem in self.open.values())
-        if topology.searched_hosts or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not doubts_topology):
+        """Return the run's checks to evaluate again for a confirmation round whose snapshot is `topology`.
+
+        The slow checks, which simulate the whole cloud, are left out after a partial read. In a large cloud they are also left out unless
+        an open problem is about the topology itself.
+        """
+        has_topology_problem = any(problem.kind in ("object", "fleet") for problem in self.open.values())
+        is_partial = bool(topology.searched_hosts)
+        if is_partial or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not has_topology_problem):
             check_config = check_config.without_slow_checks()
         evaluated = {check for results in self.results.values() for check in results.asserts}
         return [check for check in check_config.checks if check.id in evaluated]
 
     def apply_round(self, this_round: ConfirmationRound) -> None:
-        """Settle what this look confirms or rules out."""
+        """Settle the open problems that a round confirms or rules out, and add the problems and failures that are new in it."""
         self.rounds_done += 1
         had_gap = any(problem.is_gap for problem in self.open.values())
         by_problem_key = group_by((finding for finding in this_round.findings if finding.check in self.rests_on), problem_key_of)
-        self._advance_all(by_problem_key, this_round)
-        self._admit(by_problem_key, this_round, had_gap)
+        self._update_open_problems(by_problem_key, this_round)
+        self._open_new_problems(by_problem_key, this_round, had_gap)
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
         self._update_vms(this_round)
-        self.rounds_with_changes += any(problem.blocker == "overtaken" for problem in self.open.values())
+        if any(problem.blocker == "overtaken" for problem in self.open.values()):
+            self.rounds_with_changes += 1
         self.ports |= _port_states(this_round.topology)
 
-    def _advance_all(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
-        """Advance each open suspicion, and take its findings out of by_topic."""
-        # A finding about several objects is filed under the first, which may be gone by now.
-        by_claim = {
-            claim: problem_key
-            for problem_key, findings in by_problem_key.items()
-            for finding in findings
-            for claim in self._claims(finding)
-        }
-        left_open = self._beyond_part(this_round)
+    def _update_open_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
+        """Compare each open problem with this round's findings, and settle it if possible.
+
+        Args:
+            by_problem_key: This round's findings, grouped by problem. Those that belong to an open problem are removed from it.
+        """
+        # A finding about several objects is filed under the first, which may be gone by now. So findings are also matched by claim.
+        key_by_claim: dict[str, str] = {}
+        for problem_key, findings in by_problem_key.items():
+            for finding in findings:
+                key_by_claim |= dict.fromkeys(self._claims(finding), problem_key)
+
+        postponed = self._problems_needing_full_snapshot(this_round)
         for problem_key, before in list(self.open.items()):
-            problem_keys = dict.fromkeys([problem_key, *(by_claim[claim] for claim in before.claims if claim in by_claim)])
-            now = self._build_problem(
-                [finding for related in problem_keys for finding in by_problem_key.pop(related, ())], this_round.topology
-            )
-            if problem_key not in left_open:
-                self._advance(problem_key, before, now, this_round)
-            if before.kind == "port" and problem_key not in self.open:
+            related_keys = [key_by_claim[claim] for claim in before.claims if claim in key_by_claim]
+            current_findings = []
+            for key in (problem_key, *related_keys):
+                current_findings += by_problem_key.pop(key, [])
+            now = self._build_problem(current_findings, this_round.topology)
+            if problem_key not in postponed:
+                self._update_problem(problem_key, before, now, this_round)
+            if before.kind == "port" and problem_key not in self.open:  # settled, so keep its VM's newest state for the report
                 port = before.findings[0].subject.key
                 self.latest.vms[port] = this_round.vms.get(port)
 
-    def _beyond_part(self, this_round: ConfirmationRound) -> set[str]:
-        """Return the topics that must wait for a whole snapshot. If anything else has changed, all do, so that another pass follows."""
+    def _problems_needing_full_snapshot(self, this_round: ConfirmationRound) -> set[str]:
+        """Return the keys of the open problems that this round cannot decide because it read only a part of the topology.
+
+        If the round shows a new failure or lacks ports of its hosts, all keys are returned, so that a round with a full snapshot follows.
+        """
         if not this_round.is_narrow:
             return set()
         if self._new_failures(this_round) or not this_round.covers_its_hosts(self.ports):
@@ -373,52 +456,73 @@ class Confirmation(Struct):
         return {problem_key for problem_key, problem in self.open.items() if not this_round.covers(problem)}
 
     def _clear_resampled(self, this_round: ConfirmationRound) -> None:
+        """Mark as refuted the inconclusive findings of packet loss that passed with this round's new traffic samples."""
         for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.renewed):
-            self.revised[finding_key(finding)] = _gone(finding, "refuted")
+            self.revised[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
 
-    def _admit(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
-        """Open a suspicion for each disagreement that fails only now. After a gap, an object's warning may be new as well."""
+    def _open_new_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
+        """Open a problem for each group of findings that fails for the first time in this round.
+
+        It is marked "overtaken" if a change in progress explains it, and "new" otherwise. A change is not accepted as the explanation in
+        the last round of a run that has seen no changes so far.
+
+        Args:
+            by_problem_key: This round's findings that belong to no open problem, grouped by problem.
+            had_gap: Whether part of the previous snapshot could not be read or verified. A virtual object's problem may then have been
+                there all along, so warnings count too and changes do not explain it.
+        """
         known = group_by(self._first_findings(), problem_key_of) | self.settled
-        ends_stable_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
+        is_last_round_of_stable_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
         for problem_key, findings in by_problem_key.items():
             problem = self._build_problem(findings, this_round.topology)
             may_be_old = had_gap and problem.kind == "object"
-            counts = is_problem if may_be_old else _is_failure
-            is_known = any(counts(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
-            if is_known or not any(map(counts, findings)):
+            is_relevant = is_problem if may_be_old else _is_failure
+            is_known = any(is_relevant(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
+            if is_known or not any(map(is_relevant, findings)):
                 continue
-            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not ends_stable_run
+            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not is_last_round_of_stable_run
             self.open[problem_key] = replace(problem, constant=set(), blocker="overtaken" if is_overtaken else "new")
             self.vms = this_round.vms
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
-        """Note the VMs that this pass shows to work, and those that it leaves in doubt although no check fails."""
-        decided = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values}
+        """Store the newest state of the VMs on this round's hosts that have no failure and are not in a transitional state.
+
+        A VM is stored if its attachment is unproven although its port is not newly bound, or if it was stored before and is now plugged in.
+        """
+        decided_ports = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values}
         for vm in this_round.vms.values():
             port = this_round.topology.ports.get(vm.port)
-            if port is None or vm.host not in this_round.facts.renewed or vm.port in decided:
+            if port is None or vm.host not in this_round.facts.renewed or vm.port in decided_ports:
                 continue
             is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(this_round.topology, port)
             if is_in_doubt or (vm.port in self.latest.vms and vm.attachment == "plugged"):
                 self.latest.vms[vm.port] = vm
 
     def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
-        """Return the failures that have begun since the first collection, and that need no confirmation."""
+        """Return this round's failures that the first collection did not show, from the checks that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.reported())}
         failures = (finding for finding in filter(_is_failure, this_round.findings) if finding.check not in self.rests_on)
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
     def _add_new_failures(self, this_round: ConfirmationRound) -> None:
-        """Keep the new failures. A part proves only those of the hosts that it was read for."""
-        new = self._new_failures(this_round)
+        """Add the failures that are new in this round and need no confirmation to the results.
+
+        A partial snapshot only proves failures on the hosts that it was read for. With a full snapshot, the state of the redundant server
+        and gateway groups is updated too.
+        """
+        new_failures = self._new_failures(this_round)
         if this_round.is_narrow:
-            self.revised |= {key: failure for key, failure in new.items() if failure.subject.host in this_round.facts.renewed}
-        elif new:
-            self.revised |= new
+            self.revised |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.renewed}
+        elif new_failures:
+            self.revised |= new_failures
             self.latest.groups = list(redundancy_groups(this_round.fleet))
 
-    def _advance(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
-        """Settle one suspicion, or note why it stays open. before, now: as the last look and this one show it."""
+    def _update_problem(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+        """Settle one open problem, or record why it stays open. Nothing changes if the round left out one of its hosts.
+
+        `before` is the problem as last seen, and `now` as this round shows it. For a possibly hung agent, the result of watching it is
+        final.
+        """
         if not before.hosts.issubset(this_round.collected):
             return
         if this_round.has_failed(before):
@@ -426,16 +530,21 @@ class Confirmation(Struct):
         elif before.needs_watch:
             self._settle(problem_key, now.findings)
         else:
-            self._compare(problem_key, before, now, this_round)
+            self._compare_with_previous(problem_key, before, now, this_round)
 
-    def _compare(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
-        """Confirm what is unchanged, clear what is gone, and keep the rest open."""
-        has_eased = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
-        if has_eased and this_round.could_miss(before):
+    def _compare_with_previous(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+        """Confirm a problem if it is unchanged, clear it if it is gone, and keep it open if it has changed.
+
+        `before` is the problem as last seen, and `now` as this round shows it. A problem that seems milder or gone stays open if the round
+        could have missed it.
+        """
+        has_improved = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
+        if has_improved and this_round.could_miss(before):
             before.blocker = "changing" if this_round.topology.overlaps_writes else "unread"
             return
-        was_overtaken = before.blocker == "overtaken"  # a sighting that a change explains confirms nothing
-        confirmed = self._confirmed(before, now) if now.hosts.issubset(this_round.collected) and not was_overtaken else []
+        was_overtaken = before.blocker == "overtaken"  # a change explained the previous observation, so it confirms nothing
+        can_confirm = now.hosts.issubset(this_round.collected) and not was_overtaken
+        confirmed = self._confirmed_findings(before, now) if can_confirm else []
         if confirmed:
             self._settle(problem_key, confirmed)
         elif now.claims:
@@ -447,7 +556,11 @@ class Confirmation(Struct):
             self._clear(problem_key, before, now, this_round)
 
     def _clear(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
-        """Clear a disagreement that is no longer seen. One that only traffic shows needs evidence of health."""
+        """Handle a problem that this round no longer shows, normally by settling it as gone.
+
+        Problems with a flow or a pair of hosts are only visible while there is traffic, so their absence is not enough. A flow stays open
+        until there is evidence that it was harmless. A pair's findings stand, unless a moved port or the time between slices explains them.
+        """
         if (
             before.kind == "flow"
             and not this_round.clears_flow(before.findings[0])
@@ -455,74 +568,109 @@ class Confirmation(Struct):
         ):
             before.blocker = "idle"
         elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
-            self._settle(problem_key, before.findings)  # no server has moved, so the misled traffic has only paused
+            self._settle(problem_key, before.findings)  # no VM has moved, so the misdirected traffic has only paused
         else:
-            self._settle(problem_key, now.findings or [_gone(finding, "gone") for finding in before.findings])
+            self._settle(problem_key, now.findings or [_downgrade_to_info(finding, "gone") for finding in before.findings])
 
-    def _confirmed(self, before: UnconfirmedProblem, now: UnconfirmedProblem) -> list[Finding]:
-        """The findings that are unchanged; none while a worse one is still changing."""
-        if now.findings and now.is_gap:  # two readings may each have lacked another object
+    def _confirmed_findings(self, before: UnconfirmedProblem, now: UnconfirmedProblem) -> list[Finding]:
+        """Return the findings in `now` that repeat a claim in `before` while the NSDB objects concerned have not been written.
+
+        The result is empty while a more severe finding of the same problem is still changing.
+        """
+        if now.findings and now.is_gap:  # two incomplete snapshots may each have lacked a different object
             return []
-        if now.may_linger and self.rounds_done == 1:
+        if now.may_linger and self.rounds_done == 1:  # only later rounds wait for outdated flows to expire
             return []
-        lasting = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
-        # An object with a new version may have been fixed and broken again, but hardly before every look: the last one ignores versions.
+        unchanged_claims = {claim for claim, versions in now.claims.items() if before.claims.get(claim) == versions}
+        # An object with a new version may have been fixed and broken again. That is unlikely to happen before every round, so the last
+        # round ignores versions for the claims that all rounds have shown.
         if self.rounds_done == len(CONFIRMATION_ROUNDS):
-            lasting |= before.constant & now.constant
-        confirmed = [finding for finding in now.findings if not lasting.isdisjoint(self._claims(finding))]
-        return confirmed if confirmed and worst(confirmed) == worst(filter(self._claims, now.findings)) else []
+            unchanged_claims |= before.constant & now.constant
+        confirmed = [finding for finding in now.findings if not unchanged_claims.isdisjoint(self._claims(finding))]
+        if not confirmed:
+            return []
+        includes_worst = worst(confirmed) == worst(filter(self._claims, now.findings))
+        return confirmed if includes_worst else []
 
     def _settle(self, problem_key: str, findings: list[Finding]) -> None:
+        """Close an open problem, with `findings` as its final findings."""
         self.settled[problem_key] = findings
         del self.open[problem_key]
 
     def concluded(self, record: Record, check_config: CheckConfig) -> Confirmation:
-        """With nothing left open. Suspicions become unknown; if no look was taken, they stand unless a change may explain them."""
+        """Return a copy in which every problem that is still open has its final findings.
+
+        A problem that a concurrent change explains ("overtaken") becomes a note, and the others are marked as not confirmed. If no round
+        was run, as in older records, findings stand unless the record shows a concurrent change or they are about a flow or a pair of
+        hosts.
+        """
         settled = dict(self.settled)
         changes = ConcurrentChanges(record)
         for problem_key, problem in self.open.items():
             if problem.blocker == "overtaken":
-                settled[problem_key] = [_gone(finding, "overtaken") for finding in problem.findings]
+                settled[problem_key] = [_downgrade_to_info(finding, "overtaken") for finding in problem.findings]
             elif self.rounds_done:
-                settled[problem_key] = [_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
+                settled[problem_key] = [_mark_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
             elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
-                settled[problem_key] = [_gone(finding, "overtaken") for finding in problem.findings]
+                settled[problem_key] = [_downgrade_to_info(finding, "overtaken") for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
-                settled[problem_key] = [_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
+                settled[problem_key] = [_mark_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
         return replace(self, open={}, settled=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
-        """Return the first results, with what the confirmation has settled or found."""
-        later = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
+        """Return each role's first results, updated with the findings that confirmation has settled, revised or added."""
+        later_findings = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
 
         def is_current(finding: Finding) -> bool:
-            return (
-                problem_key_of(finding) not in self.settled if finding.check in self.rests_on else finding_key(finding) not in self.revised
-            )
+            """Return whether a finding of the first collection has not been replaced by a later one."""
+            if finding.check in self.rests_on:
+                return problem_key_of(finding) not in self.settled
+            return finding_key(finding) not in self.revised
 
         def updated(results: CheckResults) -> CheckResults:
-            findings = {check: [*filter(is_current, results.reported(check)), *later.get(check, ())] for check in results.asserts}
+            """Return one role's results with the later findings in place of those that they replace."""
+            findings = {check: [*filter(is_current, results.reported(check)), *later_findings.get(check, ())] for check in results.asserts}
             return replace(results, findings=findings, latest=self.latest, tool_errors=[*results.tool_errors, *self.tool_errors])
 
         return {role: updated(results) for role, results in self.results.items()}
 
     def is_unconfirmed(self, finding: Finding) -> bool:
+        """Return whether the finding belongs to a problem that is still waiting for confirmation."""
         return finding.check in self.rests_on and problem_key_of(finding) in self.open
 
-    def completed_by(self, whole: Confirmation) -> Confirmation:
-        """Go on with a new review of all checks. If it suspects anything else than this one, it must consider the looks again."""
-        unconfirmed = (finding for problem in whole.open.values() for finding in problem.findings)
-        has_same_problems = whole.open.keys() <= {*self.open, *self.settled}
+    def completed_by(self, full: Confirmation) -> Confirmation:
+        """Combine this preliminary confirmation, which lacks the slow checks, with a newly begun confirmation of all checks.
+
+        The progress so far is kept if the slow checks add nothing to confirm. Otherwise, and in a sliced run, `full` is returned as it is,
+        and the rounds must be applied to it again.
+        """
+        unconfirmed = (finding for problem in full.open.values() for finding in problem.findings)
+        has_same_problems = full.open.keys() <= {*self.open, *self.settled}
         if self.of_slices or not has_same_problems or any(finding.check not in self.rests_on for finding in unconfirmed):
-            return whole
-        return replace(self, results=whole.results, rests_on=whole.rests_on, is_preliminary=False)
+            return full
+        return replace(self, results=full.results, rests_on=full.rests_on, is_preliminary=False)
 
     def _first_findings(self) -> list[Finding]:
-        return [finding for results in self.results.values() for check in self.rests_on for finding in results.reported(check)]
+        """Return the first collection's reported findings of the checks that compare data read at different times."""
+        findings: list[Finding] = []
+        for results in self.results.values():
+            for check in self.rests_on:
+                findings += results.reported(check)
+        return findings
 
     def _build_problem(self, findings: list[Finding], topology: Topology) -> UnconfirmedProblem:
+        """Build the unconfirmed problem for a group of findings about one object.
+
+        It records the NSDB version of each object that the findings name, so that a later round can detect writes. Its hosts are the
+        findings' hosts and peers and the hosts of their VMs, except those that never responded.
+        """
         def version(uuid: str) -> int:
-            return max(topology.versions.get(uuid, 0), self.oldest_version)  # a part also dates older objects
+            """Return an NSDB object's version, but no less than the oldest version in the first snapshot.
+
+            The first snapshot has versions only for its newest objects. A partial one also has them for older objects, which must not look
+            like a write.
+            """
+            return max(topology.versions.get(uuid, 0), self.oldest_version)
 
         claims = {claim: list(map(version, UUID.findall(claim))) for finding in findings for claim in self._claims(finding)}
         subjects = [finding.subject for finding in findings]
@@ -531,7 +679,11 @@ class Confirmation(Struct):
         return UnconfirmedProblem(findings, claims, set(claims), hosts - self.unresponsive - {""})
 
     def _claims(self, finding: Finding) -> list[str]:
-        """Keys for recognising a problem in another look: its check, status, host and `rests_on` values, one key per list element."""
+        """Return the keys ("claims") by which a finding is recognised in another round; none if it is not a problem.
+
+        A key consists of the check, the status, the host and the values of the check's `rests_on` fields, or the subject if there are no
+        such fields. A value that is a list gives one key per element.
+        """
         if not is_problem(finding):
             return []
         values = [finding.values.get(name) for name in self.rests_on[finding.check]] or [finding.subject]
@@ -544,32 +696,41 @@ def _is_failure(finding: Finding) -> bool:
 
 
 def _has_passed(results: CheckResults, test: str, finding: Finding) -> bool:
-    """Tell whether a test has passed on all paths of the finding's host or pair of hosts."""
-    ends = finding.subject.host, finding.subject.peer
-    untested = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == test}
-    return ends in results.passed_pairs(test) and ends not in untested
+    """Return whether the check with the ID `test` has passed on all paths of the finding's host or pair of hosts."""
+    host_pair = finding.subject.host, finding.subject.peer
+    pairs_not_passed = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == test}
+    return host_pair in results.passed_pairs(test) and host_pair not in pairs_not_passed
 
 
 def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Finding]) -> dict[str, list[str]]:
-    """Add both ends of each suspected flow to the addresses of its host."""
+    """Return a copy of `samples` (addresses by host), with the source and destination of each suspect flow added for its host."""
     addresses = {host: list(wanted) for host, wanted in samples.items()}
     for flow in flows:
         addresses.setdefault(flow.subject.host, []).extend(flow.values.get(end, "") for end in ("source", "destination"))
     return addresses
 
 
-def _gone(finding: Finding, how: str) -> Finding:
-    """Downgrade a finding that no longer holds to "info". how: "gone", "refuted" or "overtaken", which selects the message."""
-    message = t(f"confirmation.{how}", message=finding.reason or finding.message)
-    if how == "refuted":  # nothing has changed, so there is no need to check again
+def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
+    """Return a finding that no longer holds, with the status "info" and a message that says why.
+
+    Args:
+        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, or "overtaken" if a change during the run
+            explains it.
+    """
+    message = t(f"confirmation.{outcome}", message=finding.reason or finding.message)
+    if outcome == "refuted":  # nothing has changed, so there is no need to check again
         return replace(finding, status="info", message=message, reason="", remedy="", values={})
-    return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: how})
+    return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: outcome})
 
 
-def _unconfirmed(finding: Finding, blocker: str, check_config: CheckConfig) -> Finding:
-    """Turn a problem that no look could confirm into "unknown". obstacle: the reason, as in UnconfirmedProblem.
+def _mark_unconfirmed(finding: Finding, blocker: str, check_config: CheckConfig) -> Finding:
+    """Return a finding that no round could confirm, with the status "unknown" and a message that says why.
 
-    A finding about a pair of hosts keeps its status: its packet loss was measured, even if not recently.
+    A former failure is flagged as "unsettled", which makes the run incomplete. So is a tunnel whose two ends could not be compared. A
+    finding about a pair of hosts keeps its status, because its packet loss was measured, even if not recently.
+
+    Args:
+        blocker: Why the finding was not confirmed, as in UnconfirmedProblem.blocker.
     """
     is_pair = finding.subject.kind == "pair"
     is_uncompared = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which findings may only come from a change between two readings."""
+"""Select the findings that may only result from a change between two reads, and therefore need confirmation."""
 
 from __future__ import annotations
 
@@ -22,97 +22,127 @@ from ...topology.sources import neutron
 from ..check_config import CheckConfig
 from ..host_facts import topology_of
 
-# Neutron makes some changes in several transactions, so a reading soon after one may show half of the change.
+# Neutron makes some changes in several transactions, so a snapshot soon after one may show half of the change.
 _SETTLED_S = 30
-_OF_TOPOLOGY = ("object", "fleet")  # the kinds of subject that rest on one reading alone
+_TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
 _NEEDS_WATCH = "needs_watch"
 
 
 class UnconfirmedProblem(Struct):
-    """All findings about one topic: a port, an object of the topology or a pair of hosts."""
+    """The findings about one port, virtual object or pair of hosts that are waiting for confirmation.
 
-    findings: list[Finding]  # as last seen
-    claims: dict[str, list[int]]  # what they say, each with the versions of the objects that it names
-    constant: set[str]  # the claims that every look has shown
-    hosts: set[str]  # whose answers they rest on
-    blocker: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"  # why it is still open
+    Attributes:
+        findings: The findings as last seen.
+        claims: The keys by which the findings are recognised in another round, each with the versions of the NSDB objects that it names.
+        constant: The claims that every round has shown.
+        hosts: The hosts whose output the findings are based on.
+        blocker: Why the problem is still open: it keeps "changing", its evidence could not be read again ("unread"), no round has included
+            its hosts ("unasked"), its traffic has stopped ("idle"), it is "new" in the last round, or a change in progress explains it
+            ("overtaken").
+    """
+
+    findings: list[Finding]
+    claims: dict[str, list[int]]
+    constant: set[str]
+    hosts: set[str]
+    blocker: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"
 
     @property
     def kind(self) -> str:
-        """The kind of its subjects, such as "port", "object" or "pair"."""
+        """The kind of the findings' subjects, such as "port", "object" or "pair"."""
         return self.findings[0].subject.kind
 
     @property
     def needs_watch(self) -> bool:
-        """Whether it is settled by watching its host, without the topology."""
+        """Whether the problem is a possibly hung agent, which is settled by sampling its host repeatedly, without the topology."""
         return any(map(needs_watch, self.findings))
 
     @property
     def fits_part(self) -> bool:
-        """Tell whether a part of the topology can settle it: it is about one port, and does not rest on Neutron's lists."""
+        """Whether a partial snapshot can settle the problem: it is about one port, and its evidence does not include Neutron's lists."""
         commands = {source.command_id for finding in self.findings for source in finding.evidence}
         return self.kind == "port" and neutron.COMMAND not in commands
 
     @property
     def may_linger(self) -> bool:
-        """Whether it is about flows that a healthy agent may have left to expire."""
+        """Whether the problem is about outdated flows that a healthy agent may have left to expire."""
         return any(finding.values.get("may_linger") for finding in self.findings)
 
     @property
     def is_gap(self) -> bool:
-        """Whether it says that a part of the topology could not be read or verified."""
-        return self.kind in _OF_TOPOLOGY and any(finding.is_doubt for finding in self.findings)
+        """Whether the problem is that part of the topology could not be read or verified."""
+        return self.kind in _TOPOLOGY_KINDS and any(finding.is_doubt for finding in self.findings)
 
 
 def is_sliced(record: Record) -> bool:
+    """Return whether the record was merged from slices of the fleet, which separate jobs collected at different times."""
     return record.run.slices is not None
 
 
 def server_hosts(record: Record) -> set[str]:
+    """Return the record's ZooKeeper, Cassandra and API hosts."""
     return set(record.hosts_in(*SERVERS))
 
 
 def compares_across_time(check: Check, record: Record) -> bool:
-    """Whether a check compares data read at different times. Slices may be hours apart, so with them every cross-host check does."""
+    """Return whether a check compares data that was read at different times.
+
+    A check declares this with `rests_on`. In a record merged from slices, which may be hours apart, it is true of every cross-host check.
+    """
     return check.definition.rests_on is not None or (is_sliced(record) and check.reads_fleet)
 
 
 def find_unconfirmed(
     record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults], comparisons: Iterable[Finding]
 ) -> list[Finding]:
-    """Those findings of comparing checks that need a second look. results: of all checks, by role."""
+    """Return the findings that need a confirmation round, because a change during the run could have produced them.
+
+    Args:
+        results: The results of all checks, by role. Symptoms of a definite failure among them need no confirmation.
+        comparisons: The candidates: the findings of the checks that compare data read at different times.
+    """
     topology = topology_of(record)
     is_consistent = is_consistent_snapshot(topology)
-    declared = {check.id for check in check_config.checks if check.definition.rests_on is not None}
+    declared_comparing_checks = {check.id for check in check_config.checks if check.definition.rests_on is not None}
     servers = server_hosts(record)
 
     def may_be_race(finding: Finding) -> bool:
+        """Return whether the finding may be due to the timing of the collection, so that collecting again could change it."""
         subject = finding.subject
         if _NEEDS_WATCH in finding.values:
             return needs_watch(finding)
         if subject.kind == "pair":
+            # An undecided pair is only worth another round if its two hosts may have been sampled in different slices.
             return is_sliced(record) or finding.status != "unknown"
-        if finding.check not in declared:
+        if finding.check not in declared_comparing_checks:
+            # In a sliced run, the servers were collected earlier than the other hosts.
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
-        if subject.kind not in _OF_TOPOLOGY:
+        if subject.kind not in _TOPOLOGY_KINDS:  # it compares a host's output with the snapshot
             return True
-        return _may_have_torn_gaps(topology) if finding.is_doubt else not is_consistent
+        return _writes_may_explain_gaps(topology) if finding.is_doubt else not is_consistent
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
     return without_symptoms(unconfirmed, results, check_config)
 
 
 def _needs_confirmation(finding: Finding) -> bool:
-    """Whether it is or may be a problem. A migration that is only inferred from taps may be known to Nova as failed."""
+    """Return whether a finding is a problem or could turn out to be one.
+
+    This includes a migration that is only inferred from taps (`is_presumed`), because Nova may know that it has failed.
+    """
     return is_problem(finding) or needs_watch(finding) or bool(finding.values.get("is_presumed"))
 
 
 def needs_watch(finding: Finding) -> bool:
+    """Return whether the finding is about an agent that must be sampled for longer to see if it is hung."""
     return bool(finding.values.get(_NEEDS_WATCH))
 
 
-def _may_have_torn_gaps(topology: Topology) -> bool:
-    """Whether concurrent writes may explain the topology's gaps. A truncated reading, or one from the API, would have them again."""
+def _writes_may_explain_gaps(topology: Topology) -> bool:
+    """Return whether concurrent writes to NSDB may explain the gaps in a snapshot, so that reading it again could close them.
+
+    A snapshot that was truncated or came from the API would have the same gaps again.
+    """
     snapshot_info = topology.origin.reading
     if snapshot_info is None or snapshot_info.unread:
         return False
@@ -120,43 +150,51 @@ def _may_have_torn_gaps(topology: Topology) -> bool:
 
 
 def is_consistent_snapshot(topology: Topology) -> bool:
-    """Whether the reading is consistent: nothing was written during it, or in the _QUIET_S seconds before."""
+    """Return whether nothing was written to NSDB while the snapshot was read, or in the _SETTLED_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _SETTLED_S for age_s in ages_s)
 
 
 def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], check_config: CheckConfig) -> list[Finding]:
-    """Drop the findings that a definite failure explains, so that a dead agent is named without rechecking each of its ports."""
+    """Return the unconfirmed findings that no definite failure in `results` explains.
+
+    This way a dead agent is reported without checking each of its ports again.
+    """
     if not unconfirmed:
         return []
-    doubtful = set(map(finding_key, unconfirmed))
+    unconfirmed_keys = set(map(finding_key, unconfirmed))
 
-    def at_worst(finding: Finding) -> Finding:
-        return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in doubtful else finding
+    def assume_failure(finding: Finding) -> Finding:
+        """Treat an inconclusive, unconfirmed finding as a failure, so that it can be matched to a cause."""
+        return replace(finding, status="fail") if finding.is_inconclusive and finding_key(finding) in unconfirmed_keys else finding
 
-    findings = chain.from_iterable(of_role.reported() for of_role in results.values())
+    findings = chain.from_iterable(role_results.reported() for role_results in results.values())
     try:
-        found = causes.find(map(at_worst, findings), check_config.edges)
+        analysis = causes.find(map(assume_failure, findings), check_config.edges)
     except Exception:  # the diagnosis will meet the same error and report it
         return unconfirmed
     explained = set()
-    for cause in found.causes:
-        if all(root.status == "fail" and finding_key(root) not in doubtful for root in cause.findings):
+    for cause in analysis.causes:
+        if all(root.status == "fail" and finding_key(root) not in unconfirmed_keys for root in cause.findings):
             explained |= {finding_key(symptom.finding) for symptom in cause.symptoms}
     return [finding for finding in unconfirmed if finding_key(finding) not in explained]
 
 
 def is_problem(finding: Finding) -> bool:
-    """Whether a finding fails, warns or is in doubt.
+    """Return whether a finding is a failure or a warning, or its check explicitly left it in doubt.
 
-    An unknown pair of hosts counts too, because only counters sampled at the same time tell an idle tunnel from a dead one.
+    An unknown result for a pair of hosts counts too, because only counters sampled at the same time distinguish an idle tunnel from a dead
+    one.
     """
     is_undecided_pair = finding.status == "unknown" and finding.subject.kind == "pair" and bool(finding.subject.peer)
     return finding.status in ("fail", "warn") or finding.is_doubt or is_undecided_pair
 
 
 def problem_key_of(finding: Finding) -> str:
-    """The key that groups findings into one suspicion. A port has the same key on every host, and a pair in both directions."""
+    """Return the key that groups findings into one unconfirmed problem.
+
+    A port has the same key on every host, and a pair of hosts has the same key in both directions.
+    """
     subject = finding.subject
     if subject.kind == "pair":
         return repr(sorted((subject.host, subject.peer)))
@@ -166,5 +204,5 @@ def problem_key_of(finding: Finding) -> str:
 
 
 def worst(findings: Iterable[Finding]) -> int:
-    """The rank of the worst status among the findings; lower is worse."""
+    """Return the rank of the worst status among the findings, where lower is worse. There must be at least one finding."""
     return min(STATUSES.index(finding.status) for finding in findings)
