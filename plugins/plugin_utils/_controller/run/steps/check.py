@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sum up each layer's findings."""
+"""Summarise the findings of each layer, or of a role that is used alone."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
 
 def show_layers(run: RunState) -> Iterator[Step]:
-    """Prepare a line for each layer, and let the layers' plays print them."""
+    """Store a line with each layer's result counts in the outcome, and let the layers' plays print them."""
     for role in roles_of(run.record):
         if role != "connectivity" or run.invocation.tests_connectivity:
             run.outcome.layers[role] = _progress_line(pipeline.evaluate(run.record, role))
@@ -31,7 +31,7 @@ def show_layers(run: RunState) -> Iterator[Step]:
 
 
 def show_role(run: RunState) -> None:
-    """Print the counts and the causes of a role that is used alone, and keep what decides which hosts fail."""
+    """Print the result counts and causes of a role that is used alone, and store the data that decides which hosts fail."""
     (role,) = roles_of(run.record)
     results = pipeline.evaluate(run.record, role)
     if line := _progress_line(results):
@@ -40,11 +40,15 @@ def show_role(run: RunState) -> None:
     if diagnosis["causes"]:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured))
     run.outcome.tool_errors += diagnosis["tool_errors"]
-    run.outcome.guard = _for_verdict(run, role, _causes_first(results.reported(), diagnosis))
+    run.outcome.guard = _verdict_input(run, role, _causes_first(results.reported(), diagnosis))
 
 
-def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
-    """Return the findings of a role that is used alone, and what else decides which hosts fail."""
+def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:
+    """Return the data from which the `verdict` task decides which hosts fail, for a role that is used alone.
+
+    Besides the findings, it describes the role's redundant groups, such as the ZooKeeper servers, because a member may only be stopped if
+    the others are healthy.
+    """
     record = run.record
     check_config = CheckConfig.of(record)
     _note_checks_of_other_roles(run, check_config.checks, role)
@@ -60,20 +64,20 @@ def _for_verdict(run: RunState, role: str, findings: Iterable[Finding]) -> dict[
         "findings": entries,
         "members": collected,
         "accept_incomplete": record.run.accept_incomplete,
-        # The refusal for each group that has members of unknown state.
+        # The error message for each group that has members of unknown state.
         "unasked": {group: t("guard.uncollected", group=group, hosts=plain.hosts(hosts)) for group, hosts in unconfirmed.items()},
-        # The members that must not be counted on, whether they were asked or not.
+        # The members that must not be counted on, whether or not the run collected from them.
         "out_of_service": {
-            group: list(filter(check_config.is_out_of_service, collected[group] + others)) for group, others in left_out.items()
+            group: list(filter(check_config.is_out_of_service, collected[group] + uncollected)) for group, uncollected in left_out.items()
         },
     }
 
 
 def _note_checks_of_other_roles(run: RunState, checks: Iterable[Check], role: str) -> None:
     """Print a note for each custom check that belongs to another role, so that none is skipped silently."""
-    ours = {check.id for check in collection_checks()}
+    built_in_ids = {check.id for check in collection_checks()}
     for check in checks:
-        if check.id not in ours and check.role != role:
+        if check.id not in built_in_ids and check.role != role:
             run.note(t("guard.other_check", check=check.id, role=check.role))
 
 
@@ -84,6 +88,7 @@ def _causes_first(findings: Iterable[Finding], diagnosis: Diagnosis) -> list[Fin
 
 
 def _progress_line(results: CheckResults) -> str:
+    """Format a role's name, host count and number of results per status as one line; "" if it has neither hosts nor results."""
     counts: Counter[str] = sum(map(Counter, results.counts.values()), Counter())
     phrases = ", ".join(t(f"progress.{status}", n=counts[status]) for status in _STATUSES_SHOWN if counts[status])
     if not phrases and not results.hosts:
@@ -93,7 +98,10 @@ def _progress_line(results: CheckResults) -> str:
 
 
 def _inclusion_hint(invocation: Invocation, collected: Sequence[str], groups: Sequence[str]) -> str:
-    """Advice to include the unasked hosts of these groups, or else the unasked API hosts, which most roles need; "" if there are none."""
+    """Return advice to add the uncollected hosts of these groups to the play or to --limit, or "" if no host is missing.
+
+    If the groups are complete, the advice names any uncollected API hosts, which most roles need.
+    """
     left_out = invocation.left_out(collected, groups) or invocation.left_out(collected, ["api"])
     if not left_out:
         return ""
@@ -101,11 +109,18 @@ def _inclusion_hint(invocation: Invocation, collected: Sequence[str], groups: Se
 
 
 def _as_dict(finding: Finding, needed_for: Sequence[str], inclusion_hint: str) -> dict[str, Any]:
-    """Convert a finding to a dictionary for playbooks."""
+    """Convert a finding to a dictionary for playbooks.
+
+    Args:
+        needed_for: The functions of the cloud that cannot be verified without this check. For a possible fault that was neither confirmed
+            nor ruled out, it defaults to "connections".
+        inclusion_hint: Advice to include more hosts, used as the fix if a needed result is unknown and has none of its own.
+    """
     subject = finding.subject
     if finding.is_unsettled and not needed_for:
         needed_for = ["connections"]
-    message, remedy = finding.message, finding.remedy
+    message = finding.message
+    remedy = finding.remedy
     if finding.status in ("unknown", "error"):
         message = finding.reason
     if finding.status == "unknown" and needed_for:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan the two rounds of commands, and the snapshot of the topology."""
+"""Collect from the hosts in two rounds, and take the snapshot of the topology."""
 
 from __future__ import annotations
 
@@ -23,14 +23,14 @@ from . import slices
 
 # The topology of a smaller fleet is read so quickly that it would take longer to split the round.
 LARGE_FLEET_HOSTS = 30
-_MAX_FLOWS = 200_000  # that a host is asked to print for a trace
+_MAX_FLOWS = 200_000  # a host with more flows does not print them for a trace
 _ROUND_1 = "Collect, round 1"
 _READ_TOPOLOGY = "Read the topology"
 
 
 def round_1(run: RunState) -> Iterator[Step]:
     """Run the commands that depend on no other host."""
-    step = Step(_ROUND_1, first_round(run, run.hosts, run.sample_addresses), counter=_counter(1, run.hosts))
+    step = Step(_ROUND_1, first_round(run, run.hosts, run.sample_addresses), counter=_progress_counter(1, run.hosts))
     yield step
     _record_errors(run, step)
 
@@ -41,7 +41,10 @@ def topology(run: RunState) -> Iterator[Step]:
 
 
 def round_1_and_topology(run: RunState) -> Iterator[Step]:
-    """Run round 1, and read the topology. A slice has the topology in its plan."""
+    """Run round 1 and read the topology, concurrently in a large fleet.
+
+    A slice does not read the topology, because the split job has already done so.
+    """
     if run.record.run.is_slice:
         yield from round_1(run)
     elif len(run.hosts) >= LARGE_FLEET_HOSTS and run.record.hosts_in(*SERVERS):
@@ -52,25 +55,33 @@ def round_1_and_topology(run: RunState) -> Iterator[Step]:
 
 
 def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
-    """Read the topology while the agents' hosts run round 1. The servers come first, so that their statistics exclude our requests."""
+    """Read the topology while the compute and gateway hosts run round 1.
+
+    The ZooKeeper, Cassandra and API hosts run round 1 beforehand, so that their statistics do not include our own requests.
+    """
     jobs = first_round(run, run.hosts, {})
-    servers = Step(_ROUND_1, {host: jobs.pop(host) for host in run.record.hosts_in(*SERVERS)}, counter=_counter(1, run.hosts))
-    yield servers
-    _record_errors(run, servers)
+    servers_step = Step(_ROUND_1, {host: jobs.pop(host) for host in run.record.hosts_in(*SERVERS)}, counter=_progress_counter(1, run.hosts))
+    yield servers_step
+    _record_errors(run, servers_step)
 
     attempts = topology_readers.plan(run.record, run.invocation.available)
-    preparations = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
-    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(preparations))
+    # NSDB's root path must be known before a ZooKeeper server can read its files.
+    root_attempts = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
+    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(root_attempts))
 
-    reader_jobs = snapshot_jobs(attempts[len(preparations) :])
+    reader_jobs = snapshot_jobs(attempts[len(root_attempts) :])
+    # Only the first attempt runs in parallel with round 1, and only if its host has no other job. The rest are fallbacks.
     first_reader = {host: job for host, job in reader_jobs[:1] if host not in jobs}
-    others = Step(_ROUND_1, first_reader | jobs, then=reader_jobs[len(first_reader) :])
-    yield others
-    _record_errors(run, servers, others)
+    agents_step = Step(_ROUND_1, first_reader | jobs, then=reader_jobs[len(first_reader) :])
+    yield agents_step
+    _record_errors(run, servers_step, agents_step)
 
 
 def plan_round_2(run: RunState) -> None:
-    """Choose the peers and servers that each host probes, from the output of round 1."""
+    """Choose the peers and servers that each host probes in round 2 and in the watch, from the output of round 1.
+
+    A trace sends no probes unless the user has enabled them.
+    """
     servers = slices.fetched_plan(run.invocation)[0] if run.record.run.is_slice else None
     plan = pipeline.plan(run.record, servers, run.say)
     run.watch = plan.watch or {}
@@ -82,51 +93,62 @@ def round_2(run: RunState) -> Iterator[Step]:
     """Run the commands that depend on other hosts, and read the counters again."""
     hosts = responsive_hosts(run)
     jobs: dict[str, Job] = {host: Round(2, known_params({**run.round_2.get(host, {}), **_flow_search(run, host)})) for host in hosts}
-    yield Step("Collect, round 2", jobs, counter=_counter(2, hosts))
+    yield Step("Collect, round 2", jobs, counter=_progress_counter(2, hosts))
 
 
 def responsive_hosts(run: RunState) -> list[str]:
-    """Return the hosts that answered in round 1. The run does not wait for the deadline of the others again."""
+    """Return the hosts that responded in round 1, so that later steps do not wait for the others to time out again."""
     return [host for host in run.hosts if run.record.host(host).rounds]
 
 
 def first_round(run: RunState, hosts: Sequence[str], addresses: Mapping[str, list[str]], replaces_earlier: bool = False) -> dict[str, Job]:
-    """Return the jobs of round 1 for hosts that share one budget of sampled flows. addresses: by host, those to sample first."""
+    """Return the round 1 job for each host. The hosts share one budget of sampled datapath flows.
+
+    Args:
+        addresses: By host, the addresses whose flows are sampled first. These hosts get the largest sample instead of a share.
+        replaces_earlier: Whether the output replaces the host's earlier output in the record.
+    """
     share = sample_size(len(hosts) if run.record.run.playbook.diagnoses else None)
 
-    def params(host: str) -> dict[str, Any]:
+    def sampling_params(host: str) -> dict[str, Any]:
         if host not in addresses:
             return {"sample_size": share}
         return {"sample_size": MAX_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(addresses[host])))}
 
-    return {host: Round(1, params(host), replaces_earlier=replaces_earlier) for host in hosts}
+    return {host: Round(1, sampling_params(host), replaces_earlier=replaces_earlier) for host in hosts}
 
 
 def snapshot_jobs(attempts: Iterable[topology_readers.Attempt]) -> list[tuple[str, Job]]:
+    """Convert attempts to read the topology into (host, job) pairs for Step.then, which runs them one at a time."""
     return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]
 
 
 def known_params(params: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the command parameters that are neither None nor empty."""
     return {name: value for name, value in params.items() if value not in ("", [], (), None)}
 
 
-def _counter(round_number: int, hosts: list[str]) -> Counter:
+def _progress_counter(round_number: int, hosts: list[str]) -> Counter:
     return Counter(t("progress.round", n=round_number), hosts)
 
 
 def _flow_search(run: RunState, host: str) -> dict[str, Any]:
-    """Return the addresses to search a host's flows for, and whether it has few enough to print them."""
+    """Return the parameters with which a host searches its datapath flows for locate or trace; empty if there is no search.
+
+    "path_dump" is "yes" if the host has a datapath with few enough flows to print.
+    """
     if not run.flow_search:
         return {}
     datapath = facts_of(run.record, host)["datapath"]
-    can_dump = datapath and (datapath["flows"] or 0) <= _MAX_FLOWS
+    can_dump = (datapath["flows"] or 0) <= _MAX_FLOWS if datapath else False
     return {**run.flow_search, "path_dump": "yes" if can_dump else "no"}
 
 
 def _record_errors(run: RunState, *steps: Step) -> None:
-    """Record Ansible's error for each host that it could not query.
+    """Record Ansible's error for each host on which it could not run these steps.
 
-    Raises UserError if that is all hosts and our own code has not crashed, which points to an option, the inventory or Ansible itself.
+    Raises:
+        UserError: All hosts failed and our own code has not crashed, which points to an option, the inventory or Ansible itself.
     """
     record = run.record
     reasons = {host: result.error for step in steps for host, result in step.results.items() if result.error}

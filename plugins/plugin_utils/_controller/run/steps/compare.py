@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Report the differences between two records, or between a record and its own past."""
+"""Report the differences between two records, or between a record's topology and its state at an earlier time."""
 
 from __future__ import annotations
 
@@ -20,27 +20,35 @@ from .records import criteria_for
 
 
 def compare(run: RunState) -> None:
-    """Evaluate any remaining checks in both records, and print the differences."""
+    """Compare two records, or the topology with its state at midonet_since; print the differences and set the run's outcome.
+
+    Raises:
+        UserError: The options conflict, a record is missing, or the history does not reach back far enough.
+    """
     options = run.options
     if options.before and options.since:
         raise errors.UserError("compare takes either midonet_before or midonet_since")
     before = None if options.since else _open_side("before", options.before)
     after = run.record if run.outcome.record else _open_side("after", options.after)
-    comparison = _compare(run, before, after)
+    comparison = _build_comparison(run, before, after)
     run.say("\n" + comparison_screen(comparison, run.invocation.width, run.invocation.is_coloured) + "\n")
     run.note(short_path(after.path / "comparison.html"), "report")
     run.outcome.fails = comparison["verdict"]["exceeded"]
-    run.outcome.summary = _why_failed(comparison) if run.outcome.fails else ""
+    run.outcome.summary = _failure_summary(comparison) if run.outcome.fails else ""
 
 
-def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, Any]:
+def _build_comparison(run: RunState, before: Record | None, after: Record) -> dict[str, Any]:
+    """Compare `after` with `before`, or with its own topology at midonet_since if `before` is None.
+
+    A live comparison with the past first fetches Nova's state of the VMs whose ports have been unbound since then.
+    """
     options = run.options
     if before and before.path.resolve() == after.path.resolve():
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         record.assume({"judged_by": criteria_for(run, record, f"{short_path(record.path)}: ")})
     earlier = before or loaders.history_window_of(after, options.since or LAST_HOUR)
-    # Nova knows only the present, so it is not asked about a record of an earlier run.
+    # Nova knows only the present, so it is not queried for a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed
     if is_live and isinstance(earlier, HistoryWindow):
         nova_lookup.fetch_vm_states(
@@ -49,8 +57,8 @@ def _compare(run: RunState, before: Record | None, after: Record) -> dict[str, A
     return pipeline.compare(earlier, after, options.fail_on, options.accept_neutron_changes)
 
 
-def _why_failed(comparison: Mapping[str, Any]) -> str:
-    """The last line of a comparison that ends with exit code 2."""
+def _failure_summary(comparison: Mapping[str, Any]) -> str:
+    """Return the last line of a comparison that exits with 2. It names new causes, else changed connections, else missing data."""
     when = moment(comparison["before"]["started"])
     new_causes = comparison["causes"]["new"]
     gaps = comparison["verdict"]["gaps"]
@@ -62,7 +70,7 @@ def _why_failed(comparison: Mapping[str, Any]) -> str:
 
 
 def _open_side(name: str, path: str) -> Record:
-    """Open the record "before" or "after"."""
+    """Open the record in midonet_before or midonet_after; `name` is "before" or "after". Raises UserError if it is missing."""
     if not path:
         example = "-e midonet_before=PATH -e midonet_after=PATH"
         raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}, or a time with -e midonet_since=2h")

@@ -23,12 +23,15 @@ from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
 from .collect import first_round, known_params, snapshot_jobs
 
-# A real agent took up to 2.2 s to activate a port. Two looks within that time would confirm that it is inactive.
+# A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
 _MIN_APART_S = 3
 
 
 def start_verifying_intents(run: RunState) -> None:
-    """Verify the intents of a large cloud in a second process, while the run goes on."""
+    """Start simulating a large cloud in a background process, to verify that its topology behaves as intended.
+
+    Nothing is started in the jobs of a sliced run, if no selected check needs the simulation, or if its result is already cached.
+    """
     record = run.record
     if record.run.plan or not intent_verification.is_large_run(record, topology_of(record)):
         return
@@ -38,26 +41,30 @@ def start_verifying_intents(run: RunState) -> None:
 
 
 def check_and_confirm(run: RunState) -> Iterator[Step]:
-    """Evaluate all checks, take the confirmation passes that their findings need, and keep the final findings in the record."""
+    """Evaluate all checks, run the confirmation rounds that their findings need, and save the final findings in the record."""
     record = run.record
-    if record.run.plan:  # merge confirms for all slices
+    if record.run.plan:  # a job of a sliced run: merge confirms the findings of all slices
         return
     available = set(run.invocation.available).intersection(record.hosts())
     can_collect = not topology_readers.Progress.of(record).is_final
     collected_at = time.monotonic()
-    number_secrets(record)  # it rewrites evidence, which would outdate the findings
+    number_secrets(record)  # this rewrites evidence, so doing it later would invalidate the cached findings
     try:
         for plan in evaluation.evaluate(record, available if can_collect else None, run.say, run.verification):
             _announce(plan, run.note)
             _pause(run, plan, collected_at)
             yield from _run_confirmation_round(run, plan, available)
             collected_at = time.monotonic()
-    except FileError as error:  # a full disk must not cost the diagnosis, which reports a wrong file itself
+    except FileError as error:  # a full disk must not prevent the diagnosis, which also reports any invalid file itself
         run.note(f"findings could not be confirmed: {one_line(error)}")
 
 
 def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collection[str]) -> Iterator[Step]:
-    """Collect from the hosts in question. The topology comes last, so that their output lies between two snapshots."""
+    """Yield the steps of one confirmation round, which writes to a record of its own inside the run's record.
+
+    The round queries Nova, collects from the planned hosts, and reads the topology last, so that the hosts' output lies between two
+    snapshots.
+    """
     record = run.record
     part = plan.part if nsdb_partial_read.can_search(plan.part) else []
     attempts = topology_readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
@@ -75,13 +82,14 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     jobs = first_round(run, plan.hosts, plan.addresses)
     if 2 in plan.rounds:
         yield Step(title, jobs, confirmation=number)
-        responsive = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
-        jobs = {host: WatchAgent(own) if host in plan.watched else Round(2, own) for host, own in responsive.items()}
+        params_by_responsive_host = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
+        jobs = {host: WatchAgent(host_params) if host in plan.watched else Round(2, host_params) for host, host_params in params_by_responsive_host.items()}
     yield Step(title, jobs, then=snapshot_jobs(attempts), confirmation=number)
     number_secrets(round_record)
 
 
 def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
+    """Print which hosts a confirmation round is about to collect from or watch."""
     if plan.reads_topology:
         note(t("progress.confirming", n=plan.problem_count - len(plan.watched), hosts=plain.hosts(plan.hosts)))
     if plan.watched:
@@ -89,7 +97,10 @@ def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
 
 
 def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
-    """Give ports the time to become active, and flows from before the first pass the time to expire. A replay does not change."""
+    """Sleep before a confirmation round, so that ports can become active and flows from before the first such round can expire.
+
+    `collected_at` is the time.monotonic() at which the previous collection ended. A replay does not wait, because its data cannot change.
+    """
     if topology_readers.Progress.of(run.record).is_replayed:
         return
     if plan.waits_for_flow_expiry:

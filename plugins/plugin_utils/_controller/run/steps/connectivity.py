@@ -1,9 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Plan the steps of a connectivity test.
+"""Run the steps of a connectivity test.
 
-Whatever keeps the test from a host is recorded as the reason why its command connectivity.start was not run, which makes the run
-incomplete.
+If a host cannot be tested, its command connectivity.start is recorded as not run, with the reason. That makes the run incomplete.
 """
 
 from __future__ import annotations
@@ -33,15 +32,16 @@ from .slices import NO_CONNECTIVITY
 
 _CREATE = "connectivity.create"
 _REMOVE = "connectivity.remove"
-_TRY_THE_CONTROLLER = (os.EX_UNAVAILABLE, os.EX_NOPERM)
+# Exit codes of objects.py which mean that its host cannot reach the API or log in.
+_NO_ACCESS_EXIT_CODES = (os.EX_UNAVAILABLE, os.EX_NOPERM)
 # Endpoints expire before their ports, or the end of a late test would look like lost packets.
 _EXPIRY_MARGIN_S = 15
-# A command on an agent's host takes at most this many times its patience, which is how long it waits for one thing.
+# A command on an agent's host takes at most this many times _wait_timeout_s().
 _WAITS_PER_COMMAND = 7
-_MIN_PATIENCE_S = 10
+_MIN_WAIT_TIMEOUT_S = 10
 _SECONDS_PER_PEER = 1
 _API_SECONDS_PER_HOST = 2
-# A host can send to no more peers in a second. The others watch it from their end.
+# The most peers that a host can send to in a second. Its remaining peers watch the path from their end.
 _MAX_WATCHED = 100
 
 
@@ -59,24 +59,28 @@ def begin_test(run: RunState) -> Iterator[Step]:
     if run.invocation.is_check_mode:
         return
     for host, blocker in blockers.items():
-        _leave_out(run, host, blocker)
-    batch_s = 2 * _WAITS_PER_COMMAND * _timeout_s(run) + run.record.run.watch_s
+        _mark_untested(run, host, blocker)
+    # The test's objects must last until every batch of Ansible's forks has run its commands and its watch.
+    batch_s = 2 * _WAITS_PER_COMMAND * _wait_timeout_s(run) + run.record.run.watch_s
     lifetime_s = _api_timeout_s(run, plan) + run.record.run.turns * batch_s
     lifetime_s += _SECONDS_PER_PEER * len(plan.agents)  # a gateway has every host as a peer
-    _tell(run, t("connectivity.expiry", seconds=lifetime_s))
+    _print_note(run, t("connectivity.expiry", seconds=lifetime_s))
     test = run.test = ConnectivityTest(plan, time.time() + lifetime_s)
 
     output = yield from _create_network(run, test, lifetime_s)
     lines = [line.split() for line in output.stdout.splitlines()]
-    _tell_of_earlier_tests(run, lines)
+    _report_leftovers(run, lines)
     if output.state == "ok":
-        yield from _send_probes(run, test, list(_members(run.record, plan, lines)))
+        yield from _send_probes(run, test, list(_parse_members(run.record, plan, lines)))
     else:
-        _give_up(run, list(plan.agents), _why_failed(output))
+        _give_up(run, list(plan.agents), _failure_reason(output))
 
 
 def end_test(run: RunState) -> Iterator[Step]:
-    """Note what has arrived, stop the endpoints, and remove the test network."""
+    """Record which probes have arrived, stop the endpoints, and remove the test network.
+
+    The network is removed from where it was created: the controller or the API host. Nothing happens if no test has begun.
+    """
     test = run.test
     if test is None:
         return
@@ -89,19 +93,23 @@ def end_test(run: RunState) -> Iterator[Step]:
     else:
         return
     if output.state != "ok" or output.stderr:
-        _tell(run, t("connectivity.not_removed", run=plan.run, why=_why_failed(output)))
+        _print_note(run, t("connectivity.not_removed", run=plan.run, why=_failure_reason(output)))
     for host in plan.agents:
         if not run.record.has_output(host, START):
-            _leave_out(run, host, t("connectivity.not_started"))
+            _mark_untested(run, host, t("connectivity.not_started"))
 
 
 def _refuse_slice(run: RunState) -> None:
-    """Raise UserError in a sliced job. AWX does not say that a job is one: it only cuts the inventory."""
+    """Raise UserError if the connectivity test runs in a sliced AWX job, because the test needs all hosts in one job.
+
+    AWX does not mark a job as sliced; it only cuts the inventory. So a slice is assumed if the run lacks more of NSDB's live agents than
+    --limit explains.
+    """
     record = run.record
     if not record.run.connectivity or record.run.playbook.is_role or not run.invocation.is_under_runner:
         return
     absent = pipeline.absent_agents(record)
-    # Hosts that were not asked cannot be matched with NSDB's, whose names may differ, so they are only counted.
+    # Uncollected hosts cannot be matched with NSDB's, whose names may differ, so they are only counted.
     excluded = run.invocation.left_out(record.hosts(), ("compute", "gateway"))
     if len(absent) > len(excluded):
         why = "which is more than its limit excludes" if excluded else "as a slice does"
@@ -109,26 +117,31 @@ def _refuse_slice(run: RunState) -> None:
 
 
 def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> Generator[Step, None, Output]:
-    """Create the test's virtual topology with objects.py, and return its output.
+    """Create the test's virtual topology by running objects.py on the API host, and return the script's output.
 
-    The controller takes over if the API host is missing or has no access. Once objects.py prints "creating", it is not run again.
+    The controller runs it instead if there is no API host, or that host has no access to the API. Once the script has printed "creating",
+    objects may exist, so it is not run a second time.
     """
     plan = test.plan
-    external, hosts = plan.external_parameter(), plan.hosts_parameter()
+    external = plan.external_parameter()
+    hosts = plan.hosts_parameter()
     blocker = t("connectivity.no_api_host")
     if plan.api_host:
         params = {"test_lifetime": lifetime_s, "test_external_port": external, "test_hosts": hosts}
         output = yield from _run_on_api_host(run, plan, "Create the test network", _CREATE, params)
-        if output.exit_code not in _TRY_THE_CONTROLLER or "creating" in output.stdout:
+        if output.exit_code not in _NO_ACCESS_EXIT_CODES or "creating" in output.stdout:
             return output
-        blocker = f"{plan.api_host}: {_why_failed(output)}"
+        blocker = f"{plan.api_host}: {_failure_reason(output)}"
     output = _run_on_controller(run, plan, "create", str(lifetime_s), external, *hosts)
     test.is_created_by_controller = "creating" in output.stdout
-    return replace(output, reason=t("connectivity.neither", api_host=blocker, controller=_why_failed(output)))
+    return replace(output, reason=t("connectivity.neither", api_host=blocker, controller=_failure_reason(output)))
 
 
 def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:
-    """Start the endpoints, and let them send. Only hosts with a working agent are paired, so that a dead one spoils no other test."""
+    """Start the test endpoints on the hosts in `members`, pair the hosts up, and let them probe each other.
+
+    Only hosts with a working agent are paired, so that a dead agent does not make its peers' tests fail.
+    """
     plan = test.plan
     for member in members:
         host = member.host
@@ -136,73 +149,89 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
             "test_run": plan.run,
             "test_endpoints": plan.endpoints_parameter(host),
             "test_uplinks": plan.uplinks_parameter(host),
-            "test_patience": _timeout_s(run),
+            "test_patience": _wait_timeout_s(run),
             "test_target": run.options.external_target or NONE,
         }
     for host in plan.agents.keys() - test.params.keys():
-        _leave_out(run, host, t("connectivity.no_zone"))
+        _mark_untested(run, host, t("connectivity.no_zone"))
     yield Step("Start the endpoints of the test", _agent_jobs(run, test, START, test.params))
 
     working = [member for member in members if pipeline.has_working_endpoints(run.record, member.host)]
     peers = choose_peers(working, run.record.hosts_in("gateway"))
-    for host, others in peers.items():
-        test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *others)]
-        test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in others[:_MAX_WATCHED]]
-    _tell(run, t("connectivity.sending", n=sum(map(len, peers.values())) // 2))
+    for host, host_peers in peers.items():
+        test.params[host]["test_peers"] = [plan.agents[name].addresses for name in (host, *host_peers)]
+        test.params[host]["test_watched"] = [plan.agents[name].address("a") for name in host_peers[:_MAX_WATCHED]]
+    pair_count = sum(map(len, peers.values())) // 2
+    _print_note(run, t("connectivity.sending", n=pair_count))
     yield Step("Send the probes", _agent_jobs(run, test, PROBE, peers))
 
 
 def _agent_jobs(run: RunState, test: ConnectivityTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
+    """Return a job for each host that runs one command of the connectivity test with the host's parameters."""
     def job(params: dict[str, Any]) -> Job:
-        timeout_s = _WAITS_PER_COMMAND * _timeout_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))
+        """Return the job for one host's parameters, with a timeout that grows with its number of peers."""
+        timeout_s = _WAITS_PER_COMMAND * _wait_timeout_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))
         return RunTestCommand(command_id, params, timeout_s, test.expires_s - _EXPIRY_MARGIN_S)
 
     return {host: job(test.params[host]) for host in sorted(hosts)}
 
 
 def _run_on_api_host(run: RunState, plan: Plan, title: str, command_id: str, params: Mapping[str, Any]) -> Generator[Step, None, Output]:
+    """Yield a step that runs a test command on the API host, and return its output, or a "not_run" output with Ansible's error."""
     step = Step(title, {plan.api_host: RunTestCommand(command_id, {"test_run": plan.run, **params}, _api_timeout_s(run, plan))})
     yield step
     not_run = Output(command_id, state="not_run", reason=step.results[plan.api_host].error)
     return run.record.outputs_beside(plan.api_host, command_id).get((command_id, 1), not_run)
 
 
-def _timeout_s(run: RunState) -> int:
-    return max(_MIN_PATIENCE_S, math.ceil(run.options.host_deadline / 3))
+def _wait_timeout_s(run: RunState) -> int:
+    """Return how many seconds a test command on an agent's host waits for any single event."""
+    return max(_MIN_WAIT_TIMEOUT_S, math.ceil(run.options.host_deadline / 3))
 
 
 def _api_timeout_s(run: RunState, plan: Plan) -> int:
+    """Return the timeout in seconds for creating or removing the test network, which has ports for every agent."""
     return int(run.options.host_deadline) + _API_SECONDS_PER_HOST * len(plan.agents)
 
 
 def _announce(run: RunState, plan: Plan) -> None:
+    """Print the objects and endpoints that the test will create, or would create in check mode."""
     verb = t("connectivity.would" if run.invocation.is_check_mode else "connectivity.will")
-    _tell(run, t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
-    _tell(run, t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
+    _print_note(run, t("connectivity.objects", verb=verb, run=plan.run, ports=2 * len(plan.agents)))
+    _print_note(run, t("connectivity.endpoints", verb=verb, run=plan.run, hosts=plain.hosts(plan.agents)))
     if plan.external:
-        _tell(run, t("connectivity.external", verb=verb, **asdict(plan.external)))
+        _print_note(run, t("connectivity.external", verb=verb, **asdict(plan.external)))
 
 
-def _tell_of_earlier_tests(run: RunState, lines: list[list[str]]) -> None:
+def _report_leftovers(run: RunState, lines: list[list[str]]) -> None:
+    """Print which leftovers of earlier tests objects.py removed as expired or kept. `lines` is its output, split into words."""
     for words in lines:
         match words:
             case ["expired", test_id]:
-                _tell(run, t("connectivity.expired", run=test_id))
+                _print_note(run, t("connectivity.expired", run=test_id))
             case ["kept", test_id, *reason]:
-                _tell(run, t("connectivity.kept", run=test_id, why=" ".join(reason)))
+                _print_note(run, t("connectivity.kept", run=test_id, why=" ".join(reason)))
 
 
-def _members(record: Record, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
+def _parse_members(record: Record, plan: Plan, lines: list[list[str]]) -> Iterator[Member]:
+    """Yield the planned hosts that objects.py found in a tunnel zone, from its lines "member HOST_ID ZONE ADDRESS".
+
+    A host's location is its rack label, or else the subnet of its tunnel address.
+    """
     names = {agent.host_id: name for name, agent in plan.agents.items()}
     for words in lines:
         match words:
             case ["member", host_id, zone, address] if host_id in names:
                 host = names[host_id]
-                yield Member(host, zone, record.planned(host).labels.get("rack") or plan.agents[host].subnets.get(address, ""))
+                location = record.planned(host).labels.get("rack") or plan.agents[host].subnets.get(address, "")
+                yield Member(host, zone, location)
 
 
 def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) -> Output:
-    """Run objects.py here, with the inventory plugin's credentials. If the run is killed, its objects stay until the next test."""
+    """Run objects.py on the controller to "create" or "remove" the test network, with the inventory plugin's credentials.
+
+    The output is "not_run" in a replay or if the login fails. If the run is killed, the objects stay until the next test.
+    """
     command_id = f"connectivity.{action}"
     if run.invocation.is_replay:
         return Output(command_id, state="not_run", reason=t("connectivity.replay"))
@@ -218,19 +247,22 @@ def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) 
 
 
 def _give_up(run: RunState, hosts: list[str], problem: str) -> None:
-    _tell(run, t("connectivity.not_run", why=problem))
+    """Print why the connectivity test cannot run, and record that reason for each of the hosts."""
+    _print_note(run, t("connectivity.not_run", why=problem))
     for host in hosts:
-        _leave_out(run, host, problem)
+        _mark_untested(run, host, problem)
 
 
-def _leave_out(run: RunState, host: str, reason: str) -> None:
+def _mark_untested(run: RunState, host: str, reason: str) -> None:
+    """Record why the connectivity test did not start on a host, which makes the run incomplete."""
     run.record.add_evidence(host, [Output(START, state="not_run", reason=reason)])
 
 
-def _tell(run: RunState, text: str) -> None:
+def _print_note(run: RunState, text: str) -> None:
     run.note(plain.plain(text), "test")
 
 
-def _why_failed(output: Output) -> str:
+def _failure_reason(output: Output) -> str:
+    """Return why a test command failed, in one line: its recorded reason, its last line on stderr, or a default text."""
     last_error = output.stderr.strip().rpartition("\n")[2]
     return one_line(output.reason or last_error or t("connectivity.unfinished"))

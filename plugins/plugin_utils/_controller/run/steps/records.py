@@ -51,7 +51,10 @@ _MAX_NOTES = 5  # lines to print about a merge
 
 
 def create(run: RunState) -> None:
-    """Create the record, with the scripts that its hosts are going to run. A dry run ends with a list of those."""
+    """Create the run's record with the scripts that the hosts will run, and order the hosts for collection.
+
+    A dry run only prints the list of scripts.
+    """
     invocation, options = run.invocation, run.options
     if invocation.playbook.question:
         run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
@@ -72,13 +75,15 @@ def create(run: RunState) -> None:
 
 
 def _manifest(invocation: Invocation) -> dict[str, Any]:
+    """Return the initial content of manifest.json for a new record. A job of a sliced run lists only its own hosts."""
     options, criteria = invocation.options, invocation.criteria
     playbook = DRY_RUN if options.dry_run else invocation.playbook
-    hosts, plan = invocation.hosts, None
+    hosts = invocation.hosts
+    plan = None
     if options.handover:
         hosts, plan = slices.share_of(invocation)
         playbook = playbook_named("gather")  # from here on, split only gathers its share
-    if options.wait and "wait" in playbook.options:  # hosts are asked at different times on purpose
+    if options.wait and "wait" in playbook.options:  # waiting collects from hosts at different times, so do not warn about that
         criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})
     return {
         **structs.asdict(criteria),
@@ -99,27 +104,33 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
 
 
 def _find_maintenance(run: RunState) -> None:
-    """Ask Nova for disabled hosts. A maintenance pattern without a match only gets a note, as a slice has a partial inventory."""
-    known = run.invocation.members.get("all", ())
+    """Print a note for each midonet_maintenance pattern that matches no host, and query Nova for disabled hosts in a live run.
+
+    An unmatched pattern is not an error, because a slice has only part of the inventory.
+    """
+    inventory_hosts = run.invocation.members.get("all", ())
     for pattern in run.record.run.maintenance:
-        if not fnfilter(known, pattern):
-            run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, known, lists_known=False))
+        if not fnfilter(inventory_hosts, pattern):
+            run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
     if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
         nova_lookup.fetch_maintenance_state(run.record, run.invocation.cloud, run.note)
 
 
 def open_unchanged(run: RunState) -> None:
-    """Open an existing record, with the criteria that it was last analysed by."""
+    """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
     run.open(record_named(run.options))
 
 
 def reopen(run: RunState) -> None:
-    """Open an existing record for a new analysis. Use a copy if it is read-only or must be anonymised."""
+    """Open an existing record, and store this run's criteria in it for a new analysis.
+
+    A copy is used if the record must be anonymised, or if its disk is read-only or full.
+    """
     record = record_named(run.options)
     if len(record.hosts()) > _SLOW_HOSTS:
         run.say(t("progress.analysing", n=len(record.hosts())))
     criteria = criteria_for(run, record)
-    directory = _with_free_space(run, record.path, len(record.hosts()))
+    directory = _usable_directory(run, record.path, len(record.hosts()))
     if run.options.anonymise:
         parent = directory.parent if directory == record.path else directory
         run.open(_anonymise(run, record, criteria, parent))
@@ -131,11 +142,14 @@ def reopen(run: RunState) -> None:
         # The run after a fix must find this record beside its own.
         stored_criteria["record_dir"] = short_path(record.path.parent)
     record.update_manifest({"judged_by": stored_criteria})
-    run.open(Record.open(record.path))  # without the problems of the criteria that were just replaced
+    run.open(Record.open(record.path))  # open it again, to forget any errors in the criteria that were just replaced
 
 
 def merge(run: RunState) -> None:
-    """Merge what was handed over, or records given as directories, tar archives or directories of records."""
+    """Merge records into a new one, and make that the run's record.
+
+    They come from the shared directory (midonet_handover), or from midonet_records as directories, tar archives or directories of records.
+    """
     if run.options.handover:
         record, notes = slices.merge_fetched(run, _new_path(run, 0), now())
         record.update_manifest({"given": run.invocation.given})
@@ -152,17 +166,18 @@ def merge(run: RunState) -> None:
 
 
 def close(run: RunState) -> None:
-    """Mark the run as finished in the manifest."""
+    """Mark the run as finished in the manifest. Raises RuntimeError if the collector script itself is broken."""
     raise_if_collector_is_broken(run.record)
     with contextlib.suppress(RecordError):
         run.record.update_manifest({"finished": now()})
 
 
 def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criteria:
-    """Return the criteria for an existing record. Prints a note if its own differ from ours.
+    """Return the thresholds, waivers and other criteria for analysing an existing record, and print a note if the record's differ.
 
-    A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. What the user has set for this run
-    still overrides them, and the options for the exit code are never taken from a record.
+    A record's waivers could hide findings, so its criteria only apply with midonet_rules=record. The user's settings for this run still
+    override them, and the options for the exit code are never taken from a record. Unless the user selects layers, a record that was
+    collected for only some layers is analysed for those.
     """
     criteria = structs.replace(run.invocation.criteria)
     recorded = record.original_run
@@ -183,12 +198,16 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
 
 
 def _has_only_its_layers(record: Record) -> bool:
-    """Tell whether every host skipped the commands of other layers, whose checks could then mistake a symptom for a cause."""
-    return {bool(host.skipped) for host in map(record.host, record.hosts()) if host.rounds} == {True}
+    """Return whether the record has output only for the layers that its run selected: every responding host skipped commands.
+
+    The checks of the other layers would then lack evidence, and could mistake a symptom for a cause.
+    """
+    responsive = [host for host in map(record.host, record.hosts()) if host.rounds]
+    return bool(responsive) and all(host.skipped for host in responsive)
 
 
 def _describe_differences(recorded: Criteria, current: Criteria) -> str:
-    """The record's criteria that differ from the current ones, such as "2 waivers, 1 threshold"; empty if none do."""
+    """Count the record's criteria that differ from the current ones, as in "2 waivers, 1 threshold"; return "" if none do."""
     differences = {
         "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
         "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
@@ -199,7 +218,10 @@ def _describe_differences(recorded: Criteria, current: Criteria) -> str:
 
 
 def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path) -> Record:
-    """Return an anonymised copy, to be analysed by these criteria. The aliases are saved next to it."""
+    """Create an anonymised copy of the record in `directory`, store the anonymised criteria in it, and return it.
+
+    The mapping between real names and aliases is saved next to the copy.
+    """
     target = unused_path(directory, f"{record.path.name}-anonymised")
     copy, aliases = merging.anonymised(record, target)
     aliases_file = f"{target.name}.aliases.json"
@@ -207,7 +229,7 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
         Directory(directory).write(aliases_file, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
     run.note(f"{short_path(target)} contains none of your names or addresses", "record")
     run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
-    # Host name patterns would not match the aliases.
+    # Host name patterns would not match the aliases, so expand them to host names first.
     waivers = []
     for waiver in criteria.waivers or record.original_run.waivers:
         hosts = fnfilter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
@@ -218,17 +240,20 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
     return copy
 
 
-def _new_path(run: RunState, hosts: int) -> Path:
+def _new_path(run: RunState, host_count: int) -> Path:
     """Reserve the directory for a new record of that many hosts."""
-    return free_path(_with_free_space(run, public.record_dir(run.options.record_dir), hosts))
+    return free_path(_usable_directory(run, public.record_dir(run.options.record_dir), host_count))
 
 
-def _with_free_space(run: RunState, directory: Path, hosts: int) -> Path:
-    """The directory, or a fallback if its disk is full or read-only."""
-    if has_free_space(directory, hosts):
+def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
+    """Return `directory`, or a new temporary directory if it is read-only or too full for a record of that many hosts.
+
+    If no temporary directory has space either, `directory` is returned anyway.
+    """
+    if has_free_space(directory, host_count):
         return directory
     for parent in ("/dev/shm", tempfile.gettempdir()):
-        if has_free_space(Path(parent), hosts):
+        if has_free_space(Path(parent), host_count):
             fallback = Path(tempfile.mkdtemp(prefix="midonet-", dir=parent))
             in_memory = " (in memory)" if "shm" in parent else ""
             run.note(f"{directory} is full or read-only; the record is kept in {fallback}{in_memory}")
@@ -251,7 +276,7 @@ def _expand_record_paths(paths: Iterable[str]) -> list[str]:
 
 
 def record_named(options: Options) -> Record:
-    """Resolve midonet_record as a path, or as a name in the record directory."""
+    """Open the record in midonet_record, which is a path or a name in the record directory. Raises UserError if there is none."""
     path = options.record
     in_record_dir = public.record_dir(options.record_dir) / path
     if path and not Path(path).exists() and in_record_dir.is_dir():
@@ -260,7 +285,7 @@ def record_named(options: Options) -> Record:
 
 
 def raise_if_collector_is_broken(record: Record) -> None:
-    """Raise RuntimeError if the collector ran on no host and also fails locally."""
+    """Raise RuntimeError if the collector script ran on no host and fails on the controller too, so the hosts are not to blame."""
     entries = map(record.host, record.hosts())
     ran_nowhere = all(entry.state == "failed" and entry.reason.startswith(NOT_RUN) for entry in entries)
     if not record.hosts() or not ran_nowhere:
@@ -271,7 +296,7 @@ def raise_if_collector_is_broken(record: Record) -> None:
 
 
 def try_collector() -> str:
-    """Run the collector locally with no commands. Returns a one-line error, or an empty string."""
+    """Run the collector script on the controller with no commands, and return a one-line error, or "" if it works."""
     nonce = secrets.token_hex(16)
     script = compile_script((), nonce, 5.0, {})
     try:
@@ -286,19 +311,24 @@ def try_collector() -> str:
 
 
 def now() -> str:
-    """Return the time as the manifest has it."""
+    """Return the current UTC time in the manifest's format, such as "2026-11-22T03:00:00+00:00"."""
     return datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S+00:00")
 
 
 def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[PlannedHost], deadline_s: float) -> list[str]:
-    """Save the script of each round and group combination, and those that read the topology, for auditing.
+    """Save the shell scripts that the hosts will run under plan/ in the record, for auditing.
 
-    Returns one line per script. Per-host values, such as ping targets, appear as upper-case placeholders.
+    There is one for each round and combination of groups, for the watch, and for each source of the topology. Per-host values, such as ping
+    targets, appear as upper-case placeholders.
+
+    Returns:
+        One line per script, with its numbers of hosts and commands and its path.
     """
     lines = []
     placeholders = {name: name.upper() for command in commands for name in command.needs}
 
     def write(name: str, selected: Sequence[Command], host_count: int) -> None:
+        """Save the selected commands as plan/NAME.sh with a dummy nonce, and add the script's summary to `lines`."""
         file = f"plan/{name}.sh"
         record.write_text(file, compile_script(selected, "0" * 32, deadline_s, placeholders))
         counts = f"{count(host_count, 'host'):>10}  {count(len(selected), 'command'):>12}"
@@ -325,7 +355,7 @@ def write_scripts(record: Record, commands: Sequence[Command], hosts: Iterable[P
 
 
 def version() -> str:
-    """The installed version of the collection; empty in a working tree."""
+    """Return the collection's version from MANIFEST.json or galaxy.yml, or "" if neither can be read."""
     for name in ("MANIFEST.json", "galaxy.yml"):
         file = COLLECTION / name
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError, yaml.YAMLError):

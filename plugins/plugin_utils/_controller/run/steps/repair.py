@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The last stage of the playbook repair."""
+"""Carry out a repair, as the last stage of the `repair` playbook."""
 
 from __future__ import annotations
 
@@ -26,7 +26,11 @@ _TIMEOUT_S = 60
 
 
 def repair(run: RunState) -> None:
-    """Find the fault again in what this run has just collected, send the requests that fix it, and discard the record."""
+    """Find the fault again in the data that this run has just collected, send the requests that fix it, and delete the record.
+
+    Raises:
+        UserError: The run is a replay, the repair cannot be shown to be safe, or a request fails.
+    """
     name, uuid = str(run.options.repair), str(run.options.object)
     facts = LoadedFacts(run.record)
     try:
@@ -45,7 +49,15 @@ def repair(run: RunState) -> None:
 
 
 def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
-    """Raises ApiError before the first change, and UserError from then on."""
+    """Log in to MidoNet's API and Neutron, and print and send the requests of a repair. In check mode, only print them.
+
+    Args:
+        zones: The IDs of the tunnel zones in the snapshot. If the API has different ones, it belongs to another cloud.
+
+    Raises:
+        ApiError: The repair failed before any change was made.
+        UserError: Sending a request failed, so the repair may be half done.
+    """
     midonet = run.invocation.log_in()
     if zones != {zone.get("id") for zone in midonet.objects("/tunnel_zones", "TunnelZone-v1")}:
         raise ApiError(t("repair.other_cloud", url=midonet.url))
@@ -65,13 +77,17 @@ def _send(run: RunState, requests: Sequence[Request], zones: set[str]) -> None:
 
 
 def _call_neutron(openstack: Any, method: str, path: str, body: object) -> Any:
+    """Send a request to Neutron through an openstacksdk connection, and return the decoded response, or None for a 404.
+
+    Raises ApiError if Neutron does not respond, or returns any other status than 200.
+    """
     try:
         with warnings.catch_warnings():
-            warnings.simplefilter("ignore")  # openstacksdk's would reach the screen
+            warnings.simplefilter("ignore")  # keep openstacksdk's warnings off the screen
             response = openstack.network.request(f"/{path}", method, json=body, raise_exc=False)
         if response.status_code == HTTPStatus.OK:
             return response.json()
-    except Exception as error:  # its text may quote a token
+    except Exception as error:  # report only the type, because the message may contain a token
         raise ApiError(f"Neutron did not respond ({type(error).__name__})") from None
     if response.status_code != HTTPStatus.NOT_FOUND:
         raise ApiError(f"Neutron returned {response.status_code} for {path}")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Name the causes, write the reports, print the result."""
+"""End a run: print the diagnosis, write the reports, and set the outcome."""
 
 from __future__ import annotations
 
@@ -21,17 +21,20 @@ from ..state import RunState
 
 
 def diagnose(run: RunState) -> None:
-    """Evaluate any remaining checks, print the diagnosis, and write the reports."""
+    """Evaluate any remaining checks, print the diagnosis, write the reports, prune old records, and set the run's outcome.
+
+    A live run fetches the missing names of affected VMs from Nova, and then builds the diagnosis again with them.
+    """
     record, invocation, options = run.record, run.invocation, run.options
     diagnosis = pipeline.diagnose(record)
     is_live = not (options.record or options.records or invocation.is_replay)
     if is_live and nova_lookup.fetch_vm_names(record, diagnosis, invocation.cloud, run.note):
         diagnosis = pipeline.diagnose(record)
 
-    stored_report = f"{options.handover}/report.html" if options.handover else ""
-    is_short_lived = invocation.is_under_runner and not options.record_dir
-    own_report = "" if is_short_lived else short_path(record.path / "report.html")
-    text = screen(diagnosis, invocation.width, invocation.is_coloured, stored_report or own_report)
+    shared_report = f"{options.handover}/report.html" if options.handover else ""
+    is_record_temporary = invocation.is_under_runner and not options.record_dir
+    local_report = "" if is_record_temporary else short_path(record.path / "report.html")
+    text = screen(diagnosis, invocation.width, invocation.is_coloured, shared_report or local_report)
     run.say("\n" + text.rstrip("\n") + "\n")
     EarlyCauses(record, run.say).account_for(diagnosis)
 
@@ -41,16 +44,19 @@ def diagnose(run: RunState) -> None:
         run.outcome.tool_errors += pipeline.render(record, diagnosis)
     except RecordError as error:
         run.note(f"there is no report: {error}")
-    # Going back to a record must not delete its neighbours, such as other slices.
+    # Analysing an existing record must not delete its neighbours, such as other slices.
     if not options.record and record.path.parent == public.record_dir(options.record_dir):
         prune(record.path, options.keep_records)
-    _conclude(run, diagnosis, stored_report)
+    _set_outcome(run, diagnosis, shared_report)
 
 
 def summarize_collection(run: RunState) -> None:
-    """End a run without a diagnosis. It fails if no host answered, unless it is part of a sliced run, for which merge decides."""
+    """End a run that only collects: prune old records, print the record's path, and set the outcome.
+
+    The run is incomplete if a host did not respond, and fails if none did. For the jobs of a sliced run, merge decides that instead.
+    """
     record, outcome = run.record, run.outcome
-    if not record.run.left_out and not record.run.plan:  # the parts of a fleet must not delete each other
+    if not record.run.left_out and not record.run.plan:  # records that each cover part of a fleet must not delete each other
         prune(record.path, run.options.keep_records)
     run.note(short_path(record.path), "record")
     unresponsive = [host for host in record.hosts() if record.host(host).state not in COLLECTED]
@@ -61,7 +67,12 @@ def summarize_collection(run: RunState) -> None:
         outcome.summary = f"incomplete: nothing was collected from {plain.hosts(unresponsive)}"
 
 
-def _conclude(run: RunState, diagnosis: Diagnosis, stored_report: str) -> None:
+def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> None:
+    """Fill in the run's outcome from the diagnosis: the verdict, the final message, the host to fail, and the artifacts for AWX.
+
+    `shared_report` is the report's location in midonet_handover, or "". Under AWX the local report is not named, because it is deleted with
+    the job.
+    """
     outcome = run.outcome
     outcome.verdict = diagnosis["verdict"]["outcome"]
     outcome.fails = diagnosis["verdict"]["exceeded"]
@@ -72,12 +83,12 @@ def _conclude(run: RunState, diagnosis: Diagnosis, stored_report: str) -> None:
     candidates = ("localhost", *_affected_hosts(diagnosis))
     outcome.affected_host = next((host for host in candidates if host in run.invocation.available), "")
     outcome.screen_file = str(run.record.path / "screen.txt")
-    own_report = "" if run.invocation.is_under_runner else str(run.record.path / "report.html")
-    outcome.artifacts = _artifacts(diagnosis, stored_report or own_report)
+    local_report = "" if run.invocation.is_under_runner else str(run.record.path / "report.html")
+    outcome.artifacts = _artifacts(diagnosis, shared_report or local_report)
 
 
 def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
-    """The hosts that a verdict is about, those at fault first."""
+    """Yield the hosts that the verdict is about: those at fault, then those with gaps or warnings, then those with symptoms."""
     for cause in diagnosis["causes"]:
         yield from sorted(hosts_at_fault(cause))
     for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"], *diagnosis["unexplained"]):
@@ -87,6 +98,7 @@ def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
 
 
 def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
+    """Return the variables that AWX passes to the next job of a workflow. `report` is the HTML report's location, or ""."""
     causes = [{name: cause[name] for name in ("title", "details", "prove", "remedy", "confirm")} for cause in diagnosis["causes"]]
     unexplained = [{name: message[name] for name in ("title", "hosts", "waiver")} for message in diagnosis["unexplained"]]
     return {
@@ -100,15 +112,19 @@ def _artifacts(diagnosis: Diagnosis, report: str) -> dict[str, Any]:
 
 
 def _last_line(diagnosis: Diagnosis) -> str:
-    """Return the verdict, with a caveat if it does not cover the causes of the run before."""
+    """Return the verdict in one line, with a caveat if causes of the previous run could not be checked again."""
     unchecked = sum(cause["outcome"] == "unchecked" for cause in diagnosis.get("earlier_causes", ()))
     return t("history.verdict", verdict=summary(diagnosis), n=unchecked)
 
 
 def summary(diagnosis: Diagnosis) -> str:
-    """The verdict of a run in one line."""
+    """Return the verdict of a run in one line.
+
+    If the run fails only because it is incomplete, and midonet_accept_incomplete would let it pass, the line mentions that option.
+    """
     verdict = diagnosis["verdict"]
-    scope = f" ({summarise_functions(diagnosis)})" if summarise_functions(diagnosis) else ""
+    function_states = summarise_functions(diagnosis)
+    scope = f" ({function_states})" if function_states else ""
     if verdict["outcome"] == "faults":
         return t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"])) + scope
     if verdict["outcome"] == "incomplete":

@@ -1,12 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A run in three kinds of job, which share no disk (docs/tasks/large-fleet.md).
+"""Divide a run among three kinds of job that share no disk (docs/tasks/large-fleet.md).
 
-    split   asks the servers and reads the topology. Its record is the plan, and lists the other hosts
-    gather  asks some of those
-    merge   diagnoses what has been handed over
+    split   collects from the servers and reads the topology. Its record is called the plan, and lists the other hosts.
+    gather  collects from one slice of those hosts.
+    merge   combines the records and diagnoses the result.
 
-Functions raise UserError, and RecordError if a record cannot be written.
+The jobs exchange their records through a directory on one host (midonet_handover). The functions here raise UserError, and RecordError if a
+record cannot be written.
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ NO_CONNECTIVITY = (
 
 
 def validate_options(playbook: Playbook, options: Options, extra_vars: Mapping[str, Any]) -> None:
-    """Refuse the options of slices where they would be ignored, or are not enough."""
+    """Raise UserError if the options for sliced runs conflict, are incomplete, or would be ignored by this playbook."""
     if options.connectivity and (options.handover or options.slice):
         raise UserError(NO_CONNECTIVITY)
     if options.slice and "slice" not in playbook.options:
@@ -53,27 +54,28 @@ def validate_options(playbook: Playbook, options: Options, extra_vars: Mapping[s
 
 
 def fetch(run: RunState) -> Iterator[Step]:
-    """Fetch what earlier jobs have handed over."""
+    """Copy the records of earlier jobs from midonet_handover to the run's scratch directory, if that option is set."""
     if run.options.handover:
-        yield from _hand_over(Fetch(run.options.handover, run.invocation.playbook.fetches, str(run.invocation.scratch)))
+        yield from _transfer_files(Fetch(run.options.handover, run.invocation.playbook.fetches, str(run.invocation.scratch)))
 
 
 def store(run: RunState) -> Iterator[Step]:
-    """Hand over the record as an archive, and its report if it has one."""
+    """Copy an archive of the record, and its HTML report if it has one, to midonet_handover if that option is set."""
     record, place = run.record, run.options.handover
-    # The merge would not learn of a crash in a part, but it does notice that a part is missing.
-    is_broken_part = record.run.plan and logged_internal_errors(str(record.path))
-    if not place or is_broken_part:
+    # A job in which our code crashed stores nothing: merge would not notice the crash, but does notice a missing record.
+    has_crashed = bool(record.run.plan and logged_internal_errors(str(record.path)))
+    if not place or has_crashed:
         return
-    packed = run.invocation.scratch / _archive_name(record)
-    archive.pack(record.path, packed)
-    files = [file for file in (packed, record.path / "report.html") if file.exists()]
-    yield from _hand_over(Store(place, list(map(str, files))))
+    archive_path = run.invocation.scratch / _archive_name(record)
+    archive.pack(record.path, archive_path)
+    files = [file for file in (archive_path, record.path / "report.html") if file.exists()]
+    yield from _transfer_files(Store(place, list(map(str, files))))
     for file in files:
         run.note(f"{place}/{file.name}", "stored")
 
 
-def _hand_over(job: Fetch | Store) -> Iterator[Step]:
+def _transfer_files(job: Fetch | Store) -> Iterator[Step]:
+    """Yield the step that copies files to or from the host in midonet_handover. Raises UserError if the copy fails."""
     host, _colon, _directory = job.place.partition(":")
     step = Step("Hand over", then=[(host, job)])
     yield step
@@ -82,53 +84,72 @@ def _hand_over(job: Fetch | Store) -> Iterator[Step]:
 
 
 def share_of(invocation: Invocation) -> tuple[Hosts, dict[str, Any]]:
-    """The hosts that this job asks (split: only the servers; gather: its slice), and the "plan" entry of its manifest."""
+    """Return the hosts that this job of a sliced run collects from, and the "plan" entry of its manifest.
+
+    split takes the servers, and creates a plan with a new "id" and the remaining "hosts". gather takes its slice, and repeats the "id".
+
+    Raises:
+        UserError: split has no server, or gather has no valid plan.
+    """
     hosts = invocation.hosts
     if not invocation.playbook.splits:
         _servers, plan = fetched_plan(invocation)
         return hosts, {"id": plan.id}
-    others = slice_of(hosts, 1, 1)
-    servers = {name: entry for name, entry in hosts.items() if name not in others}
+    agent_hosts = slice_of(hosts, 1, 1)
+    servers = {name: entry for name, entry in hosts.items() if name not in agent_hosts}
     if not servers:
         raise UserError("split found no ZooKeeper, Cassandra or API host: run it on the whole inventory, with job slicing 1")
-    return servers, {"id": secrets.token_hex(8), "hosts": list(others)}
+    return servers, {"id": secrets.token_hex(8), "hosts": list(agent_hosts)}
 
 
 def slice_of(hosts: Hosts, number: int, count: int) -> Hosts:
-    """Slice `number` of `count`, counted from 1. ZooKeeper, Cassandra and API hosts are in no slice."""
-    others = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry.groups)]
-    return {name: hosts[name] for name in others[number - 1 :: count]}
+    """Return the hosts in slice `number` of `count`, counted from 1. ZooKeeper, Cassandra and API hosts are in no slice."""
+    agent_hosts = [name for name, entry in hosts.items() if SERVERS.isdisjoint(entry.groups)]
+    return {name: hosts[name] for name in agent_hosts[number - 1 :: count]}
 
 
 def fetched_plan(invocation: Invocation) -> tuple[Record, SlicePlan]:
-    """The record of the servers that split has handed over, and its plan."""
-    inbox = invocation.scratch
-    if not (inbox / _PLAN).exists():
+    """Unpack the fetched record of the split job, which holds the servers' output, and return it with its plan for the slices.
+
+    Raises:
+        UserError: The archive is missing, damaged, or not from a split job.
+    """
+    scratch_dir = invocation.scratch
+    if not (scratch_dir / _PLAN).exists():
         raise UserError(f"midonet_handover has no {_PLAN}: run midonet.diagnostics.split first")
-    directory = inbox / "plan"
+    directory = scratch_dir / "plan"
     try:
         if not directory.exists():
             directory.mkdir()
-            archive.unpack(inbox / _PLAN, directory)
+            archive.unpack(scratch_dir / _PLAN, directory)
         servers = Record.open(directory)
     except RecordError as error:
-        raise UserError(f"{_without_inbox(error, inbox)}; run midonet.diagnostics.split again") from error
+        raise UserError(f"{_error_without_directory(error, scratch_dir)}; run midonet.diagnostics.split again") from error
     if servers.run.plan is None or servers.run.is_slice:
         raise UserError(f"{_PLAN} is no plan: run midonet.diagnostics.split again")
     return servers, servers.run.plan
 
 
 def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[str]]:
-    """Merge the plan with its slices, as merge.merge(). now: a timestamp, for the manifest's "slices"."""
-    inbox = run.invocation.scratch
+    """Merge the fetched records of the split job and its slices into a new record at `target`.
+
+    A slice that is damaged or belongs to another plan is skipped with a note. The manifest lists the hosts that no slice covered.
+
+    Args:
+        now: The timestamp to store as the end of the sliced collection.
+
+    Returns:
+        The merged record, and notes about the merge for the user.
+    """
+    scratch_dir = run.invocation.scratch
     servers, plan = fetched_plan(run.invocation)
     records = {_PLAN: servers}
     with ExitStack() as stack:
-        for file in sorted(inbox.glob("slice-*")):
+        for file in sorted(scratch_dir.glob("slice-*")):
             try:
                 (record,) = stack.enter_context(merge.opened([file])).values()
             except RecordError as error:
-                run.note(f"not used: {_without_inbox(error, inbox)}")
+                run.note(f"not used: {_error_without_directory(error, scratch_dir)}")
                 continue
             if record.run.plan and record.run.plan.id == plan.id:
                 records[file.name] = record
@@ -142,12 +163,16 @@ def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[s
 
 
 def _archive_name(record: Record) -> str:
-    """The archive's file name. AWX does not tell a slice its number, so a slice is named after its hosts and a rerun replaces it."""
+    """Return the file name for a record's archive in midonet_handover.
+
+    AWX does not pass a slice its number, so a slice is named after a hash of its hosts. A rerun then replaces the earlier archive.
+    """
     if record.run.is_slice:
         digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
         return f"slice-{digest[:12]}.tar.gz"
     return _PLAN if record.run.plan else "record.tar.gz"
 
 
-def _without_inbox(error: RecordError, inbox: Path) -> str:
-    return one_line(str(error).replace(f"{inbox}/", ""))
+def _error_without_directory(error: RecordError, scratch_dir: Path) -> str:
+    """Return an error's message in one line, without the temporary directory in its paths."""
+    return one_line(str(error).replace(f"{scratch_dir}/", ""))

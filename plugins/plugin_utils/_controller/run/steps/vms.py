@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Look up VMs in the virtual topology, and show where they are or where packets between them are lost."""
+"""The stages of locate and trace, which find VMs in the topology and show their status or where their packets are lost."""
 
 from __future__ import annotations
 
@@ -76,26 +76,30 @@ _Ports = Sequence[ResolvedEndpoint]
 
 
 def resolve_names(run: RunState) -> Iterator[Step]:
-    """Turn the names of VMs into UUIDs, because NSDB has no such names. Only the VMs that fit enter the record."""
+    """Resolve the VM names that the user gave to UUIDs, because NSDB does not store VM names.
+
+    Nova is queried first, and libvirt on all compute hosts for any name that remains. Only the matching VMs are saved in the manifest, with
+    the reasons why the search may be incomplete.
+    """
     record = run.record
-    found = Lookup([QueriedName(name) for name in nova_lookup.free_names(_names(run))])
-    if found.unknown and run.invocation.has_live_host:
-        vms, found.gaps = nova_lookup.fetch_vms(found.unknown, run.invocation.cloud, run.note)
-        in_inventory = {host_key(host): host for host in record.hosts()}
-        vm_names.resolve_names(found, [{**vm, "host": in_inventory.get(host_key(vm["host"]))} for vm in vms])
-    if found.unknown:
-        vms, unresponsive = yield from _search_libvirt(record, found.unknown)
-        vm_names.resolve_names(found, vms)
+    lookup = Lookup([QueriedName(name) for name in nova_lookup.free_names(_endpoint_names(run))])
+    if lookup.unknown and run.invocation.has_live_host:
+        vms, lookup.gaps = nova_lookup.fetch_vms(lookup.unknown, run.invocation.cloud, run.note)
+        hosts_by_short_name = {host_key(host): host for host in record.hosts()}
+        vm_names.resolve_names(lookup, [{**vm, "host": hosts_by_short_name.get(host_key(vm["host"]))} for vm in vms])
+    if lookup.unknown:
+        vms, unresponsive = yield from _search_libvirt(record, lookup.unknown)
+        vm_names.resolve_names(lookup, vms)
         if unresponsive:
-            found.gaps.append(t("lookup.unlisted", n=len(unresponsive)))
+            lookup.gaps.append(t("lookup.unlisted", n=len(unresponsive)))
             run.note(t("lookup.silent", hosts=list_hosts(unresponsive)))
         if record.run.left_out:
-            found.gaps.append(t("lookup.limited"))
-    record.update_manifest({"lookup": found})
+            lookup.gaps.append(t("lookup.limited"))
+    record.update_manifest({"lookup": lookup})
 
 
 def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, tuple[list[NovaVm], list[str]]]:
-    """Return the VMs on all compute hosts that may match these names, and the hosts that did not list all of theirs."""
+    """Yield a step that searches all compute hosts; return the VMs that may match, and the hosts whose list is incomplete."""
     step = Step("Search the compute hosts for the VMs", dict.fromkeys(record.hosts_in("compute"), ListVms(names)))
     yield step
     vms = [vm for result in step.results.values() for vm in result.vms]
@@ -103,20 +107,26 @@ def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, t
 
 
 def choose_hosts(run: RunState) -> Iterator[Step]:
-    """Find the VMs in the topology, and choose the hosts to collect from and the opt-in tools to run there."""
+    """Find the named VMs in the topology, and choose the hosts to collect from and the opt-in tools, such as tcpdump, to run there.
+
+    If locate finds an inactive or unbound port, it first searches all compute hosts for the VM. In check mode the tools are only announced.
+
+    Raises:
+        UserError: The topology was not read, or an endpoint is unknown or unsuitable.
+    """
     record, options = run.record, run.options
     if not topology_readers.Progress.of(record).is_final:
-        nova_lookup.fetch_vm_states(record, _named_vm_ids(_topology(record), _names(run)), run.invocation.cloud, run.note)
+        nova_lookup.fetch_vm_states(record, _named_vm_ids(_require_topology(record), _endpoint_names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _history_window = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
     if options.vm and is_unplugged:
         yield from _search_unplugged(record, str(endpoints[0]["server"]), hosts_by_id)
     # Traffic is only followed between taps and uplinks.
-    followed = list(filter(has_attachment, endpoints))
-    attachments = [_attachments_in_inventory(_topology(record), endpoint, hosts_by_id) for endpoint in followed]
+    attached_endpoints = list(filter(has_attachment, endpoints))
+    attachments = [_attachments_in_inventory(_require_topology(record), endpoint, hosts_by_id) for endpoint in attached_endpoints]
     plan = _plan_locate if options.vm else _plan_trace
-    for task in plan(run, followed, attachments):
+    for task in plan(run, attached_endpoints, attachments):
         _announce(run, task.host, task.description)
         if not run.invocation.is_check_mode:
             job = run.tools.setdefault(task.host, Round(_ROUND_OF_TOOLS, {"tool_run": f"r{secrets.token_hex(6)}"}))
@@ -125,29 +135,44 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
 
 
 def _search_unplugged(record: Record, uuid: str, hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:
-    """Save which hosts have a VM whose port is inactive or unbound, and which do not: it may be stopped, or run elsewhere."""
+    """Search libvirt on all compute hosts for a VM, and save in the manifest which hosts have it and which certainly do not.
+
+    This is for a VM whose port is inactive or unbound: it may be stopped, or running on another host.
+
+    Args:
+        hosts_by_id: The inventory name for each host UUID in NSDB.
+    """
     candidates, unresponsive = yield from _search_libvirt(record, [uuid])
-    copies = [vm for vm in candidates if vm["id"] == uuid]
-    without_it = set(record.hosts_in("compute")).difference(unresponsive, (vm["host"] for vm in copies))
-    found = record.run.lookup
-    found.names = [*(queried for queried in found.names if queried.name != uuid), QueriedName(uuid, copies)]
-    found.absent[uuid] = sorted(host_id for host_id, host in hosts_by_id.items() if host in without_it)
-    record.update_manifest({"lookup": found})
+    matches = [vm for vm in candidates if vm["id"] == uuid]
+    hosts_without_vm = set(record.hosts_in("compute")).difference(unresponsive, (vm["host"] for vm in matches))
+    lookup = record.run.lookup
+    lookup.names = [*(queried for queried in lookup.names if queried.name != uuid), QueriedName(uuid, matches)]
+    lookup.absent[uuid] = sorted(host_id for host_id, host in hosts_by_id.items() if host in hosts_without_vm)
+    record.update_manifest({"lookup": lookup})
 
 
 def _plan_locate(run: RunState, ports: _Ports, attachments: Sequence[Sequence[Attachment]]) -> list[ToolTask]:
+    """Restrict a locate run to the VM's hosts and the gateways, and return the tasks of the opt-in tools that the user enabled.
+
+    `attachments` lists, for each of the VM's ports, the host interfaces that it is attached to.
+    """
     options = run.options
-    everywhere = list(chain.from_iterable(attachments))
-    # The far end of a VM is the outside. Its host and the gateways ping each other, as in troubleshoot.
-    _narrow_run(run, [ports, []], everywhere, with_gateways=True)
+    all_attachments = list(chain.from_iterable(attachments))
+    # locate treats the outside as the destination. The VM's host and the gateways ping each other, as in troubleshoot.
+    _narrow_run(run, [ports, []], all_attachments, with_gateways=True)
     run.record.update_manifest({"probe": True})
-    tasks = plan_tools([everywhere], options.service, structs.asdict(options))
+    tasks = plan_tools([all_attachments], options.service, structs.asdict(options))
     if options.probe:
-        tasks += plan_vm_probes(topology_of(run.record), everywhere, options.service)
+        tasks += plan_vm_probes(topology_of(run.record), all_attachments, options.service)
     return tasks
 
 
 def _plan_trace(run: RunState, ends: _Ports, attachments: Sequence[Sequence[Attachment]]) -> list[ToolTask]:
+    """Restrict a trace to the hosts of its endpoints, and return the tasks of the opt-in tools that the user enabled.
+
+    `attachments` lists the taps or uplinks of each endpoint. The gateways are included if an endpoint is outside the cloud. Raises
+    UserError if the tools cannot be used for these endpoints.
+    """
     with_gateways = any(end["outside"] for end in ends)
     _narrow_run(run, [[end] for end in ends], list(chain.from_iterable(attachments)), with_gateways)
     if run.options.probe and len(ends) == 2:
@@ -160,22 +185,26 @@ def _plan_trace(run: RunState, ends: _Ports, attachments: Sequence[Sequence[Atta
 
 
 def _announce(run: RunState, host: str, action: str) -> None:
+    """Print what an opt-in tool will do on a host, or would do in check mode."""
     run.say(plain(t("tool.would" if run.invocation.is_check_mode else "tool.will", host=host, action=action)))
 
 
 def start_tools(run: RunState) -> Iterator[Step]:
-    """Start the opt-in tools. Each undoes itself after a while, even if the run does not get so far."""
+    """Start the opt-in tools, such as tcpdump, on the hosts that responded.
+
+    Each tool undoes its changes after a while, even if the run never reaches undo_tools().
+    """
     run.tools = {host: run.tools[host] for host in responsive_hosts(run) if host in run.tools}
     yield Step("Start the opt-in tools", dict(run.tools))
 
 
 def undo_tools(run: RunState) -> Iterator[Step]:
-    """Collect the results of the opt-in tools, and undo them."""
+    """Collect the results of the opt-in tools, such as tcpdump, and undo their changes on the hosts."""
     yield Step("Undo the opt-in tools", {host: Round(job.number + 1, job.params, ["vm.undo"]) for host, job in run.tools.items()})
 
 
 def show_status(run: RunState) -> None:
-    """Show where a VM is, whether it works, and who has to act."""
+    """Print where a VM is, whether it works and who has to act; write locate.html and set the run's outcome."""
     record, options = run.record, run.options
     topology, ports_with_hosts, window = _resolve_to_show(run)
     diagnosis = pipeline.diagnose(record)
@@ -187,17 +216,17 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    of_past = _dated(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service)) if window else []
-    notes = _notes(tool_results, diagnosis) + of_past
-    run.say("\n" + vm_screen(_page(run.invocation), ports, verdict, notes))
-    _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), of_past))
+    history_notes = _history_notes(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service)) if window else []
+    notes = _notes(tool_results, diagnosis) + history_notes
+    run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes))
+    _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
-    _conclude(run, diagnosis, outcome, vm_status.verdict.summary)
+    _set_outcome(run, diagnosis, outcome, vm_status.verdict.summary)
 
 
 def show_trace(run: RunState) -> None:
-    """Show each hop, where packets end, and the causes on the hosts where they do."""
+    """Print each hop of a trace, where its packets are lost and the causes found there; write trace.html and set the run's outcome."""
     record, options = run.record, run.options
     topology, endpoints_with_hosts, window = _resolve_to_show(run)
     facts = {host: facts_of(record, host) for host in record.hosts() if _has_host_evidence(record, host)}
@@ -223,16 +252,17 @@ def show_trace(run: RunState) -> None:
     if path["fix"] and len(path["hosts"]) == 1:
         path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    of_past = _dated(window, topology_history.describe_connection_history(window, endpoints, traffic)) if window else []
-    notes = _notes(tool_results, diagnosis) + of_past
+    history_notes = _history_notes(window, topology_history.describe_connection_history(window, endpoints, traffic)) if window else []
+    notes = _notes(tool_results, diagnosis) + history_notes
 
-    run.say("\n" + path_screen(_page(run.invocation), endpoints, path, causes, notes))
+    run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, path, causes, notes))
     _write_report(run, "trace.html", path_html(endpoints, path, causes, notes))
     summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
-    _conclude(run, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary)
+    _set_outcome(run, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary)
 
 
 def _write_report(run: RunState, name: str, html: str) -> None:
+    """Write an HTML report into the record and print its path, or print why it could not be written."""
     try:
         run.record.write_text(name, html)
         run.note(short_path(run.record.path / name), "report")
@@ -240,33 +270,45 @@ def _write_report(run: RunState, name: str, html: str) -> None:
         run.note(f"there is no report: {error}")
 
 
-def _names(run: RunState) -> Sequence[str]:
+def _endpoint_names(run: RunState) -> Sequence[str]:
+    """Return the endpoints as the user wrote them: midonet_vm for locate, or midonet_from and midonet_to for trace."""
     return run.options.question(run.invocation.playbook)
 
 
 def _hosts_by_id(record: Record) -> Mapping[str, str | None]:
-    return inventory_names(_topology(record), {host: record.host(host).address for host in record.hosts()})
+    """Return the inventory name for each host UUID in NSDB, or None where no host of the inventory matches."""
+    return inventory_names(_require_topology(record), {host: record.host(host).address for host in record.hosts()})
 
 
 def _resolve_to_show(run: RunState) -> tuple[Topology, list[tuple[ResolvedEndpoint, str | None]], HistoryWindow | None]:
-    """Return the topology, the endpoints with their hosts, and the past. Print how the endpoints were chosen."""
+    """Resolve the user's endpoints for the final report, and print how they were chosen.
+
+    Returns:
+        The topology, each endpoint with its host's inventory name or None, and the history since midonet_since if that is set.
+    """
     endpoints, choices, window = _resolve(run)
     for choice in choices:
         run.note(plain(choice))
     hosts_by_id = _hosts_by_id(run.record)
-    return _topology(run.record), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], window
+    return _require_topology(run.record), [(endpoint, _host_of(endpoint, hosts_by_id)) for endpoint in endpoints], window
 
 
 def _blames_firewall(causes: Iterable[Mapping[str, Any]]) -> bool:
     return any(finding["check"] == _FIREWALL_CHECK for cause in causes for finding in cause["findings"])
 
 
-def _page(invocation: Invocation) -> TerminalPage:
+def _terminal_page(invocation: Invocation) -> TerminalPage:
     return TerminalPage(invocation.width, invocation.is_coloured, is_verbose=invocation.is_verbose)
 
 
 def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str | None]]) -> list[PortEvidence]:
-    """The evidence about each port of one server. ports: each with the inventory name of its host, if that is known."""
+    """Gather the evidence about each port of one VM: its host's facts, the VM's state there, and the results of probes.
+
+    All three are left empty if the port's host is unknown or did not list its links.
+
+    Args:
+        ports: Each port with the inventory name of its host, or None if that is unknown.
+    """
     fleet = LoadedFacts(record).indexed()
     vm_lookup = VmLookup(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
@@ -284,19 +326,30 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
 
 
 def _named_vm_ids(topology: Topology, names: Sequence[str]) -> Iterator[str | None]:
-    """The UUIDs of the servers that these names refer to. A server without a port, such as one in ERROR, is known only to Nova."""
+    """Yield the UUIDs of the VMs that these endpoint names refer to, and None for an endpoint that is not a VM.
+
+    A VM without a port, such as one in the ERROR state, is not in the topology. Its UUID is the name itself, or comes from the name lookup.
+    """
     for name in names:
         try:
             yield resolve_vm(topology, name)[0]["server"]
         except EndpointNotFound:
             text = name.strip().lower()
-            yield from [text] if UUID.fullmatch(text) else topology.directory.vms_named(text)
+            if UUID.fullmatch(text):
+                yield text
+            else:
+                yield from topology.directory.vms_named(text)
 
 
 def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[ResolvedEndpoint], list[str]]:
-    """All ports of one VM, or the two ends of a trace with notes on how they were chosen.
+    """Resolve one name to all ports of that VM, or two names to the source and destination of a trace.
 
-    Raises UserError if a VM is unknown, or if both ends are the same.
+    Returns:
+        The endpoints, and notes on how the ports of a trace were chosen.
+
+    Raises:
+        UserError: A VM is unknown, the source cannot start such a trace, or both endpoints are the same. A VM may be traced to its own
+            floating IP.
     """
     try:
         ports_by_vm = [resolve_vm(topology, name) for name in names]
@@ -314,24 +367,30 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
     if pair.source["outside"] and pair.destination["kind"] in ("dhcp", "metadata"):
         raise UserError(f"only a VM can reach {names[1]}")
     targets_floating_ip = pair.destination["asked"] in pair.destination["floating"]
-    if (pair.source["kind"], pair.source["port"]) == (pair.destination["kind"], pair.destination["port"]) and not targets_floating_ip:
+    is_same_endpoint = (pair.source["kind"], pair.source["port"]) == (pair.destination["kind"], pair.destination["port"])
+    if is_same_endpoint and not targets_floating_ip:
         problem = "both outside the cloud" if pair.source["outside"] else "the same VM"
         raise UserError(f"{' and '.join(names)} are {problem}")
     return [pair.source, pair.destination], pair.notes
 
 
 def _host_of(endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> str | None:
+    """Return the inventory name of the host that an endpoint's port is bound to, or None if it is unbound or the host is unknown."""
     return hosts_by_id.get(endpoint["host_id"] or "")
 
 
 def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, hosts_by_id: Mapping[str, str | None]) -> list[Attachment]:
-    """The attachments of an endpoint, each with its host's name in the inventory."""
+    """Return the taps or uplinks of an endpoint, each with its host's inventory name, or "" if the host is not in the inventory."""
     attachments = find_attachments(topology, {}, endpoint, None)
     return [replace(attachment, host=_host_of(attachment.endpoint, hosts_by_id) or "") for attachment in attachments]
 
 
 def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> list[tuple[str, str]]:
-    """What the opt-in tools saw, how many flows were replayed, and why Neutron was not compared with MidoNet if it was not."""
+    """Return the notes for a locate or trace report, as (label, text).
+
+    They give the results of each host's opt-in tools, the number of replayed flows, and any reason why Neutron was not compared with
+    MidoNet.
+    """
     notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
     notes += [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
     for unknown in diagnosis["unknown"]:
@@ -342,57 +401,76 @@ def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> lis
 
 
 def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], HistoryWindow | None]:
-    """Return the endpoints, notes on their choice, and the past. The UserError for an unknown one tells what became of it."""
-    names, options, topology = _names(run), run.options, _topology(run.record)
+    """Resolve the endpoints that the user named in the run's topology.
+
+    Returns:
+        The endpoints, notes on how they were chosen, and the history since midonet_since, or None if that is not set.
+
+    Raises:
+        UserError: An endpoint cannot be resolved. If it existed at midonet_since, the message says what happened to it.
+    """
+    names = _endpoint_names(run)
+    options = run.options
+    topology = _require_topology(run.record)
     window = loaders.history_window_of(run.record, options.since) if options.since else None
     try:
         return *_resolve_endpoints(topology, names), window
     except UserError as error:
-        raise UserError("; ".join([str(error), *(_of_former_ends(window, names, options.service) if window else ())])) from None
+        history_lines = _describe_former_endpoints(window, names, options.service) if window else []
+        raise UserError("; ".join([str(error), *history_lines])) from None
 
 
-def _of_former_ends(window: HistoryWindow, names: Sequence[str], service: Service) -> list[str]:
-    """What became of a VM or a floating IP that is no longer found; nothing if it was not there then either."""
+def _describe_former_endpoints(window: HistoryWindow, names: Sequence[str], service: Service) -> list[str]:
+    """Describe what happened to a VM or floating IP that is no longer found; return no lines if it was missing at midonet_since too."""
     try:
         ends, _choices = _resolve_endpoints(window.then, names)
     except UserError:
         return []
-    clauses = (
-        topology_history.describe_connection_history(window, ends, Traffic(service)) if len(names) == 2 else topology_history.describe_vm_history(window, ends, service)
-    )
-    return [plain(f"{label}: {text}") for label, text in _dated(window, clauses)]
+    if len(names) == 2:
+        clauses = topology_history.describe_connection_history(window, ends, Traffic(service))
+    else:
+        clauses = topology_history.describe_vm_history(window, ends, service)
+    return [plain(f"{label}: {text}") for label, text in _history_notes(window, clauses)]
 
 
-def _dated(window: HistoryWindow, clauses: Iterable[str]) -> list[tuple[str, str]]:
-    """Notes about the time of midonet_since."""
-    return [*((t("past.at", when=window.when), clause) for clause in clauses), (t("word.log"), window.reach)]
+def _history_notes(window: HistoryWindow, clauses: Iterable[str]) -> list[tuple[str, str]]:
+    """Label statements about the past with the time of midonet_since, and add a note on how far back ZooKeeper's log reaches."""
+    notes = [(t("past.at", when=window.when), clause) for clause in clauses]
+    return [*notes, (t("word.log"), window.reach)]
 
 
 def _has_host_evidence(record: Record, host: str) -> bool:
-    """Whether a host has answered, and with more than the topology."""
+    """Return whether the record has output about the host itself, and not just a topology snapshot that the host read."""
     files = set(record.evidence_files(record.directory(host)))
     return record.host(host).state in COLLECTED and bool(files - {_TOPOLOGY_FILE})
 
 
-def _topology(record: Record) -> Topology:
-    """The virtual topology from the host that read most of it. Raises UserError if none has read the ports."""
+def _require_topology(record: Record) -> Topology:
+    """Return the virtual topology from the host that read most of it. Raises UserError if no host could read the ports."""
     topology = topology_of(record)
     if topology.ports.was_read:
         return topology
-    reasons = [f"{host}: {about['reason']}" for host, about in topology.origin.readers.items() if record.was_contacted(host)]
+    reasons = [f"{host}: {status['reason']}" for host, status in topology.origin.readers.items() if record.was_contacted(host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
     raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
 
 
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:
-    """Choose the hosts to query next, and the flows to search them for."""
+    """Restrict the run to the hosts of its endpoints, and set the addresses that those hosts search their flows for.
+
+    Other hosts are removed from the manifest and counted as left out, unless they have already been contacted.
+
+    Args:
+        ends: The ports of the source and the ports of the destination.
+        attachments: The taps or uplinks of those ports.
+    """
     record = run.record
     hosts_to_collect = {attachment.host for attachment in attachments if attachment.host} | nova_lookup.hosts_with_vms(record)
     if with_gateways:
         hosts_to_collect |= {host for host in record.hosts() if "gateway" in record.host(host).groups}
-    kept = hosts_to_collect | {host for host in record.hosts() if record.was_contacted(host)}
-    hosts = {name: host for name, host in record.run.hosts.items() if name in kept}
-    left_out = record.run.left_out + len(record.hosts()) - len(kept)
+    kept_hosts = hosts_to_collect | {host for host in record.hosts() if record.was_contacted(host)}
+    hosts = {name: host for name, host in record.run.hosts.items() if name in kept_hosts}
+    left_out = record.run.left_out + len(record.hosts()) - len(kept_hosts)
     record.update_manifest({"hosts": hosts, "left_out": left_out})
     run.flow_search = _flow_search_params(ends, attachments)
     run.sample_addresses = dict.fromkeys(hosts_to_collect, _search_terms(list(chain.from_iterable(ends))))
@@ -400,7 +478,11 @@ def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Att
 
 
 def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[Attachment]) -> dict[str, list[str]]:
-    """The addresses that hosts search their flows for. There are none if an end cannot be followed."""
+    """Return the source, destination and tunnel addresses that hosts search their datapath flows for, as command parameters.
+
+    `ends` holds the ports of the source and those of the destination. It lacks an endpoint that has no tap or uplink, and the result is
+    then empty.
+    """
     if len(ends) != 2:
         return {}
     source_terms, destination_terms = map(_search_terms, ends)
@@ -415,11 +497,13 @@ def _flow_search_params(ends: Sequence[_Ports], attachments: Sequence[Attachment
 
 
 def _search_terms(ports: _Ports) -> list[str]:
+    """Return the fixed, floating and MAC addresses of these ports, except any that are unsafe in a shell command."""
     addresses = chain.from_iterable((*port["addresses"], *port["floating"], port["mac"]) for port in ports)
     return [address for address in addresses if address and is_word(address)]
 
 
-def _conclude(run: RunState, diagnosis: Diagnosis, verdict: str, message: str) -> None:
+def _set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, message: str) -> None:
+    """Fill in the outcome of locate or trace from its verdict, such as "healthy", "faults" or "incomplete"."""
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)

@@ -25,60 +25,71 @@ from ..topology_readers import SNAPSHOT_COMMANDS
 from .collect import first_round, snapshot_jobs
 from .records import now
 
-# Each attempt nests Ansible's includes one level deeper.
+# Attempts are limited, because each nests Ansible's includes one level deeper.
 ATTEMPTS = 60
 _MIN_PAUSE_S = 2
-# ZooKeeper or the API should spend at most a tenth of the time on our readings.
+# ZooKeeper or the API should spend at most a tenth of the time on our snapshots.
 _PAUSE_TO_SNAPSHOT_RATIO = 9
 
 
 def wait_until_healthy(run: RunState) -> Iterator[Step]:
-    """Collect again from the hosts on which something fails, until the cloud is healthy or the time is up."""
-    record, limit_s = run.record, run.options.wait
+    """Collect again from the hosts on which something fails, until the cloud is healthy or midonet_wait seconds have passed.
+
+    The wait ends early if all remaining hosts refuse access, because waiting will not change that. Before it ends successfully, the
+    topology is read again if the last attempt skipped it.
+    """
+    record = run.record
+    limit_s = run.options.wait
     if not limit_s:
         return
-    since_s = datetime.fromisoformat(str(record.run.started)).timestamp()
-    up_s: dict[str, int | None] = {}
+    started_s = datetime.fromisoformat(str(record.run.started)).timestamp()
+    up_after_s: dict[str, int | None] = {}
     newer_than_topology: list[str] = []
     for attempt in itertools.count():
-        elapsed_s = round(time.time() - since_s)
-        left_s = limit_s - elapsed_s
+        elapsed_s = round(time.time() - started_s)
+        remaining_s = limit_s - elapsed_s
         diagnosis = _diagnosis_so_far(record)
         hosts = hosts_to_collect(record, diagnosis)
-        up_s = times_up(record, diagnosis, up_s, elapsed_s)
-        if hosts and all(_has_refused(record, host) for host in hosts):
+        up_after_s = times_up(record, diagnosis, up_after_s, elapsed_s)
+        if hosts and all(_has_refused_access(record, host) for host in hosts):
             run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
             return
         if not hosts and newer_than_topology:  # the topology may have broken during the wait
-            hosts, reads_topology = newer_than_topology, True
-        elif not hosts or left_s <= 0:
-            ending = "time_up" if hosts else diagnosis["verdict"]["outcome"]
-            run.note(t(f"wait.{ending}", elapsed=elapsed_s, parts=summary(up_s)), "wait")
+            hosts = newer_than_topology
+            reads_topology = True
+        elif not hosts or remaining_s <= 0:
+            outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
+            run.note(t(f"wait.{outcome}", elapsed=elapsed_s, parts=summary(up_after_s)), "wait")
             return
         else:
             run.note(t("wait.line", elapsed=elapsed_s, limit=limit_s, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
-            reads_topology = _pause(record, diagnosis, left_s, attempt)
+            reads_topology = _pause(record, diagnosis, remaining_s, attempt)
         newer_than_topology = [] if reads_topology else hosts
         yield _collect_again(run, hosts, reads_topology)
 
 
-def _has_refused(record: Record, host: str) -> bool:
+def _has_refused_access(record: Record, host: str) -> bool:
+    """Return whether collection from the host failed because access was refused, rather than because the host is not up yet."""
     entry = record.host(host)
     return access_problem(entry.state, entry.reason) in REFUSALS
 
 
-def _pause(record: Record, diagnosis: Diagnosis, left_s: int, attempt: int) -> bool:
-    """Sleep until the next attempt, and return whether it must read the topology."""
+def _pause(record: Record, diagnosis: Diagnosis, remaining_s: int, attempt: int) -> bool:
+    """Sleep until the next attempt, and return whether that attempt must read the topology again.
+
+    It must if the last snapshot did not come from NSDB, if a remaining problem depends on the snapshot, or if it is the last attempt.
+    """
     progress = topology_readers.Progress.of(record)
     needs_snapshot = progress.source != "nsdb" or waits_for_topology(record, diagnosis)
-    seconds = pause_s(left_s, attempt, progress.reading_s if needs_snapshot else 0)
+    seconds = pause_s(remaining_s, attempt, progress.reading_s if needs_snapshot else 0)
     time.sleep(seconds)
     # The last attempt decides the verdict, so it must not compare new output with an old topology.
-    return needs_snapshot or seconds >= left_s
+    return needs_snapshot or seconds >= remaining_s
 
 
 def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Step:
-    gc.collect()  # the facts and the topology of earlier attempts
+    """Return the step that repeats round 1 on these hosts, replacing their output, and then optionally reads the topology again."""
+    gc.collect()  # free the facts and the topology of earlier attempts
     jobs = first_round(run, run.hosts, {}, replaces_earlier=True)
     attempts = topology_readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
     return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
@@ -87,7 +98,7 @@ def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Ste
 def _diagnosis_so_far(record: Record) -> Diagnosis:
     """Return the diagnosis that the run would have if it finished now."""
     manifest = record.manifest
-    # The connectivity test comes after the wait, so nothing that only it can show is waited for.
+    # The connectivity test comes after the wait, so do not wait for results that only the test can provide.
     record.assume({"finished": now(), "connectivity": False, "require": []})
     try:
         return pipeline.diagnose(record)
@@ -96,7 +107,10 @@ def _diagnosis_so_far(record: Record) -> Diagnosis:
 
 
 def hosts_to_collect(record: Record, diagnosis: Diagnosis) -> list[str]:
-    """The hosts with faults or gaps; all of them if the diagnosis names none. Unexplained messages are not waited for."""
+    """Return the hosts to collect from again: those with faults or missing data, and with warnings if those fail the run.
+
+    The list is empty if the cloud is healthy or only has unexplained messages. It has all hosts if the problems name none.
+    """
     verdict = diagnosis["verdict"]
     if verdict["outcome"] in (HEALTHY, UNEXPLAINED):
         return []
@@ -109,7 +123,7 @@ def hosts_to_collect(record: Record, diagnosis: Diagnosis) -> list[str]:
 
 
 def _failures(diagnosis: Diagnosis) -> list[FindingEntry]:
-    """Return the findings of the causes and their symptoms, and the failures that nothing confirms."""
+    """Return the findings of all causes and their symptoms, and the unconfirmed failures."""
     findings = list(diagnosis["unconfirmed"])
     for cause in diagnosis["causes"]:
         findings += findings_of(cause)
@@ -117,7 +131,7 @@ def _failures(diagnosis: Diagnosis) -> list[FindingEntry]:
 
 
 def _hosts_of_failures(diagnosis: Diagnosis) -> set[str]:
-    """Return the hosts that have a failure, or the evidence for one."""
+    """Return the hosts that have a failure, or whose output is evidence for one."""
     details = CheckDetails.of(diagnosis)
     hosts = set()
     for finding in _failures(diagnosis):
@@ -129,16 +143,24 @@ def _hosts_of_failures(diagnosis: Diagnosis) -> set[str]:
 
 
 def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
-    """Whether something that the run is waiting for rests on its reading of NSDB and Neutron."""
+    """Return whether a problem that the run is waiting on can only clear with a new snapshot of NSDB and Neutron.
+
+    That is assumed for a finding that has the snapshot as evidence, and for missing data that belongs to no particular host.
+    """
     findings = _failures(diagnosis)
     if record.run.threshold == "warn":
         findings += [finding for warning in diagnosis["warnings"] for finding in warning["findings"]]
-    has_gap_of_fleet = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
-    return has_gap_of_fleet or any(source["item"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
+    has_fleet_wide_gap = any(not gap["hosts"] for gap in diagnosis["verdict"]["not_checked"])
+    return has_fleet_wide_gap or any(source["item"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
 
 
 def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
-    """By group of hosts, the seconds after which nothing failed there any more; None while something does."""
+    """Return, for each group that has hosts, after how many seconds it became healthy, or None while it has a failure or a gap.
+
+    Args:
+        earlier: The result for the previous attempt. A group that has stayed healthy keeps its time.
+        elapsed_s: The seconds since the run started.
+    """
     failing = {finding["subject"]["host"] for finding in _failures(diagnosis)}
     failing.update(host for gap in diagnosis["verdict"]["not_checked"] for host in gap["hosts"])
     times: dict[str, int | None] = {}
@@ -152,17 +174,19 @@ def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | N
     return times
 
 
-def pause_s(left_s: float, attempt: int, snapshot_s: float) -> float:
-    """How long to sleep before the next attempt, so that the attempts last until the time is up.
+def pause_s(remaining_s: float, attempt: int, snapshot_s: float) -> float:
+    """Return how many seconds to sleep before the next attempt, so that the remaining attempts last until the time is up.
 
-    reading_s  how long it will take to read the topology; 0 if the attempt does not
+    Args:
+        snapshot_s: How long the next attempt will take to read the topology, or 0 if it does not. A slow read lengthens the pause, to limit
+            the load on the servers.
     """
     attempts_left = max(1, ATTEMPTS - attempt)
-    return min(left_s, max(_MIN_PAUSE_S, left_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
+    return min(remaining_s, max(_MIN_PAUSE_S, remaining_s / attempts_left, snapshot_s * _PAUSE_TO_SNAPSHOT_RATIO))
 
 
 def reason(diagnosis: Diagnosis) -> str:
-    """What the run is waiting for: the first cause, gap or warning."""
+    """Describe what the run is waiting for: the first cause, gap or warning, and how many more there are."""
     texts = [cause["title"] for cause in diagnosis["causes"]]
     texts += [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
     texts = texts or [warning["title"] for warning in diagnosis["warnings"]]
@@ -170,7 +194,7 @@ def reason(diagnosis: Diagnosis) -> str:
 
 
 def summary(times: Mapping[str, int | None]) -> str:
-    """When each group came up, such as "zookeeper after 4 s, api after 21 s; not up: gateway"."""
+    """Describe when each group came up, as in "zookeeper after 4 s, api after 21 s; not up: gateway"."""
     up = sorted((seconds, group) for group, seconds in times.items() if seconds is not None)
     parts = [", ".join(t("wait.up_after", group=group, seconds=seconds) for seconds, group in up)]
     down = [group for group, seconds in times.items() if seconds is None]
