@@ -99,7 +99,7 @@ def _attempts(members: Mapping[str, Member], since_s: float | None, run: Callabl
             if attempt["source"] != "nsdb":
                 host = TaskHost.of(action, {"inventory_hostname": attempt["host"], **variables})
                 TopologyReader(Record.for_writing(record.path), record.run.playbook).read(host, attempt["source"])
-            elif topology_readers.Progress.of(record).ensemble.furthest_back():
+            elif topology_readers.Progress.of(record).ensemble.host_with_longest_history():
                 break
         failure = topology_readers.Progress.of(record).ensemble.failure
         snapshots = (NsdbSnapshot(output, host, failure) for host in members for output in record.outputs(host).values())

@@ -416,7 +416,7 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
         self._fallback_ids = _api_fallback_command_ids(query)
-        commands = [nsdb_partial_read.narrowed(command, query.user_queries) for command in _read_only_commands(query, self._host.options)]
+        commands = [nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)]
         if is_explicit:
             self._groups = _groups_to_collect(self._host.groups, commands)
             self._commands = commands

@@ -139,7 +139,7 @@ class TopologyReader:
         if source == "part" and not user_queries:
             return
         commands = [
-            nsdb_partial_read.narrowed(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)
+            nsdb_partial_read.restrict_to_queries(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
@@ -206,7 +206,7 @@ class TopologyReader:
         since = public.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
         collected = host.run(
-            [ensemble.requested(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)]
+            [ensemble.with_request(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)]
         )
         if collected.outputs:
             output = collected.outputs[0]

@@ -215,7 +215,7 @@ def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str,
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
     # Under AWX, files are deleted when the job ends, so a later command cannot use their paths.
-    short_lived = ("inventory", "private_key_file", *public.OF_FILES) if is_under_runner() else ()
+    short_lived = ("inventory", "private_key_file", *public.FILE_OPTIONS) if is_under_runner() else ()
     return {name: value for name, value in options.items() if value and name not in short_lived}
 
 
@@ -241,7 +241,7 @@ class Settings:
         self.options = public.read(Options, task_vars, action.template)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
             raise UserError(dry_run.PARTIAL)
-        self.thresholds = public.given(task_vars, action.template, self._default_thresholds)
+        self.thresholds = public.read_variables(task_vars, action.template, self._default_thresholds)
         self.inventory = Inventory(task_vars, self.options, action.template)
 
     def is_set_on_command_line(self, field: str) -> bool:

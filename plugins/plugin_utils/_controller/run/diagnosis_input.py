@@ -25,7 +25,7 @@ from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
 from .check_config import CheckConfig, collection_checks, unneeded_commands
 from .facts import HostOverview
-from .firewall_diff import with_differences
+from .firewall_diff import with_firewall_differences
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
@@ -154,7 +154,7 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         roots = waived = causes.RootCauses(())
         errors.append(f"naming the causes: {crash_text(error)}")
     try:
-        root_causes = with_differences(record, responsive, roots.causes, effects)
+        root_causes = with_firewall_differences(record, responsive, roots.causes, effects)
     except Exception as error:  # the firewall differences are only hints, so the causes remain valid
         root_causes = roots.causes
         errors.append(f"comparing hosts: {crash_text(error)}")

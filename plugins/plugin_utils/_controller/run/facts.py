@@ -30,7 +30,7 @@ from ..topology.model import Topology
 from ..topology.model.history import as_datetime
 from .check_config import CheckConfig
 from .host_facts import facts_of_hosts, topology_of
-from .intent_verification import verified
+from .intent_verification import find_violations
 
 T = TypeVar("T")
 
@@ -138,7 +138,7 @@ class LoadedFacts:
     @cached_property
     def of_fleet(self) -> fleet.FleetFacts:
         """The fleet facts, which combine the hosts' facts and the topology."""
-        verifier = partial(verified, self.record, self._first_record)
+        verifier = partial(find_violations, self.record, self._first_record)
         is_limited = bool(self._first_record.run.left_out)
         return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
 

@@ -19,7 +19,7 @@ from .host_facts import facts_of
 _COMPARED_CAUSES = 3  # as many as the screen shows in full
 
 
-def with_differences(
+def with_firewall_differences(
     record: Record, groups: Mapping[str, tuple[str, ...]], root_causes: Sequence[Cause], effect_checks: Collection[str]
 ) -> tuple[Cause, ...]:
     """Return the causes, with notes on how the firewalls of the suspected hosts differ from those of their peers.

@@ -30,7 +30,7 @@ def is_large_run(record: Record, topology: Topology) -> bool:
     return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
 
 
-def verified(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
+def find_violations(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
     """Return the intent violations in a topology snapshot, from the record's cache if possible.
 
     Args:

@@ -131,7 +131,7 @@ def directory_for_module(record_path: str, endpoints: Iterable[str] | None, clou
     if record_path:
         return directory_of(loaders.open_record(record_path))
     directory = NameDirectory()
-    names = None if endpoints is None else free_names(endpoints)
+    names = None if endpoints is None else extract_vm_names(endpoints)
     if names is None or names:
         vms, directory.gaps = fetch_vms(names, cloud, note)
         directory.add(map(owner_of, vms))
@@ -153,6 +153,6 @@ def fetch_vms(names: Collection[str] | None, cloud: str, note: Note) -> tuple[li
         return [], [t("lookup.no_nova", why="")]
 
 
-def free_names(endpoints: Iterable[str]) -> list[str]:
+def extract_vm_names(endpoints: Iterable[str]) -> list[str]:
     """Return the distinct VM names among the endpoints that the user gave, sorted. Addresses, UUIDs and the like are left out."""
     return sorted(set(filter(None, map(extract_vm_name, endpoints))))

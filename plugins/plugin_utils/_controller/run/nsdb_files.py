@@ -66,16 +66,16 @@ class Ensemble(Struct):
         except msgspec.ValidationError:
             self.wasted_s += seconds
 
-    def furthest_back(self) -> str:
+    def host_with_longest_history(self) -> str:
         """Return the serving ZooKeeper host whose files have the longest history, or "" if there is none."""
         serving = (host for host, survey in self.surveys.items() if survey.serves)
         return min(serving, key=lambda host: self.surveys[host].reach, default="")
 
-    def furthest_on(self) -> str:
+    def host_with_latest_zxid(self) -> str:
         """Return the ZooKeeper host whose files have the highest zxid, or "" if no host has summarised its files."""
         return max(self.surveys, key=lambda host: self.surveys[host].zxid, default="")
 
-    def requested(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
+    def with_request(self, command: Command, host: str, accepts: Accepts, since: Since | None) -> Command:
         """Return the command that reads ZooKeeper's files, with the request for this host in the variable NSDB_REQUEST.
 
         Args:

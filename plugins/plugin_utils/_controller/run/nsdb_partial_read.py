@@ -19,7 +19,7 @@ from .topology_readers import NSDB_COMMAND
 _MAX_QUESTION_LENGTH = 4000
 
 
-def narrowed(command: Command, user_queries: Iterable[UserQuery], with_copies: bool = False) -> Command:
+def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], with_copies: bool = False) -> Command:
     """Return the NSDB command, restricted to the objects around the endpoints of the user's queries.
 
     The command is returned unchanged if it is not the NSDB command, or if the queries have no names or too many.

@@ -274,7 +274,7 @@ _TYPES = get_type_hints(Options, include_extras=True) | get_type_hints(HostOptio
 # The type of each option, by variable.
 OPTIONS = {variable_of(field): kind for field, kind in _TYPES.items()}
 # Options that name files on the controller.
-OF_FILES = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Paths))
+FILE_OPTIONS = tuple(name for name, kind in OPTIONS.items() if kind in (_Path, _Paths))
 
 
 def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Template) -> SomeOptions:
@@ -358,7 +358,7 @@ def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None
                 raise UserError(f"{name} is not a threshold of role {role}{did_you_mean(name, close_matches)}")
 
 
-def given(task_vars: Mapping[str, Any], template: Template, names: Iterable[str]) -> dict[str, Any]:
+def read_variables(task_vars: Mapping[str, Any], template: Template, names: Iterable[str]) -> dict[str, Any]:
     """Return the templated value of each of these variables that is set, by name. Raises UserError if templating fails."""
     return {name: _template_variable(name, task_vars, template) for name in names if name in task_vars}
 

@@ -137,7 +137,7 @@ def needs_watch(round_record: Record, host: str) -> bool:
     return packet_processing.needs_watch(fleet.Host(facts_of(round_record, host), is_collected_again=True))
 
 
-def fix_on(record: Record, host: str, fix: str) -> str:
+def adapt_fix_to_host(record: Record, host: str, fix: str) -> str:
     """Adapt the text of a fix to a host, so that its commands also work if the host's services run in containers."""
     summary = HostOverview.of(record, CheckConfig.of(record)).hosts.get(host)
     return remedy_for(summary, fix) if summary else fix

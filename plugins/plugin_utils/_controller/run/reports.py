@@ -53,7 +53,7 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     to_draw = _findings_to_draw(results, check_config.details)
 
     def render_html() -> str:
-        return html(diagnosis, quote, hosts.labels, to_draw, meanings(check_config.checks), _draw_affected_projects(diagnosis, record))
+        return html(diagnosis, quote, hosts.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
@@ -121,7 +121,7 @@ def _evidence_reader(record: Record) -> Quote:
     return quote
 
 
-def meanings(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
+def field_labels(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
     """Return short labels for the values that findings show, as {check ID: {dotted field path: label}}.
 
     Fields without a distinctive description are left out.

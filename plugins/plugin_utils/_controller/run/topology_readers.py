@@ -109,10 +109,10 @@ class Progress(Struct):
             "part": may_query_zookeeper and not self.needs_whole,
             "root": not self.ensemble.generation,
             "whole": self.ensemble.wasted_s < _FILES_TIMEOUT_S,
-            "shorter": self.ensemble.size > 1 and host == self.ensemble.furthest_back(),
+            "shorter": self.ensemble.size > 1 and host == self.ensemble.host_with_longest_history(),
             "nsdb": may_query_zookeeper,
             "api": True,
-            "unconfirmed": host == self.ensemble.furthest_on(),
+            "unconfirmed": host == self.ensemble.host_with_latest_zxid(),
         }
         return not self.source and is_useful[source]
 
@@ -151,7 +151,7 @@ def plan(record: Record, available: Collection[str], collected_again: Collection
     return attempts
 
 
-def attempts_again(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
+def confirmation_attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
     """Return the attempts to read the topology again in a confirmation round.
 
     Sources that failed the first time are skipped: ZooKeeper's files are only read where that worked, and NSDB is not tried if the run had

@@ -223,7 +223,7 @@ def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
     run.files = lambda _host, request: Output(FILES) if (request["root"], request["generation"]) == ("/east", "v5") else refusal()
     run.read()
     assert (run.calls, run.holders(NSDB), run.holders(FILES)) == ([], ["z1"], [])
-    again = topology_readers.attempts_again(run.record, HOSTS)
+    again = topology_readers.confirmation_attempts(run.record, HOSTS)
     assert list(dict.fromkeys(attempt["source"] for attempt in again)) == ["root", "whole", "nsdb", "api"]
     assert [attempt["host"] for attempt in again if attempt["source"] == "whole"] == ["z1"]
     assert "api" in run.record.planned(again[0]["host"]).groups  # it asks Neutron

@@ -37,7 +37,7 @@ class UnconfirmedProblem(Struct):
         constant: The claims that every round has shown.
         hosts: The hosts whose output the findings are based on.
         blocker: Why the problem is still open: it keeps "changing", its evidence could not be read again ("unread"), no round has included
-            its hosts ("unasked"), its traffic has stopped ("idle"), it is "new" in the last round, or a change in progress explains it
+            its hosts ("unasked"), its traffic has stopped ("idle"), it is "new" in the latest round, or a change in progress explains it
             ("overtaken").
     """
 

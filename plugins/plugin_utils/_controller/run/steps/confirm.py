@@ -67,7 +67,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     """
     record = run.record
     part = plan.part if nsdb_partial_read.can_search(plan.part) else []
-    attempts = topology_readers.attempts_again(record, available, reads_part=bool(part)) if plan.reads_topology else []
+    attempts = topology_readers.confirmation_attempts(record, available, reads_part=bool(part)) if plan.reads_topology else []
     hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in attempts))}
     number = len(record.confirmation_rounds()) + 1
     round_record = Record.create(

@@ -204,7 +204,7 @@ def _announce(run: RunState, plan: Plan) -> None:
 
 
 def _report_leftovers(run: RunState, lines: list[list[str]]) -> None:
-    """Print which leftovers of earlier tests objects.py removed as expired or kept. `lines` is its output, split into words."""
+    """Print which expired earlier tests objects.py has cleaned up, and which it could not. `lines` is its output, split into words."""
     for words in lines:
         match words:
             case ["expired", test_id]:

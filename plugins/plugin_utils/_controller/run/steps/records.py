@@ -81,7 +81,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
     hosts = invocation.hosts
     plan = None
     if options.handover:
-        hosts, plan = slices.share_of(invocation)
+        hosts, plan = slices.hosts_and_plan(invocation)
         playbook = playbook_named("gather")  # from here on, split only gathers its share
     if options.wait and "wait" in playbook.options:  # waiting collects from hosts at different times, so do not warn about that
         criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})

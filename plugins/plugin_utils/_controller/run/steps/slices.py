@@ -83,7 +83,7 @@ def _transfer_files(job: Fetch | Store) -> Iterator[Step]:
         raise UserError(f"midonet_handover={job.place} cannot be used: {error}")
 
 
-def share_of(invocation: Invocation) -> tuple[Hosts, dict[str, Any]]:
+def hosts_and_plan(invocation: Invocation) -> tuple[Hosts, dict[str, Any]]:
     """Return the hosts that this job of a sliced run collects from, and the "plan" entry of its manifest.
 
     split takes the servers, and creates a plan with a new "id" and the remaining "hosts". gather takes its slice, and repeats the "id".

@@ -82,7 +82,7 @@ def resolve_names(run: RunState) -> Iterator[Step]:
     the reasons why the search may be incomplete.
     """
     record = run.record
-    lookup = Lookup([QueriedName(name) for name in nova_lookup.free_names(_endpoint_names(run))])
+    lookup = Lookup([QueriedName(name) for name in nova_lookup.extract_vm_names(_endpoint_names(run))])
     if lookup.unknown and run.invocation.has_live_host:
         vms, lookup.gaps = nova_lookup.fetch_vms(lookup.unknown, run.invocation.cloud, run.note)
         hosts_by_short_name = {host_key(host): host for host in record.hosts()}
@@ -250,7 +250,7 @@ def show_trace(run: RunState) -> None:
     path = render_result(verdict)
     path["fix"] = with_login(path["fix"], command_line(record))
     if path["fix"] and len(path["hosts"]) == 1:
-        path["fix"] = pipeline.fix_on(record, path["hosts"][0], path["fix"])
+        path["fix"] = pipeline.adapt_fix_to_host(record, path["hosts"][0], path["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
     history_notes = _history_notes(window, topology_history.describe_connection_history(window, endpoints, traffic)) if window else []
     notes = _notes(tool_results, diagnosis) + history_notes

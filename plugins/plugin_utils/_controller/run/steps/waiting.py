@@ -50,7 +50,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         remaining_s = limit_s - elapsed_s
         diagnosis = _diagnosis_so_far(record)
         hosts = hosts_to_collect(record, diagnosis)
-        up_after_s = times_up(record, diagnosis, up_after_s, elapsed_s)
+        up_after_s = seconds_until_healthy(record, diagnosis, up_after_s, elapsed_s)
         if hosts and all(_has_refused_access(record, host) for host in hosts):
             run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
             return
@@ -154,7 +154,7 @@ def waits_for_topology(record: Record, diagnosis: Diagnosis) -> bool:
     return has_fleet_wide_gap or any(source["item"] in SNAPSHOT_COMMANDS for finding in findings for source in finding["evidence"])
 
 
-def times_up(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
+def seconds_until_healthy(record: Record, diagnosis: Diagnosis, earlier: Mapping[str, int | None], elapsed_s: int) -> dict[str, int | None]:
     """Return, for each group that has hosts, after how many seconds it became healthy, or None while it has a failure or a gap.
 
     Args:
