@@ -199,7 +199,7 @@ def test_a_dropping_rule_is_named_once_with_its_chain():
     assert len(traced(log).lines) == 2
     port = UUID.replace("1", "2")
     neutron = traced(log, names={UUID: f"OS_PORT_{port}_INBOUND", port: "web"})
-    assert neutron[1:] == (t("agent_trace.neutron_inbound", what="web"), t("trace_fix.neutron_inbound", port=port))
+    assert (neutron.drop_reason, neutron.fix) == (t("agent_trace.neutron_inbound", what="web"), t("trace_fix.neutron_inbound", port=port))
 
 
 def test_a_tool_that_failed_says_why():
