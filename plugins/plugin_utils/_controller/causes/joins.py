@@ -136,7 +136,7 @@ def _centre_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     return [(host,) for host in index.blamed_hosts(finding)]
 
 
-def _constant_key(_finding: Finding, _fleet: FindingIndex) -> list[Key]:
+def _constant_key(_finding: Finding, _index: FindingIndex) -> list[Key]:
     """Return the same key for every finding, so that the join `all` links every cause to every effect."""
     return [()]
 

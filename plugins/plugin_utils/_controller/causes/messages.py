@@ -57,8 +57,9 @@ def _take_symptoms(cause: Cause, findings_by_id: dict[int, Finding]) -> list[Fin
         findings_by_id.pop(id(root), None)
     explained = []
     for symptom in cause.symptoms:
-        if id(symptom.finding) in findings_by_id:
-            explained.append(findings_by_id.pop(id(symptom.finding)))
+        finding = findings_by_id.pop(id(symptom.finding), None)
+        if finding is not None:
+            explained.append(finding)
     return explained
 
 
