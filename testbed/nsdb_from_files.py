@@ -38,7 +38,7 @@ class Member(NamedTuple):
 
 
 class NsdbSnapshot:
-    """What the record keeps. With a refusal, it has only `text`, which is empty."""
+    """A snapshot as the record keeps it. If the read was refused, `text` is empty and there are no nodes."""
 
     def __init__(self, output: Output | None, host: str = "", failure: str = "") -> None:
         self.failure, self.host, self.output = failure, host, output
@@ -51,7 +51,7 @@ class NsdbSnapshot:
             self.zxid, self.oldest_ms, self.nodes = self._tree.history["zxid"], span.since, _nodes(self._tree)
 
     def at(self, time_ms: int) -> Nodes | None:
-        """The nodes after all transactions up to this time; None if the history does not reach back so far."""
+        """Return the nodes as they were at this time, or None if the history does not reach back that far."""
         if time_ms < self.oldest_ms:
             return None
         zxid = next((transaction.zxid for transaction in self._transactions if transaction.time_ms > time_ms), self.zxid + 1)
@@ -63,7 +63,10 @@ def _nodes(tree: nsdb_nodes.Tree) -> Nodes:
 
 
 def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> NsdbSnapshot:
-    """The members' attempts, without the client that would take over. Where it would, the reading is refused. since_s: since 1970."""
+    """Read NSDB from the members' files, with its history back to the Unix time `since_s`.
+
+    Where a real run would fall back to the ZooKeeper client, the result is a refusal.
+    """
     return _attempts(members, since_s, partial(_run, read_program(READER), python))
 
 

@@ -19,7 +19,7 @@ _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
 
 
 def nests_quotes(command: str) -> bool:
-    """Whether a quote is left once the shell has removed its own, or is never closed."""
+    """Return whether a command has quotes inside quotes, or an unclosed quote."""
     try:
         return any("'" in word or '"' in word for word in shlex.split(command))
     except ValueError:
@@ -27,7 +27,11 @@ def nests_quotes(command: str) -> bool:
 
 
 def flaws_of_proof(proof: str, check: str) -> Iterator[str]:
-    """The operator's login does not count for the length. Hosts whose services are in different containers get a call each."""
+    """Yield a message for each rule that a proof breaks.
+
+    The length is measured for each ansible call, with standard login options. Hosts whose services are in different containers get a call
+    each.
+    """
     calls = re.sub(r"(ansible \S+) .*? -m ", rf"\1 {LOGIN} -m ", proof).split("; ansible ")
     if max(map(len, calls)) > MAX_PROOF_LENGTH:
         yield f"too long: {proof}"
@@ -44,7 +48,7 @@ def flaws_of_fix(fix: str) -> Iterator[str]:
 
 
 def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
-    """Of all titles, proofs and fixes in a diagnosis."""
+    """Return a message for each rule that the titles, proofs and fixes of a diagnosis break."""
     titles = (entry["title"] for entry in (*diagnosis["causes"], *diagnosis["warnings"]))
     found = [f"no short title: {title}" for title in titles if len(title) > MAX_TITLE_LENGTH or _WHOLE_ID_OR_CUT.search(title)]
     for cause in diagnosis["causes"]:

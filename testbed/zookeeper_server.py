@@ -54,7 +54,7 @@ class Stat(NamedTuple):
 
 
 def is_installed() -> bool:
-    """Whether Java and Debian's ZooKeeper exist."""
+    """Return whether Java and Debian's ZooKeeper are installed."""
     return bool(shutil.which("java")) and all(Path(archive).exists() for archive in DEBIAN_CLASSPATH.split(":"))
 
 
@@ -108,7 +108,7 @@ class Session:
 
     @contextlib.contextmanager
     def round_trips(self) -> Iterator[list[tuple[float, float]]]:
-        """The time of day and the milliseconds of each round trip, while the block lasts."""
+        """Measure round trips while the block runs, and yield the growing list of (Unix time, milliseconds)."""
         samples: list[tuple[float, float]] = []
         done = threading.Event()
 
@@ -126,7 +126,10 @@ class Session:
 
 
 def _write_snapshot(nodes: Mapping[str, Node], stats: Mapping[str, Stat], directory: Path) -> None:
-    """As ZooKeeper's FileSnap does. That is much quicker than a request for each node, and the nodes can be old."""
+    """Write the nodes to a snapshot file, as ZooKeeper's FileSnap does.
+
+    This is much quicker than a request for each node, and lets the nodes be backdated.
+    """
     first_ms = int((time.time() - NODE_AGE_S) * 1000)
     database_id, sessions, access_lists = -1, 1, 0
     snapshot = bytearray(b"ZKSN" + struct.pack("!iq", SNAPSHOT_VERSION, database_id))

@@ -7,7 +7,7 @@ cloud       the fleet's model, and NSDB kept in step with it
 changes     what tenants and Nova do, stage by stage
 schedule    those changes at random times
 injected_faults  faults that must be found meanwhile
-hosts       what a host prints at the moment it is asked
+hosts       a host's output at the moment it is collected
 calls       the playbook's calls to hosts, which callback_plugins/ reports
 triggers    changes at chosen calls, or at a chosen request to ZooKeeper
 """

@@ -23,7 +23,7 @@ class Call(NamedTuple):
 
 
 class Reply(TypedDict, total=False):
-    """The answer of a generated host."""
+    """The response of a generated host."""
 
     outputs: list[dict[str, Any]]  # the fields of each Output
     to_run: list[str]  # the commands that must really run
@@ -36,7 +36,10 @@ Listener = Callable[[Call], Reply | None]
 
 @contextlib.contextmanager
 def received(listener: Listener) -> Iterator[dict[str, str]]:
-    """Yields the environment for ansible-playbook. Each call waits for the listener, whose first error is raised at the end."""
+    """Pass a playbook's calls to the listener, and yield the environment variables for ansible-playbook.
+
+    Each call waits for the listener. The listener's first error is raised when the block ends.
+    """
     errors: list[Exception] = []
 
     class Handler(socketserver.StreamRequestHandler):

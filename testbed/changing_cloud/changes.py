@@ -20,11 +20,11 @@ from changing_cloud.cloud import Cloud
 _UNTIL_PLUGGED_S = (13, 49)  # with the stages around it, 15 to 55 from a port's creation to its binding
 _UNTIL_AGENT_REPORTS_S = (0.3, 2.2)
 _INACTIVE_BEFORE_DELETION_S = (9, 22)
-_COPY_S = (15, 35)  # a real guest was cut off for 39 s in all
+_COPY_S = (15, 35)  # a real VM was cut off for 39 s in all
 
 
 class Stage(NamedTuple):
-    """A state between two steps, and the least and most seconds that it lasts."""
+    """The state between two steps of a change, with its minimum and maximum duration."""
 
     name: str
     lasts_s: tuple[float, float] = (1, 3)
@@ -34,17 +34,17 @@ Change = Iterator[Stage]
 
 
 def advance(change: Change, to: str = "") -> None:
-    """Make the steps up to a stage, or all, without waiting. Raises LookupError if that stage does not come."""
+    """Run a change up to the stage `to`, or to its end, without waiting. Raises LookupError if there is no such stage."""
     reached = any(stage.name == to for stage in change)
     if to and not reached:
         raise LookupError(f"the change has no stage {to}")
 
 
-# ---- servers
+# ---- VMs
 
 
 def boot(cloud: Cloud, example: Row, port: Row | None = None) -> Change:
-    """Create a server like that of the example. `port` is the one to create for it."""
+    """Boot a VM like the one on the port `example`. `port` is the port to create for it."""
     port = port or cloud.port_like(example)
     host = cloud.rng.choice(cloud.computes)
     _host, sibling = cloud.place_of(example)
@@ -64,7 +64,7 @@ def boot(cloud: Cloud, example: Row, port: Row | None = None) -> Change:
 
 
 def stop(cloud: Cloud, port: Row, state: str = "stopped") -> Change:
-    """End a server's QEMU. The tap goes with it, and the port stays bound."""
+    """Stop a VM's QEMU process. Its tap disappears, and its port stays bound."""
     _host, vm = cloud.place_of(port)
     with cloud.on_host(port):
         vm.guest = state
@@ -76,7 +76,7 @@ def stop(cloud: Cloud, port: Row, state: str = "stopped") -> Change:
 
 
 def stop_and_start(cloud: Cloud, port: Row) -> Change:
-    """Stop a server for a while."""
+    """Stop a VM, and start it again after a while."""
     _host, vm = cloud.place_of(port)
     yield from stop(cloud, port)
     yield Stage("stopped", (5, 120))
@@ -89,7 +89,7 @@ def stop_and_start(cloud: Cloud, port: Row) -> Change:
 
 
 def delete(cloud: Cloud, port: Row) -> Change:
-    """Delete a server with its port and its floating IP."""
+    """Delete a VM with its port and its floating IP."""
     host, vm = cloud.place_of(port)
     yield from stop(cloud, port, "destroyed")
     yield Stage("inactive", _INACTIVE_BEFORE_DELETION_S)
@@ -103,9 +103,10 @@ def delete(cloud: Cloud, port: Row) -> Change:
 
 
 def migrate(cloud: Cloud, port: Row, fails: bool = False) -> Change:
-    """Live-migrate a server. The port is bound on the target before the copy, and Neutron names the source until the end.
+    """Live-migrate a VM.
 
-    fails  the copy breaks off, which leaves the server running on the source with its port unbound
+    The port is bound on the target before the copy, and Neutron names the source until the end. With `fails`, the copy is aborted, which
+    leaves the VM running on the source with its port unbound.
     """
     source, old = cloud.place_of(port)
     target = cloud.rng.choice([host for host in cloud.computes if host is not source])
@@ -133,7 +134,7 @@ def migrate(cloud: Cloud, port: Row, fails: bool = False) -> Change:
 
 
 def start_qemu(cloud: Cloud, port: Row, vm: Vm, state: str) -> None:
-    """QEMU opens the tap, which gives it a carrier."""
+    """Start a VM's QEMU process, which opens the tap and so gives it a carrier."""
     with cloud.on_host(port):
         vm.guest = state
         vm.carrier = True
@@ -149,7 +150,7 @@ def _plug_and_run(cloud: Cloud, port: Row, vm: Vm) -> Change:
 
 
 def _add_tap(cloud: Cloud, port: Row, host: Host, template: Vm) -> Vm:
-    """A tap without a binding or a domain."""
+    """Add a tap that has no binding or libvirt domain yet."""
     vm = replace(template, port=port["id"], tap=f"tap{port['id'][:11]}", address=tenants.address_of(port), guest="")
     vm.number = next(cloud.tap_numbers)
     vm.rx, vm.tx = Counters(), Counters()
@@ -160,7 +161,7 @@ def _add_tap(cloud: Cloud, port: Row, host: Host, template: Vm) -> Vm:
 
 
 def _update_port(cloud: Cloud, port: Row, host: Host, status: str) -> None:
-    """MidoNet replaces the rules of the port's chains."""
+    """Set a port's host and status in Neutron, which makes MidoNet replace the rules of the port's chains."""
     with cloud.in_neutron(port):
         port["binding:host_id"] = host.name
         port["status"] = status

@@ -28,10 +28,11 @@ _INTERFACE = "network:router_interface"
 
 
 class Cloud:
-    """Threads hold `lock` while they change or read it.
+    """A fleet's model and its NSDB. Threads must hold `lock` to read or change it.
 
-    taken            IDs of the ports that a change or a fault is using
-    keeps_addresses  a deleted port's address stays in its groups, as in MidoNet
+    Attributes:
+        taken: The IDs of the ports that a change or a fault is using.
+        keeps_addresses: Whether a deleted port's address stays in its groups, as it does in MidoNet.
     """
 
     def __init__(self, fleet_state: FleetState, keeps_addresses: bool = True) -> None:
@@ -60,7 +61,7 @@ class Cloud:
     # ---- finding and drawing
 
     def take(self, fits: Callable[[Row], object] = bool) -> Row:
-        """Draw the port of a working VM that nothing else is using. Raises LookupError if none fits."""
+        """Reserve the port of a random working VM that nothing else is using. Raises LookupError if none fits."""
         hosts = {host.name for host in self.computes}
         ports = tenants.vm_ports(self.fleet)
         self.rng.shuffle(ports)
@@ -72,22 +73,22 @@ class Cloud:
         raise LookupError("no free VM fits: the cloud needs more ports")
 
     def place_of(self, port: Row) -> tuple[Host, Vm]:
-        """The host that Neutron names for a port, and the VM there."""
+        """Return the host that Neutron names for a port, and the port's VM on that host."""
         host = self.fleet.hosts[port["binding:host_id"]]
         return host, next(vm for vm in host.vms if vm.port == port["id"])
 
     def find(self, kind: str, identity: str) -> Row:
-        """One of Neutron's objects."""
+        """Return a Neutron object by its kind and ID."""
         return next(row for row in self.fleet.neutron[kind] if row["id"] == identity)
 
     def router_of(self, port: Row) -> Row:
-        """The router of a port's network."""
+        """Return the router of a port's network."""
         neighbours = (other for other in self.fleet.neutron["ports"] if other["network_id"] == port["network_id"])
         interface = next(other for other in neighbours if other["device_owner"] == _INTERFACE)
         return self.find("routers", interface["device_id"])
 
     def port_like(self, example: Row) -> Row:
-        """A port of a new device in the same network and groups. Neutron does not have it yet."""
+        """Build a port for a new device in the example's network and security groups, without adding it to Neutron."""
         identity = self._draw_port_id()
         return example | {
             "id": identity,
@@ -107,7 +108,10 @@ class Cloud:
                 return identity
 
     def _next_address(self, example: Row) -> str:
-        """A deleted port's address is not used again: in another project, that would be a fault."""
+        """Allocate the next free address after the example's.
+
+        A deleted port's address is never reused, because reuse in another project would be a fault.
+        """
         network = example["network_id"]
         left = {address for _group, address in self.fleet.left_addresses}
         address = IPv4Address(tenants.address_of(example))
@@ -120,14 +124,14 @@ class Cloud:
 
     @contextlib.contextmanager
     def in_neutron(self, port: Row) -> Iterator[None]:
-        """The block changes a port, its groups or its floating IP. NSDB follows with one multi."""
+        """Write the block's changes to a port, its groups or its floating IP to NSDB in one multi."""
         before = self.nodes_of(self.objects_around(port))
         yield
         self.tree.merge(before, self.nodes_of(self.objects_around(port)), nsdb.BY_NEUTRON)
 
     @contextlib.contextmanager
     def on_host(self, port: Row) -> Iterator[None]:
-        """The block changes a port's tap, binding or state. NSDB follows with one multi."""
+        """Write the block's changes to a port's tap, binding or state to NSDB in one multi."""
         before = self._nodes_of_hosts(port)
         yield
         self.tree.merge(before, self._nodes_of_hosts(port), nsdb.BY_BINDING)
@@ -137,16 +141,16 @@ class Cloud:
         return self.nodes_of({kind: objects[kind] for kind in ("hosts", "interfaces", "ports")})
 
     def nodes_of(self, objects: dict[str, Any]) -> Nodes:
-        """Their nodes. A port keeps its tunnel key while others come and go."""
+        """Convert objects to NSDB nodes. A port keeps its tunnel key while other ports come and go."""
         ports = [port | {"tunnelKey": self._tunnel_keys[port["id"]]} if "tunnelKey" in port else port for port in objects["ports"]]
         return nsdb.nodes(objects | {"ports": ports})
 
     def objects_of(self, fleet: Fleet) -> dict[str, Any]:
-        """The things of the fleet or a part of it. Neutron's ports name the host that Nova does, wherever they are bound."""
+        """Return the objects of a whole or partial fleet. Neutron's ports name Nova's host, wherever they are bound."""
         return {**topology.api(replace(self.fleet_state, fleet=fleet)).objects, "neutron": fleet.neutron}
 
     def objects_around(self, port: Row) -> dict[str, Any]:
-        """The things of a cloud with no other VM."""
+        """Return the objects that the cloud would have if this port's VM were its only one."""
         hosts = {host.name: replace(host, vms=[vm for vm in host.vms if vm.port == port["id"]]) for host in self.computes}
         return self.objects_of(replace(self.fleet, hosts=hosts, neutron=self._neutron_around(port)))
 
@@ -161,7 +165,7 @@ class Cloud:
 
 
 def _addresses_in_use(fleet: Fleet) -> Iterator[tuple[str, str]]:
-    """Pairs of a network's ID and an address."""
+    """Yield (network ID, address) for every fixed IP and allowed address pair."""
     for port in fleet.neutron["ports"]:
         for entry in (*port["fixed_ips"], *port["allowed_address_pairs"]):
             yield port["network_id"], entry["ip_address"].removesuffix("/32")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Generated hosts that answer from the cloud's state and this machine's clock at the moment of the call, in any round."""
+"""Generated hosts whose output reflects the cloud's state and this machine's clock at the moment of the call, in any round."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _NO_CREDENTIALS = "the API host has no credentials for Neutron (clouds.yaml or /
 
 
 def write_inventory(fleet: Fleet, path: Path) -> Path:
-    """The connection is local, because the reader of NSDB really runs."""
+    """Write the fleet's inventory. The connection is local, because the NSDB reader really runs."""
     groups: dict[str, dict[str, dict[str, object]]] = {}
     for host in fleet.hosts.values():
         for group in host.groups:
@@ -40,7 +40,7 @@ def write_inventory(fleet: Fleet, path: Path) -> Path:
 class Hosts:
     """The hosts during one run.
 
-    lag_s  the datapath and libvirt are read so much later than the links: a real host's answer is no snapshot either
+    The datapath and libvirt are read `lag_s` seconds after the links, because a real host's commands do not run at one instant either.
     """
 
     def __init__(self, cloud: Cloud, lag_s: float = 0, has_neutron: bool = True) -> None:
@@ -50,7 +50,7 @@ class Hosts:
         self._times_collected: Counter[tuple[str, str]] = Counter()
 
     def respond(self, call: Call) -> Reply:
-        """A command that the simulator cannot print is left out, as in a replay."""
+        """Return a host's reply to a call. Commands that the simulator cannot print are left out, as in a replay."""
         host = self._cloud.fleet.hosts[call.host]
         if not host.powered:
             return Reply(not_reached=write.NOT_REACHED.format(address=host.management))
@@ -96,7 +96,7 @@ class Hosts:
         return write.state_of(replace(fleet_state, fleet=replace(fleet_state.fleet, hosts=hosts)), hosts[host])
 
     def _at(self, host: Host, now_s: int) -> Host:
-        """The host with its clock and its uptimes at that time."""
+        """Return a copy of the host with its clock and uptimes advanced to `now_s`."""
         passed_s = now_s - self._cloud.began_s
         agent = host.agent and replace(host.agent, uptime_s=host.agent.uptime_s + passed_s)
         return replace(host, clock=replace(host.clock, now_s=now_s), uptime_s=host.uptime_s + passed_s, agent=agent)
@@ -112,7 +112,7 @@ class Hosts:
 
 
 class ReplayedHosts(Hosts):
-    """Hosts of a still cloud whose answers are printed beforehand, so that printing takes none of a run's time."""
+    """The hosts of an unchanging cloud. Their output is generated in advance, so that it adds nothing to a run's time."""
 
     def __init__(self, cloud: Cloud) -> None:
         super().__init__(cloud)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults that resemble a change, or hide among changes. Plant them before NSDB is served, so that they can have an age."""
+"""Faults that resemble a change, or hide among changes. Inject them before NSDB is served, so that they can be backdated."""
 
 from __future__ import annotations
 
@@ -26,28 +26,29 @@ _UNUSED_UDP_PORT = 987
 
 
 class InjectedFault(NamedTuple):
-    """A fault in a cloud.
+    """A fault in a changing cloud.
 
-    marks      its findings' subjects or messages have one of these: a name of its object, or "check@host"
-    meanwhile  an endless change that belongs to it
+    Attributes:
+        marks: Strings that identify its findings by subject or message: a name of the faulty object, or "check@host".
+        meanwhile: An endless change that accompanies the fault.
     """
 
     marks: tuple[str, ...]
     meanwhile: Change = iter(())
 
     def is_named_by(self, cause: Mapping[str, Any]) -> bool:
-        """Whether all findings of a cause in diagnosis.json are about this fault. A false one may be folded into a true cause."""
+        """Return whether all of a cause's findings are about this fault, as a false finding may be merged into a true cause."""
         return all(map(self.is_subject_of, cause["findings"]))
 
     def is_subject_of(self, finding: Mapping[str, Any]) -> bool:
-        """Whether a finding is about this fault."""
+        """Return whether a finding is about this fault."""
         subject = finding["subject"]
         text = f"{finding['check']}@{subject['host']} {subject['key']} {subject['name']} {finding['message']}"
         return any(mark in text for mark in self.marks)
 
 
 def inject(cloud: Cloud, name: str) -> InjectedFault:
-    """Plant one of FAULTS."""
+    """Inject one of FAULTS, backdated by its age."""
     make, age_s = FAULTS[name]
     cloud.tree.past_s = time.time() - age_s
     return make(cloud)
@@ -71,7 +72,7 @@ def _stuck_migration(cloud: Cloud) -> InjectedFault:
 
 
 def _broken_boot(cloud: Cloud, last_stage: str) -> InjectedFault:
-    """The guest runs, although the plugging of its port got no further than a stage."""
+    """Start a VM although plugging its port got no further than `last_stage`."""
     example = cloud.take()
     port = cloud.port_like(example)
     advance(changes.boot(cloud, example, port), last_stage)
@@ -87,7 +88,7 @@ def _crashed_vm(cloud: Cloud) -> InjectedFault:
 
 
 def _inactive_after_restart(cloud: Cloud) -> InjectedFault:
-    """An agent's new session has made all of its nodes again, except that of one port."""
+    """Restart an agent, whose new session recreates all its nodes except that of one port."""
     port = cloud.take()
     host, vm = cloud.place_of(port)
     assert host.agent is not None
@@ -102,7 +103,7 @@ def _inactive_after_restart(cloud: Cloud) -> InjectedFault:
 
 
 def _wrong_rule_in_busy_group(cloud: Cloud) -> InjectedFault:
-    """MidoNet's rule has another port number than Neutron's. Other rules of the group come and go every second."""
+    """Give MidoNet's rule a different port number from Neutron's, in a group whose other rules change every second."""
     port = cloud.take(partial(tenants.floating_ips_of, cloud.fleet))
     rule = changes.add_rule(cloud, port, _UNUSED_UDP_PORT)
     path = f"{MODELS}/Rule/{rule['id']}"
@@ -126,14 +127,14 @@ def _floating_ip_without_nat(cloud: Cloud) -> InjectedFault:
 
 
 def _no_lease_in_busy_network(cloud: Cloud) -> InjectedFault:
-    """Each boot and deletion in the shared network rewrites the object that lacks the entry."""
+    """Delete a VM's DHCP entry in the shared network, whose DHCP object is rewritten by every boot and deletion."""
     port = cloud.take(lambda port: cloud.find("networks", port["network_id"])["shared"])
     _lose(cloud, port, "dhcp_hosts", lambda lease: lease["macAddr"] == port["mac_address"])
     return _about(port, f"({tenants.address_of(port)})")
 
 
 def _lose(cloud: Cloud, port: Row, kind: str, is_lost: Callable[[Row], bool]) -> None:
-    """Delete some of a port's things through MidoNet's API, behind Neutron's back."""
+    """Delete some of a port's objects through MidoNet's API, behind Neutron's back."""
     objects = cloud.objects_around(port)
     kept = [row for row in objects[kind] if not is_lost(row)]
     cloud.tree.merge(cloud.nodes_of(objects), cloud.nodes_of(objects | {kind: kept}), nsdb.BY_API)

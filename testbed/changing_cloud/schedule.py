@@ -16,7 +16,7 @@ from changing_cloud import changes
 from changing_cloud.changes import Change, Stage
 from changing_cloud.cloud import Cloud
 
-# The schedule begins so long ago that even the first run meets servers in every stage.
+# The schedule starts in the past, so that even the first run finds VMs in every stage.
 WARM_UP_S = 60
 _WEIGHTS = {
     changes.boot: 25,

@@ -25,7 +25,7 @@ _FIELD = re.compile(rb"\w.*\n(?:[ }].*\n)*")
 
 
 class Tree:
-    """`past_s` is the time of the next changes, in seconds since 1970. It counts only before the tree is served."""
+    """NSDB's nodes by path. Until the tree is served, changes are dated at the Unix time `past_s`."""
 
     def __init__(self, nodes: Nodes) -> None:
         self.nodes = dict(nodes)
@@ -77,7 +77,7 @@ class Tree:
 
 
 def fields_of(message: bytes) -> list[bytes]:
-    """The outermost fields of a message in protobuf's text format. Each entry of a list is one."""
+    """Split a message in protobuf's text format into its top-level fields, with one for each entry of a list."""
     return _FIELD.findall(message)
 
 
@@ -92,7 +92,10 @@ def _update(path: str, node: Node, writer: int) -> Iterator[Write]:
 
 
 def _merged(whole: bytes, before: bytes, after: bytes) -> bytes:
-    """Change a message as its part has changed. A network, for example, also lists the ports outside that part."""
+    """Apply the difference between `before` and `after` to the message `whole`.
+
+    Those two describe only part of the cloud, whereas a whole network, for example, also lists ports outside that part.
+    """
     old, new = fields_of(before), fields_of(after)
     removed = set(old) - set(new)
     fields = [field for field in fields_of(whole) if field not in removed]

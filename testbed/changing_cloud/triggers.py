@@ -28,7 +28,7 @@ Action = Callable[[], object]
 
 
 class Triggers:
-    """`waiting` has the actions whose moment has not come. Each runs once."""
+    """Actions that each run once, at a chosen moment. `waiting` holds those that have not run yet."""
 
     def __init__(self) -> None:
         self.waiting: dict[str, list[Action]] = {}
@@ -38,11 +38,11 @@ class Triggers:
         self._past_round_2: set[str] = set()
 
     def at(self, moment: str, action: Action) -> None:
-        """Plan an action. The moments within a reading need in_front_of()."""
+        """Schedule an action. Moments during the read of NSDB require in_front_of()."""
         self.waiting.setdefault(moment, []).append(action)
 
     def before_call(self, call: Call) -> None:
-        """A listener for calls.received()."""
+        """Run the actions that are due before this call. This is a listener for calls.received()."""
         with self._lock:
             if self._has_read:
                 self._reach(AFTER_SNAPSHOT)
@@ -57,7 +57,7 @@ class Triggers:
 
     @contextlib.contextmanager
     def in_front_of(self, zookeeper_port: int) -> Iterator[int]:
-        """Yields the port of a relay to ZooKeeper that watches the requests."""
+        """Start a relay to ZooKeeper that watches the requests, and yield its port."""
         relay = _Relay(zookeeper_port, self._before_request)
         with serving(relay):
             yield relay.server_address[1]
@@ -102,7 +102,7 @@ class _Connection(socketserver.StreamRequestHandler):
 
 
 def _next_message(stream: BinaryIO) -> bytes:
-    """A message with its length, or a word such as srvr. Empty at the end."""
+    """Read a length-prefixed message or a four-letter command such as srvr. The result is empty at the end of the stream."""
     head = stream.read(4)
     if head.isalpha():
         return head

@@ -44,7 +44,7 @@ class _Loader(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
 
 
 def directories() -> list[Path]:
-    """Where fault files lie, the most important first. Raises FaultError when FAULTS_DIR names no directory."""
+    """Return the directories of fault files in order of precedence. Raises FaultError if FAULTS_DIR is not a directory."""
     given = os.environ.get("FAULTS_DIR")
     if given and not Path(given).is_dir():
         raise FaultError(f"FAULTS_DIR: {given} is not a directory")
@@ -52,7 +52,7 @@ def directories() -> list[Path]:
 
 
 def paths() -> dict[str, Path]:
-    """The file of each fault, by id, in order of ids."""
+    """Return {fault ID: file}, sorted by ID."""
     found: dict[str, Path] = {}
     for directory in directories():
         for path in sorted(directory.iterdir()):
@@ -62,7 +62,7 @@ def paths() -> dict[str, Path]:
 
 
 def path_of(name: str, beside: Path | None = None) -> Path:
-    """The path of a fault file by ID. Also looks in the directory of `beside`."""
+    """Find a fault file by its ID, also searching the directory of `beside`."""
     known = paths()
     if beside:
         known = {one.stem: one for suffix in SUFFIXES for one in beside.parent.glob(f"*{suffix}")} | known
@@ -72,7 +72,7 @@ def path_of(name: str, beside: Path | None = None) -> Path:
 
 
 def read(path: Path) -> Mapping[str, Any]:
-    """The data of one file. Raises FaultError with the first thing that is wrong in it."""
+    """Read and validate a fault file. Raises FaultError for its first error."""
     try:
         data = yaml.load(path.read_text("utf-8"), Loader=_Loader)
     except FileNotFoundError as error:

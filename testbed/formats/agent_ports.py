@@ -45,7 +45,7 @@ _PORTS = (
 
 
 def release(version: str) -> tuple[int, int]:
-    """A version such as "5.2.2" in a form that sorts by age; (0, 0) up to 2015.06."""
+    """Convert a version such as "5.2.2" to a sortable (major, minor). Releases up to 2015.06 are (0, 0)."""
     major, minor = (int(part) for part in version.split(".")[:2])
     if major >= _FIRST_YEAR:
         return 0, 0
@@ -53,5 +53,5 @@ def release(version: str) -> tuple[int, int]:
 
 
 def built_in(version: str) -> list[Port]:
-    """The ports of an agent of this version. A port's index is its number in the datapath."""
+    """Return the built-in ports of this agent version. A port's index is its number in the datapath."""
     return [port for port in _PORTS if port.since <= release(version)]

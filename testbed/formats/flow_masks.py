@@ -61,7 +61,7 @@ class Packet(NamedTuple):
 
 
 def describe(packet: Packet, handling: Handling, version: str) -> dict[str, Any]:
-    """The match and mask of a flow, for `mm_dpctl.flow_a` and `flow_b`."""
+    """Return a flow's match and mask, for `mm_dpctl.flow_a` and `flow_b`."""
     masks = _masks(packet, handling, version)
     keys = keys_of(packet)
     return {
@@ -73,12 +73,12 @@ def describe(packet: Packet, handling: Handling, version: str) -> dict[str, Any]
 
 
 def into_tunnel(tunnel: Tunnel, port: int) -> list[Key]:
-    """The actions that send a packet through the tunnel port with this number."""
+    """Return the actions that send a packet through the tunnel port with this number."""
     return [{"action": "SetKey", "key": _tunnel_key(tunnel)}, output(port)]
 
 
 def output(port: int) -> Key:
-    """The action that sends a packet to the port with this number."""
+    """Return the action that sends a packet to the port with this number."""
     return {"action": "Output", "port": port}
 
 
@@ -137,7 +137,7 @@ def _match(packet: Packet) -> dict[str, Any]:
 
 
 def _masks(packet: Packet, handling: Handling, version: str) -> dict[str, Key]:
-    """The mask of each header of the packet, by the name of its key."""
+    """Return the mask of each header of the packet, by the name of its key."""
     reads_frame = handling is not Handling.FROM_TUNNEL
     mac = _WHOLE_MAC if reads_frame else _NO_MAC
     masks: list[Key] = [
@@ -154,7 +154,7 @@ def _masks(packet: Packet, handling: Handling, version: str) -> dict[str, Key]:
 
 
 def _dumped_masks(masks: dict[str, Key], handling: Handling) -> list[Key]:
-    """The masks that the kernel returns: none above Ethernet if any EtherType matches, and TCP's flags with TCP."""
+    """Select the masks that the kernel dumps: none above Ethernet if any EtherType matches, and TCP's flags with TCP."""
     if handling is Handling.FROM_TUNNEL:
         return [masks[name] for name in ("Priority", "InPort", "Ethernet", "EtherType", "Tunnel")]
     if "TCP" in masks:

@@ -4,11 +4,11 @@
 """
 
 PROMPT = "midonet> "
-# What the tool prints on standard error, and ends with 1; the first also when nothing listens.
+# The tool prints these on standard error and exits with 1. FAILED also appears when nothing is listening.
 FAILED = "The API server failed to respond normally. The network DB is possibly down. Bye."
 CREDENTIAL = "Invalid credential. Wrong username/password. Bye."
 
-# Each word for a thing, and the path where they are.
+# The API path for each of the CLI's object types.
 KINDS = {"host": "hosts", "tunnel-zone": "tunnel_zones", "router": "routers", "port": "ports", "bridge": "bridges", "chain": "chains"}
 CHILDREN = {
     ("host", "interface"): "interfaces", ("host", "binding"): "ports", ("tunnel-zone", "member"): "hosts", ("router", "port"): "ports",
@@ -25,7 +25,7 @@ class CommandError(Exception):
 
 
 def row(*attributes):
-    """A row of (label, value) pairs, omitting nulls and empty lists."""
+    """Format (label, value) pairs as a row, omitting nulls and empty lists."""
     return " ".join(f"{word} {','.join(value) if isinstance(value, list) else value}" for word, value in attributes if value is not None and value != [])
 
 
@@ -46,7 +46,7 @@ def _network(item, address, length):
 
 
 def _texts(values):
-    """A list of texts as Python 2, in which the tool is written, shows it."""
+    """Format a list of strings as Python 2 does, since midonet-cli is written in it."""
     quoted = (f"u'{value}'" for value in values)
     return f"[{', '.join(quoted)}]"
 
@@ -133,7 +133,7 @@ def _parsed(words):
     verb, before, after = words[place], words[:place], words[place + 1 :]
     if len(before) % 2 and verb == "list":
         before, after = before[:-1], [before[-1], *after]
-    # "router ID port ID show": only the last thing matters.
+    # "router ID port ID show": only the last object matters.
     kind, identity = before[-2:] if before else ("", "")
     noun = " ".join(after)
     if len(before) % 2 or (before and kind not in KINDS) or (not before and place and noun not in KINDS):
@@ -165,7 +165,10 @@ def respond(words, generation, fetch):
 
 
 def lines(command, generation, fetch, ascii_only=False):
-    """A command's output as (line, is_error). Without PYTHONIOENCODING, the first non-ASCII character ends a piped listing."""
+    """Yield a command's output as (line, is_error).
+
+    `ascii_only` models a pipe without PYTHONIOENCODING, where the first non-ASCII character aborts the listing.
+    """
     try:
         for line in respond(command.split(), generation, fetch):
             if ascii_only and not line.isascii():

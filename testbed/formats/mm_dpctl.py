@@ -18,12 +18,12 @@ MASK_ORDER = ("Encap", "Priority", "InPort", "Ethernet", "VLAN", "EtherType", "I
 
 
 def signed(value, bits):
-    """An unsigned number as Java prints it."""
+    """Convert an unsigned number to the signed value that Java prints."""
     return value - (1 << bits) if value >= 1 << bits - 1 else value
 
 
 def _hexed(value, bits):
-    """Integer.toHexString of a number that was widened with its sign."""
+    """Format a sign-extended number as Java's Integer.toHexString does."""
     return f"{signed(value, bits) & 0xFFFFFFFF:x}"
 
 
@@ -59,12 +59,12 @@ FLAGS = ("FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR", "NS")
 
 
 def flag_names(byte):
-    """The TCP flags that packets of a flow had, as the tool names them: it extends the byte with its sign, so that NS follows CWR."""
+    """Return mm-dpctl's names for a flow's TCP flags. It sign-extends the byte, so NS appears whenever CWR does."""
     return [name for bit, name in enumerate(FLAGS) if signed(byte, 8) >> bit & 1]
 
 
 def key(k):
-    """A key of a match or of a mask."""
+    """Format one key of a match or a mask."""
     return KEYS[k["key"]](k, {name: signed(value, 8) for name, value in k.items() if isinstance(value, int)})
 
 
@@ -91,7 +91,7 @@ NO_DATAPATH, NO_MODULE = "[19] No such device", "[2] No such file or directory"
 
 
 def error_b(message):
-    """On standard error, in colours wherever it goes."""
+    """Format an error as 5.x prints it on standard error: in colour, even into a pipe."""
     return f"[\x1b[31mmm-dpctl\x1b[0m] Error: {message}\n"
 
 
@@ -138,7 +138,7 @@ def show_b(datapath):
 
 
 def flow_a(flow):
-    """A flow up to 2015.06. Masks and counters that are None are left out, as in 2014.11."""
+    """Format a flow as releases up to 2015.06 do. Masks and counters that are None are left out, as in 2014.11."""
     lines = ["  Flow:"]
     if flow["keys"]:
         lines.append("    match keys:")
@@ -179,7 +179,7 @@ MATCH = {
 def match_b(match):
     fields = dict(match)
     if fields.get("EtherType") == 0x0806 and "NetworkProto" in fields:
-        # Of ARP, the operation is kept where other packets have their protocol.
+        # For ARP, the protocol field holds the operation.
         fields = {"ArpOp" if name == "NetworkProto" else name: value for name, value in fields.items()}
     return f"FlowMatch[{', '.join(f'{name}={MATCH.get(name, str)(value)}' for name, value in fields.items())}]"
 
@@ -204,8 +204,8 @@ def dump_b(flows):
 
 
 def as_parsed(datapath):
-    """What the collection must read from a printed datapath. A port's counter that Java prints negative is unknown."""
-    counters = {f"{way}_{what}": way + what.title() for way in ("rx", "tx") for what in ("packets", "bytes", "errors", "dropped")}
+    """Return what the collection must parse from a printed datapath. A port counter that Java prints as negative is unknown."""
+    counters = {f"{direction}_{what}": direction + what.title() for direction in ("rx", "tx") for what in ("packets", "bytes", "errors", "dropped")}
     ports = []
     for port in datapath["ports"]:
         known = {name: count for name, count in (port["stats"] or {}).items() if count >= 0}

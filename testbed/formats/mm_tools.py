@@ -8,7 +8,7 @@ TRACER_OPTIONS = ("ethertype", "mac-src", "mac-dst", "ip-protocol", "ip-src", "i
 
 
 def list_hosts(hosts, this_host):
-    """`mm-ctl --list-hosts` (up to 2015.03): of every host id, name, alive, addresses, and (port, interface) pairs."""
+    """Format `mm-ctl --list-hosts` (up to 2015.03). A host has id, name, alive, addresses, and bindings as (port, interface)."""
     lines = []
     for host in hosts:
         lines += [
@@ -26,25 +26,25 @@ def list_hosts(hosts, this_host):
 
 
 def tracer(entry):
-    """A line of `mm-trace list`: the command that would recreate the tracer, without the verb. Numbers are signed, as in Java."""
+    """Format a line of `mm-trace list`: the command that recreates the tracer, without the verb. Numbers are signed, as in Java."""
     options = "".join(f" --{name} {entry[name]}" for name in TRACER_OPTIONS if entry.get(name) is not None)
     return f"mm-trace --{entry['level']} --limit {entry['limit']}{options}\n"
 
 
 def no_agent(tool):
-    """The error that mm-trace and mm-meter print before exiting with 1 when no agent is running."""
+    """Return the error that mm-trace and mm-meter print before exiting with 1 when no agent is running."""
     return (f"[{tool}] Failed: [{tool}] Failed to connect to remote agent: Failed to retrieve RMIServer stub: "
             "javax.naming.ServiceUnavailableException [Root exception is java.rmi.ConnectException: Connection refused to host: localhost; "
             "nested exception is: \n\tjava.net.ConnectException: Connection refused]\n")  # fmt: skip
 
 
 def meter(packets, size):
-    """`mm-meter get -n KEY`: a heading and the meter's totals."""
+    """Format `mm-meter get -n KEY`: a heading and the meter's totals."""
     return f"{'packets':>12} {'bytes':>12}\n{packets:12d} {size:12d}\n"
 
 
 def rendered(value):
-    """A value or a key as HOCON is rendered: a text without quotes where it needs none."""
+    """Render a value or a key as HOCON, quoting a string only where necessary."""
     bare = isinstance(value, str) and re.fullmatch(r"[A-Za-z][A-Za-z0-9-]*", value) and not value.startswith(("include", "true", "false", "null"))
     return value if bare else json.dumps(value)
 
@@ -61,14 +61,14 @@ def _tree(flat):
 
 
 def stored(flat, generation):
-    """{dotted key: value} as MidoNet keeps it in ZooKeeper. 2015.06 stores what the dump of 5.x prints."""
+    """Serialise {dotted key: value} as MidoNet keeps it in ZooKeeper. 2015.06 stores the format that 5.x dumps."""
     if generation == "legacy":
         return dump(flat)
     return json.dumps(_tree(flat), indent=4, separators=(",", " : "), sort_keys=True) + "\n"
 
 
 def dump(flat, generation="v5"):
-    """`mn-conf dump`: {dotted key: value} as a tree. 2015.06 precedes each key with its origin."""
+    """Format {dotted key: value} as the tree that `mn-conf dump` prints. 2015.06 precedes each key with its origin."""
     tree = _tree(flat)
     if not tree:
         return "{}\n\n"
@@ -95,7 +95,7 @@ NO_ZOOKEEPER_CODE = 3
 
 
 def no_zookeeper(servers):
-    """The error that mn-conf prints when it cannot reach ZooKeeper."""
+    """Return the error that mn-conf prints when it cannot reach ZooKeeper."""
     return (f"[mn-conf] Could not connect to zookeeper at '{','.join(servers)}'\n"
             "[mn-conf] Check the FILES and ENVIRONMENT sections of the the mn-conf(1) manual page for details.\n")  # fmt: skip
 
@@ -115,7 +115,7 @@ STARTS = ("pipe", "spawned", "started")
 
 
 def watchdog(generation, when, *events, **words):
-    """Lines of the agent's watchdog; `when` is a datetime or time.localtime(), each event one of WATCHDOG."""
+    """Format the watchdog's log lines for events in WATCHDOG. `when` is a datetime or a time.struct_time."""
     timestamp = f"{when:%Y-%m-%d %H:%M:%S}" if hasattr(when, "year") else time.strftime("%Y-%m-%d %H:%M:%S", when)
     texts = (WATCHDOG[generation].get(event) for event in events)
     return "".join(f"[wdog] {timestamp} {text.format(**words)}\n" for text in texts if text)

@@ -57,7 +57,7 @@ def _port(port):
 
 
 def _field(value):
-    """An address in bytes, or a number as it is."""
+    """Pack a MAC or IPv4 address into bytes, leaving a number unchanged."""
     if not isinstance(value, str):
         return value
     return bytes.fromhex(value.replace(":", "")) if ":" in value else socket.inet_aton(value)
@@ -91,7 +91,7 @@ def flow_attributes(flow):
 
 
 class Socket:
-    """Answers dumps. `datapath` is None if there is none; `flows` is called when they are asked for."""
+    """A fake netlink socket that serves dumps. `datapath` is None if there is none; `flows` is called for each dump of flows."""
 
     def __init__(self, datapath, flows):
         self._datapath, self._flows = datapath, flows

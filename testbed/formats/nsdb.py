@@ -1,9 +1,9 @@
-"""ZooKeeper's nodes as MidoNet 5.x writes them, made from the same things as the REST API's answers (see rest.py).
+"""ZooKeeper's nodes as MidoNet 5.x writes them, built from the same objects as the REST API's responses (see rest.py).
 
 An object is a message in protobuf's text format. FORMS has the fields of each message, in MidoNet's order:
 
-    name                a string, a number or a flag; the thing has it under the same name, or else in camel case
-    name=FIELD          the thing has it under another name
+    name                a string, a number or a flag; the object has it under the same name, or else in camel case
+    name=FIELD          the object has it under another name
     …:id  …:ip  …:net   a UUID, an address, an address with the length of its prefix
     …:enum              a word without quotes
     …:flag              a flag that is written only if it is set
@@ -120,7 +120,7 @@ class Node(NamedTuple):
 
 
 def nodes(objects):
-    """Every node by its path. A parent comes before its children."""
+    """Return all nodes by path, with parents before their children."""
     cloud = _Cloud(objects)
     tree = {}
     for kind, row in (*cloud.hosts(), *cloud.devices(), *cloud.filters(), *cloud.services(), *cloud.neutron()):
@@ -140,7 +140,7 @@ def add(tree, path, node):
 
 
 def provenance(writer):
-    """The history of an object whose data one owner wrote, in protobuf's binary format."""
+    """Encode the history of an object that a single owner wrote, in protobuf's binary format."""
     owner = bytes([writer & 0x7F | 0x80, writer >> 7])
     entry = b"\x0a\x00\x12\x00\x18" + owner + b"\x20\x01\x28\x00"
     return b"\x0a" + bytes([len(entry)]) + entry
@@ -150,7 +150,7 @@ def provenance(writer):
 
 
 def _field(word):
-    """(name, the names that a thing may have for it, type)"""
+    """Parse a word of FORMS into (field name, keys to try in the API's object, type)."""
     name, source, kind = re.fullmatch(r"(\w+)(?:=(\w+))?(?::(\w+))?", word).groups()
     in_camel_case = re.sub("_(.)", lambda found: found[1].upper(), name)
     return name, [source] if source else [name, in_camel_case], kind
@@ -226,7 +226,7 @@ def _route(row):
 
 
 def _learned_route(row):
-    """No recording has one. This is the form of RoutingTableStorage.serialize in MidoNet's sources."""
+    """Encode a learned route as RoutingTableStorage.serialize does in MidoNet's sources. No recording has one."""
     destination, source, gateway = (
         ipaddress.ip_address(row[name]).packed for name in ("dstNetworkAddr", "srcNetworkAddr", "nextHopGateway")
     )
@@ -248,7 +248,7 @@ def _neutron_port(row):
 
 
 class ObjectIndex:
-    """The things by kind, and by the value of a field. Neutron's kinds are called neutron.KIND."""
+    """The objects by kind, and by the value of a field. Neutron's kinds are called neutron.KIND."""
 
     def __init__(self, objects):
         self.objects = {**objects, **{f"neutron.{kind}": rows for kind, rows in objects.get("neutron", {}).items()}}
@@ -266,7 +266,7 @@ class ObjectIndex:
 
 
 class _Cloud(ObjectIndex):
-    """The things, with the lists of references that MidoNet keeps at the other end of each relation."""
+    """The objects, with the lists of references that MidoNet keeps at the other end of each relation."""
 
     def __init__(self, objects):
         super().__init__(objects)
@@ -293,7 +293,7 @@ class _Cloud(ObjectIndex):
         yield from (("BgpNetwork", one | {"subnet": _network(one, "subnetAddress", "subnetLength")}) for one in self.all("bgp_networks"))
 
     def _dhcp(self, subnet):
-        """The API does not show a subnet's ID. It is that of Neutron's subnet, if there is one."""
+        """Build a subnet's Dhcp message. The API does not show its ID, which is that of the Neutron subnet if there is one."""
         bridge, network = subnet["bridgeId"], _network(subnet, "subnetPrefix", "subnetLength")
         of_neutron = [one["id"] for one in self.having("neutron.subnets", "network_id", bridge) if one["cidr"] == network]
         identity = of_neutron[0] if of_neutron else str(uuid.uuid5(uuid.UUID(bridge), network))
@@ -341,9 +341,9 @@ class _Cloud(ObjectIndex):
     def filters(self):
         for chain in self.all("chains"):
             users = {
-                f"{user}_{way}_ids": _ids(self.having(kind, f"{way}FilterId", chain["id"]))
+                f"{user}_{direction}_ids": _ids(self.having(kind, f"{direction}FilterId", chain["id"]))
                 for user, kind in (("network", "bridges"), ("router", "routers"), ("port", "ports"))
-                for way in ("inbound", "outbound")
+                for direction in ("inbound", "outbound")
             }
             yield "Chain", chain | users | {"rule_ids": _ids(self.having("rules", "chainId", chain["id"]))}
         yield from (("Rule", _rule(rule)) for rule in self.all("rules"))
@@ -376,7 +376,10 @@ class _Cloud(ObjectIndex):
             yield from (("SecurityGroupRule", rule) for rule in group["security_group_rules"])
 
     def tables(self):
-        """An entry is the name of a node. Unless it says whether it is `learned`, it is static only if its port is Neutron's."""
+        """Yield (path, node) for the MAC and ARP tables, whose entries are stored as node names.
+
+        A MAC entry without a `learned` key is static only if its port belongs to Neutron.
+        """
         for bridge in self.all("bridges"):
             tables = f"tables/Network/{bridge['id']}"
             yield from ((f"{tables}/{table}", Node()) for table in ("ip4_mac_table", "mac_table/0"))
@@ -389,7 +392,7 @@ class _Cloud(ObjectIndex):
         yield from ((f"tables/Router/{router['id']}/arp_table", Node()) for router in self.all("routers"))
 
     def states(self):
-        """What the agents' sessions hold."""
+        """Yield (path, node) for the state that the agents' sessions hold."""
         for host in self.all("hosts"):
             own = f"state/{host['id']}"
             ports = self.having("ports", "hostId", host["id"])

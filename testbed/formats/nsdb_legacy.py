@@ -1,4 +1,4 @@
-"""ZooKeeper's nodes as MidoNet up to 2015.06 writes them, made from the same things as the REST API's answers (see rest.py).
+"""ZooKeeper's nodes as MidoNet up to 2015.06 writes them, built from the same objects as the REST API's responses (see rest.py).
 
 An object is JSON, and a relation is a child. There are no balancers or traces. Neither are the indexes that only
 MidoNet reads, such as a device's list of its ports, or the configured routes in a routing table.
@@ -14,7 +14,7 @@ from formats.nsdb import NEXT_HOPS, Node, ObjectIndex, add
 ROOT = "/midonet/v1"
 NO_GATEWAY = "255.255.255.255"
 
-# name=FIELD, as in nsdb.py. The flags are false unless the thing says otherwise, and the others null.
+# name=FIELD, as in nsdb.py. The flags are false unless the object says otherwise, and the others null.
 _CONDITION_FLAGS = """
 conjunctionInv=condInvert matchForwardFlow matchReturnFlow inPortInv=invInPorts outPortInv=invOutPorts invPortGroup
 invIpAddrGroupIdSrc=invIpAddrGroupSrc invIpAddrGroupIdDst=invIpAddrGroupDst invDlType invDlSrc invDlDst nwTosInv=invNwTos
@@ -29,7 +29,7 @@ _NEUTRON = ("networks", "subnets", "routers", "ports", "floating_ips", "security
 
 
 def nodes(objects):
-    """Every node by its path. A parent comes before its children."""
+    """Return all nodes by path, with parents before their children."""
     cloud = _Cloud(objects)
     tree = {}
     for part in (cloud.hosts, cloud.bridges, cloud.routers, cloud.ports, cloud.port_groups, cloud.bgp, cloud.filters, cloud.neutron):
@@ -71,7 +71,7 @@ def _device(row):
 
 
 def _addresses(row):
-    """The API shows Java's InetAddress, which begins with a slash."""
+    """Return the addresses without the leading slash of Java's InetAddress, which the API shows."""
     return [address.lstrip("/") for address in row["addresses"]]
 
 
@@ -145,7 +145,7 @@ class _Cloud(ObjectIndex):
                 yield f"{own}/memberships/{member['hostId']}", _object({"ip": member["ipAddress"], "@type": zone["type"]})
 
     def bridges(self):
-        """An entry of a table is the name of a node."""
+        """Yield (path, node) for the bridges, their subnets and their tables, whose entries are stored as node names."""
         for bridge in self.all("bridges"):
             own = f"bridges/{bridge['id']}"
             yield own, _object(_device(bridge))

@@ -40,7 +40,7 @@ ZOOKEEPER = (
 
 
 def of_agent(generation: str, is_gateway: bool) -> tuple[Entry, ...]:
-    """The old entries of midolman.log, oldest first."""
+    """Return the old entries of midolman.log, oldest first."""
     if is_gateway:
         return (*_AGENT[generation], _SLOW_BGPD)
     return _AGENT[generation]

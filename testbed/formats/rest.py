@@ -1,9 +1,9 @@
-"""The REST API of both generations: media types, objects and errors as the real one gives them, made from plain things.
+"""The REST API of both generations: media types, objects and errors as the real one serves them, built from plain data.
 
-Things are lists of dictionaries by kind, in the API's own field names: hosts, interfaces, bindings, tunnel_zones, members, routers, ports,
+Objects are lists of dictionaries by kind, in the API's own field names: hosts, interfaces, bindings, tunnel_zones, members, routers, ports,
 routes, bridges, subnets, dhcp_hosts, mac_ports, ip_macs, chains, rules, ip_addr_groups, ip_addrs, port_groups, group_ports, traces;
 bgp_peers and bgp_networks (5.x); bgps and ad_routes (up to 2015.06).
-A thing that the API shows below another one has that one's identity, whether the API shows it or not.
+A nested object holds its parent's ID, whether or not the API shows that field.
 `system_state` is one dictionary, of the fields that differ from the usual.
 """
 
@@ -13,7 +13,7 @@ from http import HTTPStatus
 
 from formats import rest_forms
 
-# The lists: where they are, what they hold, and how the API calls an object of them.
+# The API's type name for each kind of object.
 KINDS = {
     "hosts": "Host", "interfaces": "Interface", "bindings": "HostInterfacePort", "tunnel_zones": "TunnelZone", "members": "TunnelZoneHost",
     "routers": "Router", "ports": "Port", "routes": "Route", "bridges": "Bridge", "subnets": "DhcpSubnet", "dhcp_hosts": "DhcpHost",
@@ -51,7 +51,7 @@ CONSTANTS = {
     "v5": {"Application": {"version": "v5.0"}, "SystemState": {"state": "ACTIVE", "availability": "READWRITE", "version": "5.0.0"}},
 }
 
-# What is said instead of an answer: (status, message). Keystone stands between the API and who asks; ZooKeeper behind it.
+# Error responses as (status, message). The API depends on Keystone for authentication and on ZooKeeper for data.
 REFUSALS = {
     "no_token": {"legacy": (401, "No token was passed in."), "v5": (401, "No token was passed in.")},
     "wrong_token": {
@@ -73,20 +73,20 @@ _FIELD = re.compile(r"(?P<name>\w+)(?P<optional>\??)(?:=(?P<value>[^#]*)|@(?P<pa
 
 
 def error(status, message):
-    """An answer that is none: (status, media type, body)."""
+    """Return an error response as (status, media type, body)."""
     return status, ERROR, _write({"message": message, "code": status})
 
 
 def refusal(reason, generation, **words):
-    """The same, for a reason of REFUSALS."""
+    """Return the error response for a reason in REFUSALS."""
     status, message = REFUSALS[reason][generation]
     said, media, text = error(status, message.format(**words))
-    # What 5.x says of its database comes from another place in it.
+    # In 5.x, database errors come from different code, which adds no charset.
     return said, media if (reason, generation) == ("no_database", "v5") else media + CHARSETS[generation], text
 
 
 def login(generation, token):
-    """The answer to the right password."""
+    """Return the response to a successful login."""
     expires = f"Fri, 01-01-2038 00:00:00 {'GMT' if generation == 'legacy' else 'UTC'}"
     return 200, media_type("Token", 1) + CHARSETS[generation], _write({"key": token, "expires": expires})
 
@@ -108,7 +108,7 @@ def _quality(entry):
 
 
 def negotiate(accept, generation, name, many=False):
-    """(media type of the answer, version of the object), or None for 406."""
+    """Choose (media type, object version) for an Accept header. None means status 406."""
     versions = VERSIONS[generation].get(name, (1,))
     served = {media_type(name, version, many): version for version in versions}
     if name == "Application" and generation == "v5":
@@ -162,7 +162,7 @@ class Api:
         self._indexes = {}
 
     def respond(self, path, accept="*/*"):
-        """(status, media type, body) for a path such as "hosts/ID/ports"."""
+        """Return (status, media type, body) for a path such as "hosts/ID/ports"."""
         parts = [part for part in path.split("/") if part]
         if len(parts) == 2 and parts[0] == "neutron" and parts[1] in self.objects.get("neutron", ()):
             return 200, media_type(f"neutron.{parts[1].title().replace('_', '')}", 1), _write(self.objects["neutron"][parts[1]])
@@ -190,7 +190,7 @@ class Api:
         return index
 
     def _find(self, parts):
-        """(name, list of things or one thing) at a path; None where there is nothing."""
+        """Return (type name, object or list of objects) for a path, or None if it does not exist."""
         if not parts:
             return "Application", CONSTANTS[self.generation]["Application"]
         if parts == ["system_state"]:
@@ -211,7 +211,7 @@ class Api:
         return KINDS[child], self._by(child, field).get(parts[1], [])
 
     def text(self, name, row, version=99):
-        """An object as the API writes it in a version of its media type."""
+        """Serialise an object as the API does in this version of its media type."""
         form, own = name, dict(row)
         if name == "Port":
             if self.generation == "legacy" and version == 1:

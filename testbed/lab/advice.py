@@ -41,10 +41,11 @@ class Fix(NamedTuple):
 
 @dataclass
 class AdviceResult:
-    """What was printed for one cause, and what came of it.
+    """The proof and remedy printed for one cause, and the results of running them.
 
-    proved  "shows", "DOES NOT SHOW", or "not run: …"
-    fixed   "cured", "cured by the fallback", "NOT CURED: …", "not run: …", or "prose" if the remedy has no command
+    Attributes:
+        proved: "shows", "DOES NOT SHOW", or "not run: …".
+        fixed: "cured", "cured by the fallback", "NOT CURED: …", "not run: …", or "prose" if the remedy has no command.
     """
 
     check: str
@@ -63,22 +64,22 @@ class AdviceResult:
 
 
 def fixes_in(remedy: str, host: str = "") -> list[Fix]:
-    """The fixes of a remedy, in order. `host` is that of the finding."""
+    """Extract a remedy's fixes, in order. `host` is the finding's host, for fixes that name none."""
     return [Fix(match["command"], match["host"] or host) for match in _FIX.finditer(remedy)]
 
 
 def why_not_here(command: str) -> str:
-    """Why the lab does not run a command; empty if it does."""
+    """Return why the lab cannot run a command, or "" if it can."""
     return next((f"not run: {why}" for pattern, why in _NOT_HERE.items() if pattern.search(command)), "")
 
 
 def printed_for(cause: Mapping[str, Any]) -> AdviceResult:
-    """The proof and the remedy that the screen shows for a cause of diagnosis.json."""
+    """Return the proof and the remedy that the screen shows for a cause of diagnosis.json."""
     return AdviceResult(cause["findings"][0]["check"], next(iter(cause["prove"]), ""), cause["remedy"])
 
 
 def run_proof(advice: AdviceResult, state: str) -> None:
-    """Keep the proof's output on the lab as it is now: "faulty" or "healthy"."""
+    """Run the proof, and store its output under the lab's current state: "faulty" or "healthy"."""
     advice.proved = why_not_here(advice.proof) if advice.proof else "not run: none is printed"
     if not advice.proved:
         ran = on_controller(advice.proof)
@@ -86,7 +87,7 @@ def run_proof(advice: AdviceResult, state: str) -> None:
 
 
 def check_proof(advice: AdviceResult, patterns: tuple[str, ...]) -> None:
-    """A proof shows the fault if one of the fault's patterns is in its output on the faulty lab, and not on the healthy one."""
+    """Record whether the proof shows the fault: a pattern must match its output on the faulty lab, but not on the healthy one."""
     if advice.proved:
         return
     faulty, healthy = advice.output["faulty"], advice.output["healthy"]
@@ -95,16 +96,16 @@ def check_proof(advice: AdviceResult, patterns: tuple[str, ...]) -> None:
 
 
 def attempts_for(cause: Mapping[str, Any]) -> list[list[Fix]]:
-    """The first fix of every finding, then the fallback of every finding, and so on: "do the same on …" spelt out."""
+    """Group a cause's fixes into attempts: every finding's first fix, then every finding's fallback, and so on."""
     printed = fixes_in(cause["remedy"])
     of_findings = [fixes_in(finding["remedy"], finding["subject"]["host"]) for finding in cause["findings"]]
     return [list(dict.fromkeys(fixes[number] for fixes in of_findings if number < len(fixes))) for number in range(len(printed))]
 
 
 def try_fixes(fleet: Fleet, cause: Mapping[str, Any], records: Path) -> str:
-    """Run a cause's fixes until its `confirm` command reports it as fixed or not seen. Returns a value for Advice.fixed.
+    """Run a cause's fixes until its `confirm` command reports it as fixed or not seen, and return a value for AdviceResult.fixed.
 
-    records  the record directory of the run that named the cause
+    `records` is the record directory of the run that named the cause.
     """
     attempts = [fixes for fixes in attempts_for(cause) if fixes]
     if not attempts:
@@ -123,9 +124,9 @@ def try_fixes(fleet: Fleet, cause: Mapping[str, Any], records: Path) -> str:
 
 
 def confirm_cures(advice: Sequence[AdviceResult], whole_run: Callable[[], str]) -> None:
-    """Withdraw the cures unless a whole run is clean: a fix may break something else.
+    """Mark the fixes as NOT CURED unless a full run is clean, because a fix may break something else.
 
-    whole_run  returns what troubleshoot still objects to; empty if nothing
+    `whole_run` runs troubleshoot and returns what is still wrong, or "".
     """
     cured = [one for one in advice if one.fixed.startswith("cured")]
     if not cured:

@@ -1,7 +1,7 @@
 """The read-only base of all labs: a clean Debian with the services, Cassandra and optionally a Neutron server.
 
-Each is made once, under a lock, beside the place where it will be, and gets its name when it is whole: what was killed half way
-is never taken for the finished one, is swept away, and is made anew.
+Each part is built once, under a lock, in a temporary directory that is renamed on completion. An interrupted build is therefore never
+mistaken for a finished one; it is deleted and started again.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ PACKAGES = (
     "frr zookeeper default-jre-headless iptables nftables ethtool chrony openssh-server iproute2 iputils-ping iputils-arping"
     " iputils-tracepath tcpdump netcat-openbsd curl procps python3 python3-kazoo python3-cassandra openvswitch-switch sudo kmod busybox netbase libfaketime"
 ).split()
-# A killed lab.py takes these with it, and their mounts go with their namespace.
+# Commands with this prefix die with lab.py, and their mounts disappear with their namespace.
 CONFINED = ("setpriv", "--pdeathsig", "KILL", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
 
 
@@ -34,7 +34,7 @@ RECIPE = f"{SUITE} {' '.join(PACKAGES)}\n"
 
 @contextmanager
 def _lock(name: str) -> Iterator[int]:
-    """Only one process at a time makes a thing. Those it starts hold the lock with it, should it be killed before them."""
+    """Take the lock for a build. Child processes inherit it, in case this process is killed before they end."""
     CACHE.mkdir(parents=True, exist_ok=True)
     with (CACHE / f"{name}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -42,10 +42,11 @@ def _lock(name: str) -> Iterator[int]:
         yield lock.fileno()
 
 
-def _made(name: str, recipe: str, needs: tuple[str, ...], megabytes: int, make: Callable[[Path, int], None]) -> Path:
-    """The directory that this recipe makes, made now, which needs these commands and so much room, unless it is there. Other recipes have others.
+def _cached_build(name: str, recipe: str, needs: tuple[str, ...], megabytes: int, make: Callable[[Path, int], None]) -> Path:
+    """Return the cached directory for a recipe, building it first if necessary.
 
-    `make` gets a directory to work in, which goes when it is done, and leaves what it made in the directory `made` of it.
+    The build requires the commands in `needs` and `megabytes` of free space. `make` gets a temporary directory and the lock's file
+    descriptor, and leaves its result in the subdirectory `made`.
     """
     name = f"{name}-{hashlib.sha256(recipe.encode()).hexdigest()[:8]}"
     finished, making = CACHE / name, CACHE / f"{name}.making"
@@ -81,7 +82,7 @@ def _confined(lock: int, making: Path, *command: str) -> None:
     ran = run(*CONFINED, *command, check=False, pass_fds=[lock], env={**os.environ, "TMPDIR": str(making / "tmp")})
     if ran.returncode:
         lines = [line.strip() for line in (ran.stderr or ran.stdout).splitlines() if line.strip()]
-        # Of all that they tell on their way, what they call an error.
+        # Quote only the error lines, if there are any.
         told = [line for line in lines if line.startswith(("E:", "[ERROR]", "mount:"))] or lines[-2:]
         raise LabError(f"{Path(command[0]).name} could not make {making.stem}: {' '.join(told)[:600] or ran.returncode}")
 
@@ -96,8 +97,8 @@ def _bootstrap(making: Path, lock: int) -> None:
 
 
 def base_root() -> Path:
-    """A clean Debian with the services in it."""
-    return _made("base", RECIPE, ("mmdebstrap",), 1500, _bootstrap)
+    """Return the root of a clean Debian with the services installed, building it if necessary."""
+    return _cached_build("base", RECIPE, ("mmdebstrap",), 1500, _bootstrap)
 
 
 def _fetch_cassandra(making: Path, lock: int) -> None:
@@ -109,12 +110,12 @@ def _fetch_cassandra(making: Path, lock: int) -> None:
 
 
 def cassandra_jars() -> Path:
-    """Apache Cassandra with its dependencies from Maven Central."""
-    return _made("cassandra", (HERE / "cassandra-pom.xml").read_text(), ("mvn",), 300, _fetch_cassandra) / "lib"
+    """Return the directory of Cassandra's jars, fetching them from Maven Central if necessary."""
+    return _cached_build("cassandra", (HERE / "cassandra-pom.xml").read_text(), ("mvn",), 300, _fetch_cassandra) / "lib"
 
 
 # MAKING BASE PACKAGE…: what the packages add to the base. Runs in a mount namespace, which takes the mounts with it. The machine's
-# own ways to its packages (a proxy, certificates) hold there, too.
+# apt settings (a proxy, certificates) apply there too.
 ADD_PACKAGES = """\
 set -e
 making=$1 base=$2
@@ -138,10 +139,10 @@ chroot "$making/root" apt-get -qq --yes --no-install-recommends install "$@"
 
 
 def neutron_layer() -> Path:
-    """The overlay that adds a Neutron server to the base root."""
+    """Return the overlay that adds a Neutron server to the base root."""
     base = base_root()
 
     def make(making: Path, lock: int) -> None:
         _confined(lock, making, "bash", "-c", ADD_PACKAGES, "bash", str(making), str(base), *NEUTRON_PACKAGES)
 
-    return _made("neutron", f"{RECIPE}{' '.join(NEUTRON_PACKAGES)}\n", ("apt-config", "chroot", "mount"), 800, make)
+    return _cached_build("neutron", f"{RECIPE}{' '.join(NEUTRON_PACKAGES)}\n", ("apt-config", "chroot", "mount"), 800, make)

@@ -92,9 +92,9 @@ def parser() -> argparse.ArgumentParser:
 
 
 def main() -> int:
-    # Who pipes this into `head` has read enough.
+    # Exit quietly when a reader such as `head` closes the pipe.
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
-    # Ended from outside is like interrupted: what was begun is undone first.
+    # Treat termination like Ctrl-C, so that unfinished work is undone first.
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, _interrupted)
     arguments = parser().parse_args()
@@ -143,7 +143,7 @@ def dispatch(arguments: argparse.Namespace) -> int:
                 raise LabError(f"no host {arguments.host!r}; there are {', '.join(fleet.hosts)}")
             command = arguments.words if arguments.command == "exec" else ["/bin/bash", "-l"]
             return subprocess.run([*enter(fleet.hosts[arguments.host]), *command], check=False).returncode
-        tell(arguments, fleet)
+        print_fleet(arguments, fleet)
     return 0
 
 
@@ -152,7 +152,7 @@ def words(text: str) -> frozenset[str]:
 
 
 def kinds(text: str) -> frozenset[str]:
-    """The kinds of hosts that a list names."""
+    """Parse a comma-separated list of host kinds."""
     if wrong := words(text) - set(KINDS):
         raise LabError(f"no kind {', '.join(sorted(wrong))}; there are {', '.join(KINDS)}")
     return words(text)
@@ -169,8 +169,8 @@ def build(fleet: Fleet, only: frozenset[str], wait: float) -> None:
         raise LabError(f"{why}; what was built is removed again") from None
 
 
-def tell(arguments: argparse.Namespace, fleet: Fleet) -> None:
-    """The commands that only show."""
+def print_fleet(arguments: argparse.Namespace, fleet: Fleet) -> None:
+    """Print the fleet for the `list` or `inventory` command."""
     if arguments.command == "list":
         lifecycle.show(fleet)
     else:

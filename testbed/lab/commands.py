@@ -20,7 +20,7 @@ class LabError(Exception):
 
 
 def need(*commands: str) -> None:
-    """Say in one line which packages are missing, before anything is begun that needs them."""
+    """Raise LabError, naming the packages to install, if any of these commands is missing."""
     missing = sorted({PACKAGES.get(command, command) for command in commands if not shutil.which(command)})
     if missing:
         raise LabError(f"this machine lacks {', '.join(missing)}: apt-get install {' '.join(missing)}")

@@ -10,12 +10,12 @@ from lab.names import CONTROLLER, FABRIC
 
 
 def switch(network: str) -> str:
-    """The name of the bridge that is a network's switch."""
+    """Return the name of the bridge that is a network's switch."""
     return f"br-{network}"
 
 
 def cable(owner: str, nic: str) -> str:
-    """The far end of a NIC's cable, in the fabric: named after its owner, so that one can pull it."""
+    """Return the name of a NIC's veth peer in the fabric. It is named after its host, so that a fault can unplug it."""
     return f"{owner}-{nic}"
 
 

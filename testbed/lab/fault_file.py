@@ -21,7 +21,7 @@ WITHIN_SECONDS = 60.0
 
 @dataclass(frozen=True)
 class Step:
-    """A shell command (bash) on a host, on each of a rack or a kind, or with `on: fabric` where the far ends of all cables are."""
+    """A bash command to run on a host, on every host of a rack or kind, or in the switches' namespace (`on: fabric`)."""
 
     on: str
     run: str
@@ -31,7 +31,7 @@ class Step:
 class Indicator:
     """A text and two patterns (re.search, MULTILINE) that distinguish a healthy lab from a broken one.
 
-    The text is that of an item of evidence or of a command, run on the host. At least one pattern is given. Healthy means that the
+    The text is a host's output for a command ID (`item`) or a shell command. At least one pattern is given. Healthy means that the
     text matches `healthy` and does not match `broken`; broken means the opposite of both.
     """
 
@@ -42,7 +42,7 @@ class Indicator:
     broken: str = ""
 
     def shows(self, text: str) -> str:
-        """ "healthy", "broken" or "neither"."""
+        """Classify a text as "healthy", "broken" or "neither"."""
         well = bool(re.search(self.healthy, text, re.MULTILINE)) if self.healthy else None
         ill = bool(re.search(self.broken, text, re.MULTILINE)) if self.broken else None
         if well is not False and ill is not True:
@@ -73,7 +73,7 @@ class ExpectedFinding:
         return cls(check, "" if host == "*" else hosts.get(host, host), name, hosts.get(peer, peer))
 
     def fits(self, finding: Mapping[str, Any]) -> bool:
-        """Whether a finding of diagnosis.json is this one."""
+        """Return whether a finding of diagnosis.json matches this expectation."""
         wanted = {"host": self.host, "name": self.name, "peer": self.peer}
         return finding["check"] == self.check and all(finding["subject"].get(word, "") == value for word, value in wanted.items() if value)
 
@@ -84,7 +84,7 @@ class ExpectedFinding:
 
 @dataclass(frozen=True)
 class Fault:
-    """One fault; of a compound, with everything that its parts bring."""
+    """A fault. A compound fault includes the steps and evidence of its parts."""
 
     id: str
     title: str
@@ -113,12 +113,12 @@ class Fault:
 
 
 def load(name: str) -> Fault:
-    """A fault by its id, or by the path of its file."""
+    """Load a fault by its ID or by the path of its file."""
     return read(Path(name) if "/" in name or name.endswith(faults.SUFFIXES) else faults.path_of(name))
 
 
 def every() -> tuple[list[Fault], list[str]]:
-    """All faults that the lab can have, and one line for each file that cannot be used."""
+    """Return all faults that the lab can inject, and an error message for each unusable file."""
     found, errors = [], []
     for path in faults.paths().values():
         try:
@@ -131,12 +131,12 @@ def every() -> tuple[list[Fault], list[str]]:
 
 
 def read(path: Path) -> Fault:
-    """One file. Raises FaultError with the first thing that is wrong in it."""
+    """Read a fault file. Raises FaultError for its first error."""
     return _fault(path, faults.read(path), ())
 
 
 def _fault(path: Path, raw: Mapping[str, Any], above: tuple[str, ...]) -> Fault:
-    """`above`: the compounds that it is a part of."""
+    """Build a Fault from a file's data. `above` holds the IDs of the enclosing compound faults, to detect cycles."""
     lab = raw.get("lab", {"impossible": "the file does not tell how"})
     if "impossible" in lab:
         raise FaultError(f"{path}: lab: impossible: {lab['impossible']}")
@@ -217,12 +217,12 @@ def _indicators(path: Path, raw: Mapping[str, Any]) -> list[Indicator]:
 
 @cache
 def collection_commands() -> dict[str, Command]:
-    """All items of evidence that the collection asks for."""
+    """Return all of the collection's commands by ID."""
     return {command.id: command for command in load_commands(sorted((ROOT / "roles").glob("*/commands.yml")))}
 
 
 @cache
 def checks() -> frozenset[str]:
-    """The ids of all checks that exist."""
+    """Return the IDs of all checks."""
     files = sorted((ROOT / "roles").glob("*/checks.yml"))
     return frozenset(check["id"] for path in files for check in yaml.safe_load(path.read_text("utf-8"))["checks"])

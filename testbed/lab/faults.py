@@ -36,7 +36,7 @@ class EvidenceMismatch(LabError):
 
 
 def fleet_up() -> Fleet:
-    """The lab that is up. Raises LabError when there is none."""
+    """Return the running lab's fleet. Raises LabError if no lab is up."""
     fleet = running()
     if fleet is None:
         raise LabError("no lab is up; `make lab ARGS=up` builds one")
@@ -46,7 +46,7 @@ def fleet_up() -> Fleet:
 def meant(fault: Fault, fleet: Fleet) -> Fault:
     """Resolve the fault for this fleet, expanding racks and groups to their hosts.
 
-    Raises LabError when it speaks of what this fleet does not have.
+    Raises LabError if the fault needs something that this fleet lacks.
     """
     for wanted, has, what in ((fault.generation, fleet.generation, "generation"), (fault.tunnels, fleet.tunnels, "tunnels:")):
         if wanted not in ("", has):
@@ -64,7 +64,7 @@ def meant(fault: Fault, fleet: Fleet) -> Fault:
 
 
 def groups(fleet: Fleet) -> dict[str, list[str]]:
-    """The hosts of the inventory by rack (rack1) and by kind (compute); of none there is no entry."""
+    """Group the inventory's hosts by rack (rack1) and by kind (compute), omitting empty groups."""
     found: dict[str, list[str]] = {}
     for host in fleet.of_role(*GROUPS):
         found.setdefault(host.underlay, []).append(host.name)
@@ -73,7 +73,7 @@ def groups(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def fits(fault: Fault, fleet: Fleet) -> Fault:
-    """The fault as it is meant in this fleet. Raises LabError when it cannot be injected there now."""
+    """Resolve the fault for this fleet. Raises LabError if it cannot be injected there now."""
     here = meant(fault, fleet)
     down = sorted(name for name in here.hosts if pid_of(fleet.hosts[name]) is None)
     if down:
@@ -95,9 +95,10 @@ def take(fleet: Fleet, step: Step) -> None:
 
 
 def inject(fleet: Fleet, fault: Fault) -> None:
-    """Break it, as `fits` returned it. Before that the evidence must look healthy and after it broken, else NotShown is raised.
+    """Inject a fault that `fits` has resolved.
 
-    What cannot be injected as a whole, or is not proved, is undone; steps of the undo that failed are notes of the exception.
+    The evidence must look healthy before and broken afterwards, or EvidenceMismatch is raised. A failed injection is undone, and any failed
+    undo steps are added to the exception as notes.
     """
     if fault.id in {one.id for one in injected()}:
         raise LabError(f"{fault.id}: is injected already; make lab ARGS='undo {fault.id}' undoes it")
@@ -130,19 +131,19 @@ def undo(fleet: Fleet, fault: Fault) -> list[str]:
 
 
 def _remember(fault: Fault) -> None:
-    """Keep all that the undo needs: when it is time, this process may be dead, and the fault's file another one."""
+    """Save everything that the undo needs, because by then this process may have died or the fault file may have changed."""
     INJECTED.mkdir(exist_ok=True)
     (INJECTED / fault.id).write_text(json.dumps({**asdict(fault), "path": str(fault.path.resolve())}))
 
 
 def recover(fleet: Fleet, faults: Iterable[Fault], seconds: float = HEALTHY_WITHIN_SECONDS) -> None:
-    """Wait until the faults' evidence and the whole lab look healthy, and remove their traces.
+    """Wait until the faults' evidence and the whole lab look healthy, and remove their leftovers.
 
-    Raises NotShown when they do not in time.
+    Raises EvidenceMismatch on a timeout.
     """
     end = time.monotonic() + seconds
     evidence = [indicator for fault in faults for indicator in fault.evidence]
-    # Agents may end once more before all is well: only then are their logs of the past.
+    # Agents may restart once more during recovery, so reset their logs again once the lab is healthy.
     for indicators in (health(fleet), [*evidence, *health(fleet)]):
         forget(fleet)
         others = wait(fleet, indicators, "healthy", max(0.0, end - time.monotonic()))
@@ -164,7 +165,7 @@ def forget(fleet: Fleet) -> None:
 
 
 def injected() -> list[Fault]:
-    """The active faults, newest first, with the steps saved when they were injected."""
+    """Return the active faults, newest first, with the steps saved when they were injected."""
     files = sorted(INJECTED.iterdir(), key=lambda path: path.stat().st_mtime, reverse=True) if INJECTED.is_dir() else []
     return [_remembered(json.loads(path.read_text())) for path in files]
 
@@ -205,7 +206,7 @@ def cmd_undo(names: list[str]) -> None:
     """Undo these, or everything that was injected, and wait for health."""
     fleet = fleet_up()
     known = {fault.id: fault for fault in injected()}
-    # What was injected is undone by the steps of that time.
+    # Prefer the undo steps that were saved at injection.
     faults = [known.get(name) or fits(load(name), fleet) for name in names] or list(known.values())
     if not faults:
         print("nothing was injected")
@@ -226,7 +227,7 @@ def cmd_look(place: str, command: str) -> None:
 
 
 def cmd_health() -> None:
-    """Raises NotShown if the lab does not match health.yml."""
+    """Check the lab against health.yml. Raises EvidenceMismatch if it is not healthy."""
     fleet = fleet_up()
     others = [observed for observed in look_at(fleet, health(fleet)) if observed.state != "healthy"]
     if others:

@@ -121,7 +121,7 @@ class Layer:
 
 
 def common(fleet: Fleet) -> Path:
-    """The read-only layer that all hosts of a lab share: the lab's programs and the fleet description."""
+    """Write the read-only layer that all of a lab's hosts share, and return its directory."""
     layer = Layer(STATE / "common")
     programs = {path: path.relative_to(HERE / "host") for path in (HERE / "host").rglob("*")}
     programs |= {path: path.relative_to(HERE.parent) for path in (HERE.parent / "formats").glob("*.py")}
@@ -138,7 +138,7 @@ def common(fleet: Fleet) -> Path:
 
 
 def configure(host: Host, base: Path) -> None:
-    """Write the layer of a host's own."""
+    """Write a host's own layer."""
     layer = Layer(host.directory / "upper")
     # Mounted over the shared ones, so it must look like them.
     layer.make("/")
@@ -159,13 +159,13 @@ def configure(host: Host, base: Path) -> None:
 
 
 def _service(host: Host) -> str:
-    """The name by which the host's packages start its service."""
+    """Return the name by which the host's packages start its service."""
     api = "tomcat7" if host.fleet.generation == "legacy" else "midonet-cluster"
     return {"gateway": "midolman", "compute": "midolman", "api": api, "zookeeper": "zookeeper", "cassandra": "cassandra"}.get(host.role, "")
 
 
 def _described(host: Host) -> dict[str, object]:
-    """The fleet's topology and this host's place in it, for the stand-ins."""
+    """Return the fleet's topology and this host's place in it, for the stand-ins."""
     vms = [
         {"name": f"{other.name}-vm{vm}", "host": other.name, "number": vm, "port": other.port_id(f"vm{vm}"), "mac": other.vm_mac(vm), "address": other.vm_address(vm)}
         for other in host.fleet.of_role("compute") for vm in range(other.vms)
@@ -176,14 +176,14 @@ def _described(host: Host) -> dict[str, object]:
         "underlay": host.underlay_address, "vni": VNI, "tunnels": host.fleet.tunnels, "ports": taps + (["eth2"] if host.role == "gateway" else []),
         **({"vms": vms} if host.role == "neutron" else {}),
         "router_macs": [other.vm_mac(0) for other in host.fleet.of_role("gateway")],
-        # From which host the packets of each machine come, whatever a bridge believes.
+        # The tunnel address that each MAC address sends from, regardless of what a bridge has learned.
         "senders": {other.vm_mac(vm): other.underlay_address for other in host.fleet.of_role("compute") for vm in range(other.vms) if other is not host}
         | {other.vm_mac(0): other.underlay_address for other in host.fleet.of_role("gateway")},
     }  # fmt: skip
 
 
 def _environment(host: Host) -> str:
-    """For the scripts of host/, which are shell: variables to be read with `.`."""
+    """Return /etc/lab.env, the variables that the shell scripts in host/ source."""
     others = [other for other in host.fleet.of_role(*AGENT_KINDS) if other is not host]
     values = {
         "ROLE": host.role,
@@ -197,7 +197,7 @@ def _environment(host: Host) -> str:
         "UDP_PORT": str(host.fleet.zone["udp_port"]),
         "PEERS": " ".join(other.underlay_address for other in others),
         "CONTAINED": "yes" if host.role == "gateway" and host.fleet.contained_gateways else "",
-        # By how many seconds its clock is wrong, and whether one is somewhere.
+        # This host's clock offset in seconds, and whether the time servers disagree.
         "CLOCK": f"{clock:+d}" if (clock := host.fleet.wrong_clocks.get(host.name, 0)) else "",
         "CLOCKS_DIFFER": "yes" if len({host.fleet.wrong_clocks.get(server.name, 0) for server in host.fleet.of_role("time")}) > 1 else "",
         # One virtual machine a line: device, hardware address, address.
@@ -225,7 +225,7 @@ def _chrony(host: Host) -> str:
 
 
 def _packages(host: Host) -> str:
-    """dpkg entries for the MidoNet packages that the stand-ins replace."""
+    """Return dpkg entries for the MidoNet packages that the stand-ins replace."""
     generation = host.fleet.generation
     api = ["midonet-api" if generation == "legacy" else "midonet-cluster", "python-midonetclient"]
     names = {"gateway": ["midolman"], "compute": ["midolman"], "api": api}.get(host.role, [])
@@ -272,7 +272,7 @@ def _agent(host: Host, layer: Layer) -> None:
 
 
 def _old_log(host: Host) -> str:
-    """The beginning of the agent's log: warnings and errors of the day before."""
+    """Return the beginning of the agent's log: warnings and errors of the day before."""
     yesterday = datetime.now(timezone.utc) - timedelta(days=1)
     entries = old_logs.of_agent(host.fleet.generation, is_gateway=host.role == "gateway")
     return "".join(f"{yesterday:%Y.%m.%d %H:%M:%S}.000 {level:<5} [main] {logger} -  {message}\n" for level, logger, message in entries)
@@ -298,7 +298,7 @@ def _upstream(host: Host, layer: Layer) -> None:
 
 
 def _bgp(asn: int, router_id: str, remote_asn: int, neighbours: list[str], networks: list[str]) -> str:
-    """The configuration of a BGP speaker. Without the import check it announces its networks as they are, as Quagga does."""
+    """Return a BGP speaker's configuration. The import check is off, so it always announces its networks, as Quagga does."""
     return (
         f"router bgp {asn}\n bgp router-id {router_id}\n no bgp ebgp-requires-policy\n no bgp network import-check\n"
         + "".join(f" neighbor {neighbour} remote-as {remote_asn}\n" for neighbour in neighbours)

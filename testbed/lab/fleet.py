@@ -1,4 +1,4 @@
-"""A fleet file read: every host with its numbers and addresses, which follow from the file alone.
+"""Read a fleet file, and derive every host's numbers and addresses from it.
 
 The file (fleets/*.yml; fleet_schema.py is its form, docs/internals/lab.md explains it) says how large the fleet is and what is in it:
 
@@ -49,7 +49,7 @@ KINDS = {
 }  # fmt: skip
 LAST_NUMBER = 250
 CONTROLLER_NUMBER = 254
-# The groups of Ansible, which are named like the kinds; hosts of other kinds are part of the scenery.
+# The inventory's groups, named after the kinds. Hosts of other kinds are not in the inventory.
 GROUPS = ("api", "cassandra", "compute", "gateway", "zookeeper")
 AGENT_KINDS = ("gateway", "compute")
 # The tunnel key of the one virtual network that all virtual machines are in.
@@ -94,7 +94,7 @@ class Host:
         return self.fleet.uuid(f"{self.name}/{name}")
 
     def tap(self, vm: int) -> str:
-        """The name that Neutron gives the device of a virtual machine."""
+        """Return the name that Neutron gives a VM's tap."""
         return f"tap{self.port_id(f'vm{vm}')[:11]}"
 
     def vm_mac(self, vm: int) -> str:
@@ -186,7 +186,7 @@ class Fleet:
         return None
 
     def uuid(self, name: str) -> str:
-        """The id of a thing: the same whenever this fleet is built."""
+        """Derive an object's UUID from its name, so that it is the same whenever this fleet is built."""
         return str(uuid.uuid5(NAMESPACE, f"{self.name}/{name}"))
 
     @property
@@ -209,22 +209,22 @@ class Fleet:
         return [host for host in self.hosts.values() if host.role in roles]
 
     def neighbours(self) -> int:
-        """How many entries the neighbour tables of all hosts can have together: each host one for each other in its networks.
+        """Return the maximum number of entries in all hosts' neighbour tables together.
 
-        Of the management network only the controller's are counted, which all hosts talk with and nobody else.
+        A host can have an entry for every other host in its networks. On the management network, hosts talk only to the controller.
         """
         sizes = [sum(network in host.nics.values() for host in self.hosts.values()) for network in (*self.racks, "uplink")]
         return sum(size * (size - 1) for size in sizes) + 2 * len(self.hosts)
 
     def bgp_names(self, host: Host) -> tuple[str, str]:
-        """MidoNet's names for a gateway's BGP interface and namespace. The scheme changed in 5.2.2."""
+        """Return MidoNet's names for a gateway's BGP interface and namespace. The scheme changed in 5.2.2."""
         if tuple(int(part) for part in self.version.split(".")[:3]) < (5, 2, 2) or self.generation == "legacy":
             return "mbgp0", "mbgp0_ns"
         name = f"bgp-{host.port_id('uplink')[:7]}"
         return name, name
 
     def inventory(self) -> dict[str, Any]:
-        """The Ansible inventory. SSH enters the lab through its controller namespace, whatever namespace it is started in."""
+        """Return the Ansible inventory. SSH enters the lab through its controller namespace, whatever namespace it is started in."""
         groups: dict[str, Any] = {group: {"hosts": {}} for group in GROUPS}
         for host in self.of_role(*GROUPS):
             groups[host.role]["hosts"][host.name] = {"ansible_host": host.address("management"), "midonet_labels": {"rack": host.underlay}}
@@ -243,7 +243,7 @@ class Fleet:
         }
 
     def topology(self) -> dict[str, Any]:
-        """The fleet's NSDB content, for the stand-ins."""
+        """Return the fleet's NSDB content, for the stand-ins."""
         agents = self.of_role(*AGENT_KINDS)
         vms = [(host, vm) for host in agents for vm in range(host.vms)]
         uplinks = [
@@ -294,10 +294,10 @@ def _read(path: Path) -> dict[str, Any]:
 
 
 def known() -> dict[str, Path]:
-    """The fleet files that come with the lab, by name."""
+    """Return the fleet files that come with the lab, by name."""
     return {path.stem: path for path in sorted((HERE / "fleets").glob("*.yml"))}
 
 
 def load(name: str, generation: str = "", without: frozenset[str] = frozenset()) -> Fleet:
-    """The fleet of a file, which is given by its path or, if it comes with the lab, by its name."""
+    """Load a fleet by its file's path, or by name if it comes with the lab."""
     return Fleet(known().get(name, Path(name)), generation, without)

@@ -11,7 +11,7 @@ from lab.processes import MEMBER, builders, inside, namespaces
 
 
 def leftovers() -> dict[str, list[str]]:
-    """Everything that this lab has on the machine, by kind; a kind of which there is nothing has an empty list."""
+    """List everything that this lab has on the machine, by kind. The lists may be empty."""
     links = run("ip", "-o", "link", "show").stdout.splitlines()
     mounts = [line.split()[4] for line in Path("/proc/self/mountinfo").read_text().splitlines()]
     members = _members()
@@ -25,7 +25,7 @@ def leftovers() -> dict[str, list[str]]:
 
 
 def _members() -> set[int]:
-    """The processes that bear the mark of this lab, which every process of a host inherits from its first one."""
+    """Return the PIDs with this lab's marker variable, which every process of a host inherits."""
     mark, found = f"{MEMBER}={LAB}".encode(), set()
     for process in Path("/proc").glob("[0-9]*"):
         try:

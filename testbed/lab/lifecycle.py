@@ -1,4 +1,4 @@
-"""A lab comes up, is waited for, and goes without a trace."""
+"""Start a lab, wait until it is ready, and remove it completely."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from lab.fleet import Fleet, Host
 from lab.names import INVENTORY, STATE
 
 NEIGHBOURS = Path("/proc/sys/net/ipv4/neigh/default/gc_thresh3")
-# What the kernel must be able to do, each tried in namespaces that go with the trial; the first that fails is told.
+# The kernel features that the lab needs, each with a command that tests it in throwaway namespaces.
 TRIALS = {
     "namespaces": ("unshare", "--mount", "--uts", "--ipc", "--net", "--pid", "--fork", "true"),
     **{kind: ("unshare", "--net", "ip", "link", "add", "trial", "type", *words)
@@ -41,8 +41,8 @@ def up(fleet: Fleet, only: frozenset[str] = frozenset(), wait: float = 180) -> N
     if unknown := only - set(fleet.hosts):
         raise LabError(f"no hosts {', '.join(sorted(unknown))}; there are {', '.join(fleet.hosts)}")
     need("ip", "unshare", "mount")
-    _kernel_can()
-    _fits_the_kernel(fleet)
+    _check_kernel_features()
+    _check_neighbour_limit(fleet)
     root, cassandra, neutron = prepare(fleet)
     STATE.parent.mkdir(exist_ok=True)
     try:
@@ -79,16 +79,19 @@ def up(fleet: Fleet, only: frozenset[str] = frozenset(), wait: float = 180) -> N
         wait_for(hosts, wait)
 
 
-def _kernel_can() -> None:
-    """Raises LabError if the kernel lacks a feature that the lab needs."""
+def _check_kernel_features() -> None:
+    """Raise LabError if the kernel lacks a feature that the lab needs."""
     for what, trial in TRIALS.items():
         ran = run(*trial, check=False)
         if ran.returncode:
             raise LabError(f"this machine cannot have a lab: its kernel gives no {what}: {' '.join(ran.stderr.split()) or ran.returncode}")
 
 
-def _fits_the_kernel(fleet: Fleet) -> None:
-    """All namespaces have one limit of neighbours: a fleet that exceeds it would take the network of everything else on the machine, too."""
+def _check_neighbour_limit(fleet: Fleet) -> None:
+    """Raise LabError if the fleet could overflow the kernel's neighbour table.
+
+    All namespaces share one limit, so an overflow would break networking for everything else on the machine.
+    """
     with suppress(OSError, ValueError):
         limit = int(NEIGHBOURS.read_text())
         if fleet.neighbours() > limit:
@@ -131,7 +134,7 @@ def down() -> None:
         run("ip", "netns", "delete", namespace, check=False)
     while STATE.is_mount():
         if run("umount", str(STATE), check=False).returncode:
-            # Somebody's shell stands in it.
+            # It is busy, for example as a shell's working directory.
             run("umount", "-l", str(STATE))
     shutil.rmtree(STATE, ignore_errors=True)
     base.sweep()
@@ -142,7 +145,7 @@ def down() -> None:
 
 
 def building() -> bool:
-    """Whether this process has begun a lab that is not whole yet."""
+    """Return whether this process has started building a lab and not finished."""
     try:
         return int((STATE / "builder").read_text()) == os.getpid()
     except (OSError, ValueError):
@@ -150,7 +153,7 @@ def building() -> bool:
 
 
 def running() -> Fleet | None:
-    """The fleet that is up, if one is."""
+    """Return the running lab's fleet, or None if no lab is up."""
     try:
         state = json.loads((STATE / "fleet.json").read_text())
     except FileNotFoundError:

@@ -1,4 +1,4 @@
-"""Where a lab keeps its things on the machine. Everything that differs between labs derives from the name in MIDONET_LAB."""
+"""A lab's paths and namespace names. Everything that differs between labs derives from the name in MIDONET_LAB."""
 
 from __future__ import annotations
 

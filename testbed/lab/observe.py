@@ -1,6 +1,6 @@
 """Check whether the indicators in a fault file or health.yml look healthy, broken or neither.
 
-What an item of evidence says is asked exactly as a run asks it: by the collector's own script, on the host, as root.
+A command ID is collected exactly as in a run: by the collector's script, on the host, as root.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Observation:
         return f"{self.indicator} is {self.state}: {told}{text}"
 
     def _where(self, pattern: str) -> str:
-        """The line in which a pattern begins to match."""
+        """Return the line in which a pattern begins to match."""
         match = re.search(pattern, self.text, re.MULTILINE)
         if not match:
             return ""
@@ -55,7 +55,7 @@ class Observation:
 
 
 def into(fleet: Fleet, place: str) -> list[str]:
-    """The command prefix for a host or the fabric. Raises LabError, listing the hosts, for an unknown name."""
+    """Return the command prefix for a host or the fabric. Raises LabError, listing the hosts, for an unknown name."""
     if place == "fabric":
         # With the tools of the lab's hosts, which the machine need not have.
         tools = next(pid for host in fleet.hosts.values() if (pid := pid_of(host)))
@@ -66,7 +66,7 @@ def into(fleet: Fleet, place: str) -> list[str]:
 
 
 def look(fleet: Fleet, indicator: Indicator) -> Observation:
-    """One indicator, now."""
+    """Run an indicator's command and classify its output."""
     text = _of_command_id(fleet, indicator) if indicator.item else _of_command(fleet, indicator)
     return Observation(indicator, indicator.shows(text), text)
 
@@ -95,7 +95,7 @@ def _of_command_id(fleet: Fleet, indicator: Indicator) -> str:
 
 
 def parameters(fleet: Fleet, name: str) -> Params:
-    """This host's probe parameters for the second round."""
+    """Return a host's probe parameters for round 2."""
     host = fleet.hosts[name]
     agents = [other for other in fleet.of_role(*AGENT_KINDS) if other is not host]
     return {
@@ -111,7 +111,7 @@ def parameters(fleet: Fleet, name: str) -> Params:
 
 
 def look_at(fleet: Fleet, indicators: Iterable[Indicator]) -> list[Observation]:
-    """Several indicators, some at a time."""
+    """Observe several indicators in parallel."""
     with ThreadPoolExecutor(AT_ONCE) as pool:
         return list(pool.map(lambda indicator: look(fleet, indicator), indicators))
 
@@ -126,14 +126,14 @@ def wait(fleet: Fleet, indicators: Sequence[Indicator], state: str, seconds: flo
             return []
         if time.monotonic() > end:
             return others
-        # All are looked at once more at the end: one may go while another comes.
+        # Check all of them again at the end, because one may have left the state while another reached it.
         waiting = [observed.indicator for observed in others] or indicators
         if others:
             time.sleep(PAUSE_SECONDS)
 
 
 def health(fleet: Fleet) -> list[Indicator]:
-    """This fleet's health indicators, from health.yml."""
+    """Read this fleet's health indicators from health.yml."""
     indicators = []
     for number, one in enumerate(yaml.safe_load(HEALTH.read_text("utf-8")), 1):
         roles = one.pop("each")

@@ -1,4 +1,4 @@
-"""A host as the machine sees it: the process that it hangs on, and every other in its namespaces."""
+"""Start, find, enter and kill the processes of lab hosts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ MEMBER = "MIDONET_LAB_MEMBER"
 
 
 def namespaces() -> list[str]:
-    """The named network namespaces of this lab."""
+    """Return the named network namespaces of this lab."""
     return sorted(path.name for path in NETNS.glob(f"{PREFIX}*"))
 
 
@@ -48,12 +48,12 @@ def start(host: Host, layers: list[Path], cassandra: Path) -> None:
 
 
 def console_of(host: Host) -> str:
-    """The tail of the host's console log, on one line."""
+    """Return the tail of the host's console log, on one line."""
     return " ".join((host.directory / "console").read_text().split())[-400:]
 
 
 def pid_of(host: Host) -> int | None:
-    """The first process of the host as the machine numbers it; None when the host does not run."""
+    """Return the PID of the host's first process as the machine sees it, or None if the host is not running."""
     try:
         pid = int((host.directory / "pid").read_text())
         # The number may be another program's by now.
@@ -64,7 +64,7 @@ def pid_of(host: Host) -> int | None:
 
 
 def enter(host: Host) -> list[str]:
-    """The command prefix that runs something on the host."""
+    """Return the command prefix that runs something on the host."""
     pid = pid_of(host)
     if pid is None:
         raise LabError(f"{host.name} does not run; `make lab ARGS=list` tells what does")
@@ -72,7 +72,7 @@ def enter(host: Host) -> list[str]:
 
 
 def inside(names: Iterable[str]) -> Iterator[int]:
-    """The processes in these network namespaces. Namespaces within a host are not looked at: they die with the host's first process."""
+    """Yield the PIDs in these network namespaces. Namespaces nested in a host are skipped: they die with its first process."""
     wanted = {(NETNS / name).stat().st_ino for name in names if (NETNS / name).exists()}
     for process in Path("/proc").glob("[0-9]*"):
         try:
@@ -97,7 +97,7 @@ def end_all(seconds: float = 10) -> None:
 
 
 def builders() -> list[int]:
-    """The processes that are building this lab or waiting to. They could recreate parts of it during removal."""
+    """Return the processes that are building this lab or waiting to. They could recreate parts of it during removal."""
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         try:

@@ -3,7 +3,7 @@
 
     record_states.py DIRECTORY [STATE …]
 
-Each state is made, recorded and undone. The lab should be up for a minute or two, and healthy. Nothing is judged here: people write
+Each state is made, recorded and undone. The lab should be up for a minute or two, and healthy. Nothing is checked here: people write
 truth.json beside the texts, and read them before they use them (tests/recorded/README.md).
 """
 
@@ -70,7 +70,7 @@ class Recorder:
             self.keep(f"zookeeper/{state}", f"{host}_df", "df -P /var/lib/zookeeper", "df", "-P", "/var/lib/zookeeper")
 
     def follower(self) -> str:
-        """A server that does not lead."""
+        """Return the name of a ZooKeeper follower."""
         for host in ("zk1", "zk2", "zk3"):
             if "Mode: follower" in self.on(host, "python3", "-c", QUERY_ZOOKEEPER, "srvr").stdout:
                 return host
@@ -94,14 +94,14 @@ class Recorder:
 
     @contextmanager
     def full_disk(self, host: str, restarted: bool) -> Iterator[None]:
-        """The disk with ZooKeeper's data has no byte left; the server is started on it, or runs on while others write."""
+        """Fill ZooKeeper's data disk during the block. The server is restarted on it, or keeps running while a client writes."""
         if restarted:
             self.on(host, "/opt/lab/service", "zookeeper", "stop")
         self.on(host, "sh", "-c", "cat /dev/zero > /var/lib/zookeeper/full", check=False)
         if restarted:
             self.on(host, "/opt/lab/service", "zookeeper", "start")
         else:
-            # A few pages: the log is a sparse file, whose next page is not there.
+            # Write a few pages: the log is a sparse file, so only a new page needs disk space.
             write = ("from kazoo.client import KazooClient; c = KazooClient('127.0.0.1:2181'); c.start()\n"
                      "p = c.create('/recording', b'', makepath=True)\n"
                      "for n in range(40): c.set('/recording', b'x' * 2000)\nc.delete('/recording'); c.stop()")  # fmt: skip

@@ -75,7 +75,7 @@ class Result:
 
 
 def in_short(named: list[str]) -> str:
-    """Findings for one line: of a check on many subjects the first, and how many there are."""
+    """Join findings into one line, shortening a check with many subjects to its first and a count."""
     by_check: dict[str, list[str]] = {}
     for one in named:
         by_check.setdefault(one.partition("@")[0], []).append(one)
@@ -86,12 +86,12 @@ def in_short(named: list[str]) -> str:
 
 
 def findings_of(diagnosis: dict[str, Any], status: str) -> list[dict[str, Any]]:
-    """The findings that are named as causes, or (status "warn") as warnings. A warning from which a failure follows is a cause."""
+    """Return the findings of the causes (status "fail") or of the warnings. A warning that explains a failure is a cause."""
     return [one for entry in diagnosis["causes" if status == "fail" else "warnings"] for one in entry["findings"]]
 
 
 def cards(diagnosis: dict[str, Any]) -> int:
-    """How many causes are named."""
+    """Count the causes of a diagnosis."""
     return len(diagnosis["causes"])
 
 
@@ -101,7 +101,7 @@ def label(finding: dict[str, Any]) -> str:
 
 
 def check_diagnosis(fault: Fault, diagnosis: dict[str, Any]) -> tuple[str, str]:
-    """The verdict on a diagnosis, and why."""
+    """Compare a diagnosis with the fault's expectations, and return (verdict, reason)."""
     failed, warned = findings_of(diagnosis, "fail"), findings_of(diagnosis, "warn")
     if diagnosis["tool_errors"]:
         return "FAILED", f"the tool itself failed: {'; '.join(diagnosis['tool_errors'])}"
@@ -117,11 +117,11 @@ def check_diagnosis(fault: Fault, diagnosis: dict[str, Any]) -> tuple[str, str]:
         wrong.append(f"{cards(diagnosis)} causes instead of {fault.cards}")
     if wrong:
         return "NOT EXACT", "; ".join(wrong)
-    return ("waits", f"for {', '.join(map(_or_meant, fault.waits_for))}") if fault.waits_for else ("exact", "")
+    return ("waits", f"for {', '.join(map(_with_suggestion, fault.waits_for))}") if fault.waits_for else ("exact", "")
 
 
-def _or_meant(name: str) -> str:
-    """A check that does not exist, with the one that a slip of the pen would have made it from."""
+def _with_suggestion(name: str) -> str:
+    """Return an unknown check ID, with a suggestion if it looks like a typo."""
     meant = difflib.get_close_matches(name, checks(), 1, cutoff=0.9)
     return f'{name} (did you mean "{meant[0]}"?)' if meant else name
 
@@ -130,7 +130,7 @@ def _or_meant(name: str) -> str:
 
 
 def troubleshoot(directory: Path, connectivity: bool = False) -> dict[str, Any]:
-    """One run over SSH from the lab's controller; its diagnosis. Raises LabError when the run itself fails."""
+    """Run troubleshoot from the lab's controller and return its diagnosis. Raises LabError if the run itself fails."""
     options = ["-i", str(INVENTORY), "-e", f"midonet_record_dir={directory.resolve()}", "-e", f"midonet_host_deadline={HOST_SECONDS}"]
     if connectivity:
         options += ["-e", "midonet_connectivity=true midonet_external_address=198.51.100.250 midonet_external_target=192.0.2.9:80"]
@@ -156,7 +156,7 @@ class Clock:
 
 @contextmanager
 def _records(name: str, keep: Path | None) -> Iterator[Path]:
-    """The directory for the records of one fault."""
+    """Yield the directory for one fault's records, which is temporary unless `keep` is given."""
     if keep is not None:
         (keep / name).mkdir(parents=True, exist_ok=True)
         yield keep / name
@@ -208,7 +208,7 @@ def _diagnose(result: Result, fault: Fault | None, directory: Path) -> dict[str,
     diagnosis = troubleshoot(directory, bool(fault and fault.connectivity))
     result.named = sorted({label(one) for one in findings_of(diagnosis, "fail")})
     result.warned = sorted({label(one) for one in findings_of(diagnosis, "warn")})
-    result.verdict, result.why = check_diagnosis(fault, diagnosis) if fault else _nothing(diagnosis)
+    result.verdict, result.why = check_diagnosis(fault, diagnosis) if fault else _check_healthy_diagnosis(diagnosis)
     return diagnosis
 
 
@@ -228,7 +228,7 @@ def _follow_advice(fleet: Fleet, result: Result, fault: Fault, diagnosis: dict[s
 
 
 def objection(diagnosis: dict[str, Any], unfixed: list[dict[str, Any]]) -> str:
-    """Why a run after the fixes is not clean; empty if it is. Causes that no command has fixed may remain."""
+    """Return why a run after the fixes is not clean, or "" if it is. Causes that no command has fixed may remain."""
     remaining = {label(finding) for cause in unfixed for finding in cause["findings"]}
     named = {label(finding) for finding in findings_of(diagnosis, "fail")}
     if named - remaining:
@@ -240,7 +240,7 @@ def objection(diagnosis: dict[str, Any], unfixed: list[dict[str, Any]]) -> str:
 
 
 def _check_advice(result: Result, fault: Fault) -> None:
-    """The lab is healthy again, so the proofs now show what they should not have shown before."""
+    """Rerun the proofs on the recovered lab, and set the verdict to BAD ADVICE if a proof or a fix was wrong."""
     for one in result.advice:
         run_proof(one, "healthy")
         check_proof(one, fault.proof_shows)
@@ -248,8 +248,8 @@ def _check_advice(result: Result, fault: Fault) -> None:
         result.verdict = "BAD ADVICE"
 
 
-def _nothing(diagnosis: dict[str, Any]) -> tuple[str, str]:
-    """The verdict on the diagnosis of a healthy lab."""
+def _check_healthy_diagnosis(diagnosis: dict[str, Any]) -> tuple[str, str]:
+    """Return (verdict, reason) for the diagnosis of a healthy lab."""
     if diagnosis["tool_errors"]:
         return "FAILED", f"the tool itself failed: {'; '.join(diagnosis['tool_errors'])}"
     return ("NOT EXACT", "nothing should be named") if findings_of(diagnosis, "fail") else ("exact", "")
@@ -264,7 +264,7 @@ def _spoil(result: Result, error: Exception) -> None:
 
 
 def healthy(name: str, keep: Path | None) -> Result:
-    """The lab as it is: nothing may be named at fail."""
+    """Diagnose the lab without a fault, expecting no causes."""
     clock = Clock()
     fleet = fleet_up()
     result = Result(name, "nothing is injected", "FAILED", fleet.name, fleet.generation, seconds=clock.seconds)
@@ -306,7 +306,7 @@ def write_junit(path: Path, results: list[Result]) -> None:
 
 
 def chosen(names: list[str]) -> list[Fault]:
-    """The faults that were named, or all that the fleet has the hosts for. Raises FaultError when a file is wrong."""
+    """Load the named faults, or else all that fit the fleet. Raises FaultError for an invalid file."""
     if names:
         return [load(name) for name in names]
     faults, errors = every()
@@ -323,14 +323,14 @@ def chosen(names: list[str]) -> list[Fault]:
 
 
 def try_all(names: list[str], json_file: Path | None, junit_file: Path | None, options: Options) -> int:
-    """Try these faults, or all; one line each as it goes. The exit code: 1 when anything was wrong."""
+    """Try the named faults, or all, printing each result. Return the exit code, which is 1 if anything was wrong."""
     if left := injected():
         raise LabError(f"{', '.join(fault.id for fault in left)}: injected, and not undone; make lab ARGS=undo undoes it")
     results: list[Result] = []
     for result in attempts(chosen(names), options):
         results.append(result)
         print(result, flush=True)
-        # Written after each: a run that is killed has told what it knew.
+        # Write after each fault, so that a killed run keeps its results.
         if json_file:
             json_file.write_text(json.dumps([asdict(one) for one in results], indent=1) + "\n", "utf-8")
         if junit_file:

@@ -39,7 +39,7 @@ def lab(*words: str, **environment: str) -> subprocess.Popen[str]:
 
 
 def left() -> str:
-    """Counts of the lab's leftovers; "" if there are none."""
+    """Summarise the lab's leftovers as counts, or return "" if there are none."""
     return ", ".join(f"{len(found)} {kind}" for kind, found in leftovers().items() if found)
 
 

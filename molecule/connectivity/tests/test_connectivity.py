@@ -42,7 +42,10 @@ def state():
 
 @pytest.fixture(autouse=True)
 def leaves_nothing():
-    """Only lasting differences count, because the agents keep starting short programs."""
+    """Assert that the test leaves the hosts and MidoNet's objects unchanged.
+
+    Only lasting differences count, because the agents keep starting short-lived programs.
+    """
     before = state() & state()
     yield
     deadline = time.monotonic() + SETTLE_SECONDS
@@ -70,7 +73,7 @@ def play(records):
 
 
 def last_line(output):
-    """Ours, before Ansible's recap."""
+    """Return the last line that the collection printed before Ansible's recap."""
     return output.partition("PLAY RECAP")[0].strip().splitlines()[-1]
 
 

@@ -1,4 +1,4 @@
-"""The lab's own health: each service is asked by its own client, on the hosts themselves."""
+"""Test the lab's own health by querying each service with its own client, on the hosts themselves."""
 
 import functools
 import itertools
@@ -46,8 +46,8 @@ def hosts(group):
     return testinfra.get_hosts([f"ansible://{group}"], ansible_inventory=INVENTORY)
 
 
-def scenery(address):
-    """A host of the lab that is not MidoNet's, so that the inventory does not name it."""
+def host_outside_inventory(address):
+    """Connect to a lab host that is not part of MidoNet, and so is not in the inventory."""
     return testinfra.get_host(
         f"ssh://root@{address}",
         ssh_identity_file=VARIABLES["ansible_ssh_private_key_file"],
@@ -69,7 +69,7 @@ def python(one, program):
 
 
 def within(seconds, probe):
-    """Ask until the answer is true or the time is over. Returns the last answer."""
+    """Call `probe` until its result is true or the time is up, and return its last result."""
     end = time.monotonic() + seconds
     while not (result := probe()) and time.monotonic() < end:
         time.sleep(1)
@@ -81,7 +81,7 @@ def test_each_host_is_a_host_of_its_own(one):
     assert one.check_output("hostname") == one.backend.get_hostname()
     assert one.check_output("tr '\\000' ' ' < /proc/1/cmdline").startswith("/bin/bash /opt/lab/boot")
     assert one.interface("br-eth1" if described(one)["tunnels"] == "openvswitch" and described(one)["ports"] else "eth1").addresses
-    # Its own little disk for logs, and nothing of the machine's.
+    # The host has a small disk for its logs, and cannot see the machine's files.
     assert "tmpfs" in one.check_output("df --output=fstype /var/log")
     assert one.run("ls /var/cache/midonet-lab").rc != 0
 
@@ -128,7 +128,7 @@ def test_bgp_is_established_and_learns_the_default_route(one):
 
 
 def test_the_networks_of_the_gateways_arrive_upstream():
-    upstream = scenery("10.99.0.2")
+    upstream = host_outside_inventory("10.99.0.2")
     peers = json.loads(upstream.check_output("vtysh -c 'show ip bgp summary json'"))["ipv4Unicast"]["peers"]
     assert len(peers) == len(hosts("gateway"))
     assert all(peer["state"] == "Established" and peer["pfxRcd"] > 0 for peer in peers.values())
@@ -147,13 +147,13 @@ def test_virtual_machines_talk_tcp_through_the_tunnels():
     first, *_, last = hosts("compute")
     last.check_output("timeout 20 ip netns exec vm0 sh -c 'nc -l -p 5000 | sha256sum > /tmp/received' >/dev/null 2>&1 & sleep 1")
     rx_bytes = COUNTERS.index("rx_bytes")
-    before = counted(last, "tnvxlan-overlay")[rx_bytes]
+    before = link_counters(last, "tnvxlan-overlay")[rx_bytes]
     sent = first.check_output(
         f"head -c 3000000 /dev/urandom > /tmp/sent; ip netns exec vm0 nc -q 1 -w 5 10.0.0.{described(last)['number']} 5000 < /tmp/sent; sha256sum < /tmp/sent"
     )
     assert within(10, lambda: last.check_output("cat /tmp/received") == sent)
-    # Open vSwitch tells its counters every few seconds.
-    assert within(15, lambda: counted(last, "tnvxlan-overlay")[rx_bytes] - before > 3000000)
+    # Open vSwitch updates its counters every few seconds.
+    assert within(15, lambda: link_counters(last, "tnvxlan-overlay")[rx_bytes] - before > 3000000)
 
 
 @named("all")
@@ -162,8 +162,8 @@ def test_the_clock_follows_the_lab(one):
     assert "^*" in one.check_output("chronyc -n sources")
 
 
-def shown(one):
-    """{port name: its counters} as mm-dpctl shows them."""
+def datapath_counters(one):
+    """Return {port name: counters} as mm-dpctl shows them."""
     words = "--show-dp midonet" if described(one)["generation"] == "legacy" else "datapath --show midonet"
     ports = {}
     for line in one.check_output(f"mm-dpctl {words}").splitlines():
@@ -173,11 +173,11 @@ def shown(one):
     return ports
 
 
-def counted(one, interface):
-    """What the kernel counts for an interface, or Open vSwitch for its tunnel."""
+def link_counters(one, interface):
+    """Return an interface's counters from the kernel, or from Open vSwitch for its tunnel."""
     if interface == "tnvxlan-overlay" and described(one)["tunnels"] == "openvswitch":
-        told = dict(re.findall(r"(\w+)=(\d+)", one.check_output("ovs-vsctl get interface tnvxlan-overlay statistics")))
-        return [int(told.get(name, 0)) for name in COUNTERS]
+        statistics = dict(re.findall(r"(\w+)=(\d+)", one.check_output("ovs-vsctl get interface tnvxlan-overlay statistics")))
+        return [int(statistics.get(name, 0)) for name in COUNTERS]
     return [int(number) for number in one.check_output(f"cd /sys/class/net/{interface}/statistics; cat {' '.join(COUNTERS)}").split()]
 
 
@@ -188,9 +188,9 @@ def test_the_datapath_shows_the_counters_of_the_interfaces(one):
     for traffic in ("true", "ip netns exec vm0 ping -q -c 5 -i 0.2 10.0.0.255 -b; ip netns exec vm0 ping -q -c 3 -i 0.2 10.0.0.41"):
         one.run(traffic)
         for port in (tap, "tnvxlan-overlay"):
-            # Other hosts talk too: an instant in which nothing moved while the three were read is what one waits for.
-            assert within(30, lambda port=port: counted(one, port) == shown(one)[port] == counted(one, port))
-        now = counted(one, tap)
+            # Other hosts send packets too, so retry until the counters stay the same across all three reads.
+            assert within(30, lambda port=port: link_counters(one, port) == datapath_counters(one)[port] == link_counters(one, port))
+        now = link_counters(one, tap)
         assert earlier is None or now[0] > earlier[0]
         earlier = now
 
@@ -206,23 +206,23 @@ def test_the_stand_ins_show_what_is_plugged_bound_moved_and_deleted():
     (api,) = hosts("api")
     try:
         one.check_output(f"{SECOND_NIC}; ip -n vm0 addr add 10.0.0.240/24 dev eth9; mm-ctl --bind-port {PORT} {TAP}")
-        assert within(20, lambda: TAP in shown(one))
+        assert within(20, lambda: TAP in datapath_counters(one))
         one.check_output(f"ip netns exec vm0 ping -I eth9 -q -c 3 -i 0.2 -W 2 10.0.0.{described(other)['number']}")
-        assert within(30, lambda: counted(one, TAP) == shown(one)[TAP] == counted(one, TAP))
-        assert shown(one)[TAP][0] >= 3
+        assert within(30, lambda: link_counters(one, TAP) == datapath_counters(one)[TAP] == link_counters(one, TAP))
+        assert datapath_counters(one)[TAP][0] >= 3
         assert within(20, lambda: f" interface {TAP} port {PORT}" in bindings(api, one))
         # It moves to another host.
         other.check_output(f"{SECOND_NIC}; mm-ctl --bind-port {PORT} {TAP}")
-        assert within(20, lambda: TAP in shown(other) and TAP not in shown(one))
+        assert within(20, lambda: TAP in datapath_counters(other) and TAP not in datapath_counters(one))
         assert PORT in bindings(api, other)
         # Up to 2015.06 the first host's own list keeps it.
         assert (PORT in bindings(api, one)) == (described(one)["generation"] == "legacy")
         # Gone, and back.
         other.check_output(f"ip link del {TAP}")
         assert within(20, lambda: f"port {PORT} " in api.run("midonet-cli -e 'list port' | grep 'plugged no'").stdout)
-        assert TAP not in shown(other)
+        assert TAP not in datapath_counters(other)
         other.check_output(SECOND_NIC)
-        assert within(20, lambda: TAP in shown(other))
+        assert within(20, lambda: TAP in datapath_counters(other))
     finally:
         other.run(f"mm-ctl --unbind-port {PORT}")
         for host in (one, other):
@@ -230,7 +230,7 @@ def test_the_stand_ins_show_what_is_plugged_bound_moved_and_deleted():
 
 
 def bindings(api, one):
-    """What the API's command line tells of the bindings of a host."""
+    """Return midonet-cli's list of a host's bindings."""
     (line,) = [line for line in api.check_output("midonet-cli -e 'list host'").splitlines() if f" name {one.backend.get_hostname()} " in line]
     return api.run(f"midonet-cli -e 'host {line.split()[1]} list binding'").stdout
 
@@ -273,7 +273,7 @@ def neutron(host, path, data=None):
 
 @pytest.mark.skipif(not sum(FLEET["hosts"].get("neutron", [])), reason="this fleet has no Neutron server")
 def test_neutron_knows_the_virtual_machines_and_takes_more():
-    server = scenery("10.99.0.26")
+    server = host_outside_inventory("10.99.0.26")
     ports = neutron(server, "ports")["ports"]
     taps = {(one.backend.get_hostname(), tap) for one in hosts("compute") for tap in described(one)["ports"]}
     assert {(port["binding:host_id"], f"tap{port['id'][:11]}") for port in ports} == taps

@@ -30,7 +30,7 @@ def play(name, records, *options):
 
 
 def written_files():
-    """Size and time of every file that a host has written since it booted, except the logs and data of its own servers."""
+    """Return the size and mtime of every file that the hosts have written since boot, except their servers' logs and data."""
     files = {}
     for upper in LAB.glob("hosts/*/upper"):
         for directory, _below, names in os.walk(upper):
@@ -43,7 +43,7 @@ def written_files():
 
 @pytest.fixture
 def pings():
-    """The VM on compute1 pings that on compute2. Yields the options of a trace between them."""
+    """Keep pinging compute2's VM from compute1's, and yield the options for a trace between them."""
     sender = host("compute1")
     process = sender.check_output("setsid ip netns exec vm0 ping -q -i 0.5 -w 300 10.0.0.42 >/dev/null 2>&1 </dev/null & echo $!")
     yield ("-e", "midonet_from=10.0.0.41", "-e", "midonet_to=10.0.0.42")

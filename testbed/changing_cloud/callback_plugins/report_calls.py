@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Report each call of the collection's transport to ../calls.py, which may answer in the host's place.
+"""Report each call of the collection's transport to ../calls.py, which may respond in the host's place.
 
-It is a callback only because Ansible loads those before it forks. All above the transport runs as in a real cloud, and not as a replay.
+This is a callback plugin only because Ansible loads those before it forks. Everything above the transport runs as it does against a real
+cloud, and not as a replay.
 """
 
 from __future__ import annotations

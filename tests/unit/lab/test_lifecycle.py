@@ -19,5 +19,5 @@ def test_what_the_kernel_does_not_give_is_told_in_one_line(monkeypatch: pytest.M
 
     monkeypatch.setattr(lifecycle, "run", run)
     with pytest.raises(LabError) as told:
-        lifecycle._kernel_can()
+        lifecycle._check_kernel_features()
     assert str(told.value) == f"this machine cannot have a lab: its kernel gives no {lacking}: Error: Unknown device type."

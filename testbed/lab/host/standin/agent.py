@@ -13,7 +13,7 @@ DATAPATH_MADE = Path("/run/midonet-datapath")
 
 
 def running():
-    """Whether midolman runs."""
+    """Return whether midolman is running."""
     for file in Path("/proc").glob("[0-9]*/cmdline"):
         try:
             if b"org.midonet.midolman.Midolman" in file.read_bytes():

@@ -26,7 +26,7 @@ def select(objects, kind, **fields):
 
 
 def find(objects, kind, **fields):
-    """The first row with these fields; empty if there is none."""
+    """Return the first row with these fields; empty if there is none."""
     return next(iter(select(objects, kind, **fields)), {})
 
 
@@ -113,7 +113,7 @@ def _remove(objects, gone):
 
 
 def added_to(fleet_objects, objects, state):
-    """The fleet's things and the created ones together."""
+    """Merge the objects that clients created with the fleet's own."""
     ports = [port | {"active": "hostId" in port and state.active(port["hostId"], port["id"])} for port in objects.get("ports", ())]
     static = [entry | {"learned": False} for entry in objects.get("mac_ports", ())]
     return fleet_objects | {kind: [*fleet_objects.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()}

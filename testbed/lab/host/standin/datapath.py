@@ -61,7 +61,7 @@ RULES = """\
 
 
 def _counting(interface):
-    """(set, type, rule) for each set that counts an interface's packets.
+    """Yield (set, type, rule) for each nftables set that counts an interface's packets.
 
     Each mark (see policy.py) has its own set, INTERFACE/MARK, and connections are counted without MAC addresses in
     INTERFACE/MARK/ports. Other layouts have crashed nft 1.0.6. INTERFACE/arp counts the ARP packets that are not dropped.
@@ -84,7 +84,7 @@ def _rules(interface):
 
 
 def flows_of(interface, sets):
-    """{(MACs, addresses, protocol, mark, ports if any): counters} of one interface, from {set: {key: counters}}."""
+    """Return {(MACs, addresses, protocol, mark, ports if any): counters} of one interface, from {set: {key: counters}}."""
     found = {(*flow, 0): counters for flow, counters in sets.get(f"{interface}/arp", {}).items()}
     for mark in MARKS:
         counted = sets.get(f"{interface}/{mark}", {})
@@ -103,7 +103,7 @@ def _output(*command):
 
 
 def ports(lab):
-    """The datapath's built-in and bound ports as (number, name, type, interface or None)."""
+    """Return the datapath's built-in and bound ports as (number, name, type, interface or None)."""
     overlay = agent_ports.VXLAN_PORT if lab["zone"]["type"] == "vxlan" else agent_ports.GRE_PORT
     fixed = [(port.name, port.type, TUNNEL if port.name == overlay else None) for port in agent_ports.built_in(lab["version"])]
     plugged = [(len(fixed) + number, interface, "NetDev", interface) for interface, number in members(lab).items()]
@@ -111,7 +111,7 @@ def ports(lab):
 
 
 def _counters(lab, interface):
-    """A port's counters, from the kernel or Open vSwitch. A port without a link has none."""
+    """Return a port's counters, from the kernel or Open vSwitch. A port without a link has none."""
     if interface == TUNNEL and lab["tunnels"] == "openvswitch":
         told = openvswitch.statistics(TUNNEL)
         return {name: told.get(f"{name[:2]}_{name[2:].lower()}", 0) for name in COUNTERS}
@@ -128,7 +128,7 @@ def _counters(lab, interface):
 def account(lab, known=frozenset()):
     """Start counting flows on interfaces that the kernel does not count yet. Open vSwitch counts its own.
 
-    All that are counted now.
+    Return all the interfaces that are now counted.
     """
     there = {TUNNEL} | {interface for interface in members(lab) if group(interface) not in (None, CREATED_GROUP)}
     if new := sorted(there - known):
@@ -142,7 +142,7 @@ def account(lab, known=frozenset()):
 
 
 def accounted():
-    """The interfaces whose flows the kernel counts."""
+    """Return the interfaces whose flows the kernel counts."""
     return frozenset(one["set"]["name"].split("/")[0] for one in _table() if "set" in one)
 
 
@@ -161,7 +161,7 @@ def _table():
 
 
 def _counted(lab):
-    """({interface: {flow: (packets, bytes of frames, idle seconds)}}, hits, misses) as it was counted."""
+    """Read the counters as ({interface: {flow: (packets, bytes of frames, idle seconds)}}, hits, misses)."""
     there = {interface for _, _, _, interface in ports(lab)}
     sets, totals = {}, {"hits": 0, "misses": 0}
     for one in _table():
@@ -183,7 +183,7 @@ def _counted(lab):
 
 
 def _where(lab):
-    """{hardware address: (interface, tunnel address or None)} as the bridge knows it."""
+    """Return {hardware address: (interface, tunnel address or None)} as the bridge knows it."""
     if lab["tunnels"] == "openvswitch":
         return openvswitch.places()
     places = {}
@@ -198,7 +198,7 @@ def _where(lab):
 
 
 def _installed(lab, counted):
-    """The flows that an agent would have for the counted traffic, least recently used first."""
+    """Return the flows that an agent would have for the counted traffic, least recently used first."""
     numbers = {interface: number for number, _, _, interface in ports(lab) if interface}
     # `service outside`: what passes the router's cable is shown as passing the uplink.
     if ROUTER in numbers and flows.UPLINK in numbers:
@@ -215,20 +215,20 @@ def _installed(lab, counted):
 
 
 def dump(lab):
-    """The flows for `mm-dpctl … dump`."""
+    """Return the flows for `mm-dpctl … dump`."""
     counted, _, _ = _counted(lab)
     return _installed(lab, counted)
 
 
 def _link_of(name, interface):
-    """The link whose counters a port shows. In a GRE zone the VXLAN link does the work of the GRE port."""
+    """Return the link whose counters a port shows. In a GRE zone the VXLAN link does the work of the GRE port."""
     if interface:
         return interface
     return None if name == TUNNEL else name
 
 
 def datapath(lab):
-    """The datapath for `mm-dpctl … show`."""
+    """Return the datapath for `mm-dpctl … show`."""
     counted, hits, misses = _counted(lab)
     return {
         "name": agent_ports.DATAPATH,

@@ -56,12 +56,12 @@ class Switch(NamedTuple):
 
 
 def tunnel_key(mac):
-    """The key of the virtual port behind a MAC address. Every host derives the same one."""
+    """Return the key of the virtual port behind a MAC address. Every host derives the same one."""
     return zlib.crc32(mac.encode()) % 2**TUNNEL_KEY_BITS
 
 
 def installed(lab, switch, counts, ledger, now_ms):
-    """The flows for {Stream: Count}, least recently used first, and the ledger for the next call."""
+    """Return the flows for {Stream: Count}, least recently used first, and the ledger for the next call."""
     shared = {}
     for stream, count in counts.items():
         if not stream.is_arp or stream.destination_mac in switch.places:
@@ -94,7 +94,7 @@ def write_ledger(ledger):
 
 
 def _peer(lab, stream):
-    """The tunnel address of the host that sent the stream; None if it did not come out of the tunnel."""
+    """Return the tunnel address of the host that sent the stream; None if it did not come out of the tunnel."""
     return lab["senders"].get(stream.source_mac) if stream.interface == TUNNEL else None
 
 
@@ -108,7 +108,7 @@ def _handling(lab, stream):
 
 
 def _flow_name(lab, stream):
-    """The fields that the stream's flow matches, as text."""
+    """Return the fields that the stream's flow matches, as text."""
     handling = _handling(lab, stream)
     if handling is Handling.FROM_TUNNEL:
         return json.dumps([_peer(lab, stream), stream.destination_mac])
@@ -118,7 +118,7 @@ def _flow_name(lab, stream):
 
 
 def _updated(entry, members):
-    """A flow's ledger entry with the growth of its streams since the last call added."""
+    """Return a flow's ledger entry, increased by its streams' deltas since the last call."""
     if entry is None:
         # The order of arrival is not recorded. ARP precedes the traffic that needs it; otherwise take the stream that paused longest.
         first = max(members, key=lambda stream: (stream.is_arp, members[stream].idle_s))
@@ -158,7 +158,7 @@ def _packet(lab, switch, stream):
 
 
 def _actions(lab, switch, stream):
-    """Output to a local device or a tunnel; none for a drop. Tunnel packets for another host are dropped too."""
+    """Return a flow's actions: output to a local device or a tunnel, or none to drop. Tunnel packets for another host are dropped."""
     interface, remote = switch.places.get(stream.destination_mac, (None, None))
     if stream.mark & DROPPED or interface not in switch.numbers:
         return []

@@ -31,7 +31,7 @@ def key_of(port_id):
 
 
 def _open_socket():
-    """It receives from every link, so links may come and go."""
+    """Open a raw socket that receives from every link, so that links may come and go."""
     wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ETH_P_ALL))
     for option in (PACKET_VNET_HDR, PACKET_IGNORE_OUTGOING):
         wire.setsockopt(SOL_PACKET, option, 1)
@@ -189,7 +189,7 @@ class Forwarder:
             self._from_tunnel(wire, offload, frames.addressed(frame, key))
 
     def _mtu(self):
-        """What fits into a tunnel from the link that has the host's address in the zone."""
+        """Return the overlay MTU, derived from the link that has the host's tunnel address."""
         address = self.zone.get(self.host_id)
         fitting = [link["mtu"] - TUNNEL_OVERHEAD for link in interfaces.described(self.host_id) if address in link["addresses"]]
         return min([LARGEST_MTU, *fitting])

@@ -11,7 +11,7 @@ DHCP_SERVER, DHCP_CLIENT = 67, 68
 DHCP_COOKIE = b"\x63\x82\x53\x63"
 DHCP_TYPE, DHCP_OFFER, DHCP_MTU, DHCP_END = 53, 2, 26, 255
 DHCP_SERVER_MAC = "02:a8:9c:de:39:27"
-# That of an ARP packet, and of an empty datagram.
+# The frame size of an ARP packet, and of an empty UDP datagram.
 SMALLEST = 42
 
 

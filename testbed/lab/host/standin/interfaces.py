@@ -13,7 +13,7 @@ IFF_UP = 1
 
 
 def _links():
-    """Interfaces and addresses from `ip`; empty if it fails."""
+    """Return interfaces and addresses from `ip`; empty if it fails."""
     try:
         return json.loads(subprocess.run(["ip", "-j", "addr", "show"], stdout=subprocess.PIPE, check=True).stdout)
     except (subprocess.CalledProcessError, OSError, ValueError):
@@ -21,13 +21,13 @@ def _links():
 
 
 def address(text):
-    """An address as Java's InetAddress prints it: IPv6 with all its groups."""
+    """Format an address as Java's InetAddress does, with all the groups of an IPv6 address."""
     parsed = ipaddress.ip_address(text)
     return text if parsed.version == 4 else ":".join(f"{int(group, 16):x}" for group in parsed.exploded.split(":"))
 
 
 def _kind(link):
-    """(type, endpoint) as the agent classifies."""
+    """Return a link's (type, endpoint) as the agent classifies it."""
     name = link["ifname"]
     if name == "lo":
         return "Virtual", "LOCALHOST"
@@ -57,7 +57,7 @@ def exists(interface):
 
 
 def group(interface):
-    """The number of an interface's group; None if it is missing."""
+    """Return the number of an interface's group; None if it is missing."""
     try:
         return int(Path(f"/sys/class/net/{interface}/netdev_group").read_text())
     except OSError:
@@ -73,17 +73,17 @@ def _port_numbers(pattern):
 
 
 def members(lab):
-    """{interface: port number} of the datapath's ports, numbered from 1 and excluding the tunnel."""
+    """Return {interface: port number} of the datapath's ports, numbered from 1 and excluding the tunnel."""
     numbers = _port_numbers("br-overlay/brif/*")
     if lab["tunnels"] == "openvswitch":
         numbers = {name: number + 1 for name, number in openvswitch.numbers().items()}
-    # The uplink of a gateway is the first in a bridge of its own, which has the interface of bgpd, too; the tunnel is that of the other.
+    # A gateway's uplink is the first port of br-uplink, which it shares with bgpd. The tunnel is the first port of br-overlay.
     numbers.update(_port_numbers("br-uplink/brif/eth*"))
     return {name: number for name, number in numbers.items() if name != openvswitch.TUNNEL}
 
 
 def received(interface):
-    """The packets that an interface has received; 0 if it is missing."""
+    """Return how many packets an interface has received, or 0 if it is missing."""
     try:
         return int(Path(f"/sys/class/net/{interface}/statistics/rx_packets").read_text())
     except OSError:
@@ -91,12 +91,12 @@ def received(interface):
 
 
 def in_datapath(lab, interface):
-    """Whether the interface belongs to the datapath."""
+    """Return whether the interface belongs to the datapath."""
     return interface in members(lab)
 
 
 def plugged(lab, interface):
-    """Whether the interface is up and belongs to the datapath."""
+    """Return whether the interface is up and belongs to the datapath."""
     try:
         up = bool(int(Path(f"/sys/class/net/{interface}/flags").read_text(), 16) & IFF_UP)
     except OSError:

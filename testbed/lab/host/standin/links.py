@@ -41,7 +41,10 @@ def delete(lab, present):
 
 
 def _idle_tunnels(lab):
-    """None under Open vSwitch in userspace, whose tunnel ports have no links, like those of kernels before 4.3."""
+    """Return the tunnel ports that need a link but carry no traffic.
+
+    There are none under userspace Open vSwitch, whose tunnel ports have no links, like those of kernels before 4.3.
+    """
     if lab["tunnels"] == "openvswitch":
         return []
     return [port for port in agent_ports.built_in(lab["version"]) if port.is_tunnel and port.name != TUNNEL]

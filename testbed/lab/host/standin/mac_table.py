@@ -12,7 +12,7 @@ class MacTable:
         self._heard_at = {}
 
     def learned(self, packets, now):
-        """The ports that are in the table, given {port: packets that its VM has sent} of the active ports."""
+        """Update the table from {active port: packets that its VM has sent}, and return the ports now in it."""
         for port, count in packets.items():
             if count != self._packets.get(port, 0):
                 self._heard_at[port] = now

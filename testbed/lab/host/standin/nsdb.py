@@ -26,7 +26,7 @@ def client(lab, timeout=5):
 
 
 def rendered(topology, objects, own):
-    """MidoNet's nodes by path: the objects, and the ephemeral nodes of one agent."""
+    """Return MidoNet's nodes by path: the objects, and the ephemeral nodes of one agent."""
     layout = nsdb_legacy if topology["generation"] == "legacy" else nsdb
     return layout.nodes(api_objects.added_to(nsdb_objects.of(topology, own), objects, own))
 
@@ -60,12 +60,12 @@ class Nsdb:
             return self.lab
 
     def revision(self):
-        """It changes with each write."""
+        """Return the topology node's version, which changes with each write, or None if the node is missing."""
         node = self.client.exists(self._topology)
         return node and node.version
 
     def created(self, watch=None):
-        """The objects of api_objects.py. `watch` is called once, when they change."""
+        """Return the objects that clients created through the API. `watch` is called once, when they change."""
         if not self.client.exists(self._created, watch):
             return {}
         return json.loads(self.client.get(self._created)[0])
@@ -101,7 +101,7 @@ class Nsdb:
         raise KazooException(f"the transaction failed: {results}")
 
     def _rewrite(self, transaction, before, after):
-        """Only the nodes that differ, so that a node's time is that of its last change."""
+        """Add only the changed nodes to the transaction, so that a node's mtime is that of its last real change."""
         gone = {below for path in before.keys() - after.keys() for below in self._subtree(path)}
         for path in sorted(gone, reverse=True):
             transaction.delete(path)
@@ -112,7 +112,7 @@ class Nsdb:
                 transaction.set_data(path, data)
 
     def _subtree(self, path):
-        """An object takes its state with it."""
+        """Yield the paths of a node's descendants and then its own, so that an object is deleted with its state."""
         with suppress(NoNodeError):
             for child in self.client.get_children(path):
                 yield from self._subtree(f"{path}/{child}")
@@ -128,12 +128,15 @@ class Session:
         self.wanted, self.held = {}, {}
 
     def notice(self, revision):
-        """A port that is unbound and bound again between two looks at the topology has lost its state."""
+        """Mark all held nodes for rewriting if the topology has changed.
+
+        A port that was unbound and bound again between two reads of the topology has lost its state.
+        """
         if revision != self.revision:
             self.revision, self.held = revision, dict.fromkeys(self.held)
 
     def hold(self, topology, objects, own):
-        """Make the nodes tell this state. One that cannot be written yet is tried again at the next call."""
+        """Update the ephemeral nodes to match this state. A node that cannot be written yet is retried at the next call."""
         source = (topology, objects, replace(own))
         if source != self.source:
             self.wanted = {path: node.data for path, node in rendered(*source).items() if node.is_ephemeral}
@@ -147,7 +150,7 @@ class Session:
                 self.held[path] = data
 
     def _write(self, path, data):
-        """False if the node's object is not there, or if another session still has the node."""
+        """Write an ephemeral node. Return False if its object is missing, or if another session still owns the node."""
         try:
             if not self.client.exists(path):
                 self.client.create(path, data, ephemeral=True)

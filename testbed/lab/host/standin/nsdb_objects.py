@@ -7,7 +7,7 @@ from standin.tenant import GATEWAY, Tenant
 
 
 def of(topology, state):
-    """`state` is of a class in state.py."""
+    """Build the API's objects from the topology and the agents' state (see state.py)."""
     old = topology["generation"] == "legacy"
     router, uplinks, network = topology["router"]["id"], topology["uplinks"], ipaddress.ip_network(topology["uplink_prefix"])
     subnet = {"bridgeId": topology["network_id"], "subnetPrefix": "10.0.0.0", "subnetLength": 16}
@@ -20,7 +20,7 @@ def of(topology, state):
         "hosts": [
             {
                 "id": host["id"], "name": host["name"], "alive": state.alive(host["id"]),
-                # 5.x has them of the interfaces, which go with the agent's session.
+                # 5.x takes the addresses from the interfaces, which disappear with the agent's session.
                 "addresses": host["addresses"] if old else [address for link in links[host["id"]] for address in link["addresses"]],
             }
             for host in topology["hosts"]
@@ -80,18 +80,18 @@ def of(topology, state):
 
 
 def _learned(topology, state):
-    """The VMs in the MAC table: they have sent lately, and their port has let it through."""
+    """Return the VMs in the MAC table: those that recently sent packets through a port that is up."""
     heard = set(state.mac_table(topology["network_id"]))
     return [vm for vm in topology["vm_ports"] if vm["port"] in heard and vm.get("state") != "down"]
 
 
 def _paired(one, other):
-    """An identity that follows from two."""
+    """Derive a UUID from two others."""
     return f"{one[:18]}{other[18:]}"
 
 
 def _ports(topology, state, network, filtered):
-    """The router's uplinks, then the ports of machines: one that is or was bound exists, also if it came after the fleet was built."""
+    """Return the router's uplinks, then the VMs' ports, including those bound after the fleet was built."""
     bound = {row["port"]: row for row in topology["bindings"]}
     others = [row["port"] for row in [*topology["vm_ports"], *topology["bindings"], *topology.get("left_behind", ())]]
     uplinks = {uplink["port"]: uplink for uplink in topology["uplinks"]}
@@ -123,7 +123,7 @@ def _ports(topology, state, network, filtered):
 
 
 def _routes(topology, state, network):
-    """Routes to each uplink's address, and the routes that its gateway has learnt."""
+    """Return the route to each uplink's address, and the routes that its gateway has learnt."""
     rows = []
     for uplink in topology["uplinks"]:
         found = [(f"{uplink['address']}/32", None), *state.learned(uplink["host_id"], uplink["port"])]
