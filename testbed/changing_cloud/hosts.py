@@ -16,7 +16,7 @@ from simulator import topology, write
 from simulator.model import Fleet, Host
 from simulator.healthy_variants import edited
 from simulator.printers import neutron, rest
-from simulator.write import Said
+from simulator.write import CommandResult
 
 from changing_cloud.calls import Call, Reply
 from changing_cloud.cloud import Cloud
@@ -71,7 +71,7 @@ class Hosts:
             printed = {command: edited(command, said[command], host.edits, call.round) for command in commands if command in said}
             return [_output(command, call.round, text, self._now_s(call.round)) for command, text in printed.items()]
 
-    def _print(self, host: Host, commands: list[str]) -> dict[str, Said]:
+    def _print(self, host: Host, commands: list[str]) -> dict[str, CommandResult]:
         self._times_collected.update((host.name, command) for command in commands)
         sample = max(self._times_collected[host.name, command] for command in commands)
         said = dict(self._sample(host.name, sample))
@@ -86,11 +86,11 @@ class Hosts:
     def _now_s(self, _round: int) -> int:
         return int(time.time())
 
-    def _sample(self, host: str, number: int) -> dict[str, Said]:
+    def _sample(self, host: str, number: int) -> dict[str, CommandResult]:
         # Counters and the uptime beside them grow by the sample, so their rates are the same on all hosts.
         return write.sample_of(self._cloud.fleet_state, self._at(self._cloud.fleet.hosts[host], self._cloud.began_s), number)
 
-    def _state(self, host: str) -> dict[str, Said]:
+    def _state(self, host: str) -> dict[str, CommandResult]:
         fleet_state, now_s = self._cloud.fleet_state, self._now_s(1)
         hosts = {name: self._at(other, now_s) for name, other in fleet_state.fleet.hosts.items()}
         return write.state_of(replace(fleet_state, fleet=replace(fleet_state.fleet, hosts=hosts)), hosts[host])
@@ -101,11 +101,11 @@ class Hosts:
         agent = host.agent and replace(host.agent, uptime_s=host.agent.uptime_s + passed_s)
         return replace(host, clock=replace(host.clock, now_s=now_s), uptime_s=host.uptime_s + passed_s, agent=agent)
 
-    def _brief_lists(self) -> Said:
+    def _brief_lists(self) -> CommandResult:
         without_tenants = replace(self._cloud.fleet, neutron={})
         return rest.brief_lists(topology.api(replace(self._cloud.fleet_state, fleet=without_tenants))), "", 0
 
-    def _neutron_lists(self) -> Said:
+    def _neutron_lists(self) -> CommandResult:
         if not self._has_neutron:
             return "", _NO_CREDENTIALS, 0
         return neutron.tenants_lists(self._cloud.fleet), "", 0
@@ -135,7 +135,7 @@ class ReplayedHosts(Hosts):
         self._times_collected.clear()
 
 
-def _output(command: str, round_number: int, said: Said, now_s: int) -> Output:
+def _output(command: str, round_number: int, said: CommandResult, now_s: int) -> Output:
     text, complaint, code = said
     started = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now_s))
     output = Output(command, round_number, exit_code=code, duration_ms=10, stdout=text, stderr=complaint, started=started)

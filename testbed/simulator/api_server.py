@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A fleet's REST API on loopback, for the real collector to ask."""
+"""Serve a fleet's REST API on loopback, for the real collector to query."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class _Server(http.server.ThreadingHTTPServer):
 class _Handler(http.server.BaseHTTPRequestHandler):
     server: _Server
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # or each body waits 40 ms behind its head
+    disable_nagle_algorithm = True  # otherwise each body follows its headers 40 ms late
 
     def do_POST(self) -> None:
         self._send(*rest.login(self.server.generation, "token"))
@@ -44,12 +44,12 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *_arguments: object) -> None:
-        """Nothing on the screen."""
+        """Suppress the request log."""
 
 
 @contextmanager
 def served(api: rest.Api, home: Path) -> Iterator[None]:
-    """The API on loopback, and a .midonetrc that leads to it."""
+    """Serve the API on loopback, and write a .midonetrc in `home` that points to it."""
     server = _Server(api)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     url = f"http://127.0.0.1:{server.server_port}/midonet-api"

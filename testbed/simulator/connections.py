@@ -53,7 +53,7 @@ class _Vm(NamedTuple):
     rules: list[tenants.Row]
 
     def admits(self, direction: str, port: int) -> bool:
-        """Tell whether a TCP packet to or from the outside passes without flow state."""
+        """Return whether a TCP packet to or from the outside passes without flow state."""
         if direction == "ingress" and not self.has_floating_ip:
             return False
         rules = (rule for rule in self.rules if rule["direction"] == direction)
@@ -189,7 +189,10 @@ class _Cloud:
         return {sender.name} | {name for name, host in receivers.items() if self._tunnel(sender, host, message, is_dropped)}
 
     def _send(self, leg: _Leg, segment: Segment) -> bool:
-        """Follow one packet, and tell whether it arrives. The host where it enters makes the whole decision."""
+        """Forward one packet and return whether it arrives.
+
+        The ingress host makes the whole forwarding decision.
+        """
         if not leg.reaches_cloud:
             return False
         first, last = leg.entry.host, leg.exit.host
@@ -217,7 +220,7 @@ class _Cloud:
         return True
 
     def set_counters(self, host: Host) -> None:
-        """Replace the drawn growth of a host's counters by that of the simulated packets."""
+        """Replace the random deltas of a host's counters with those of the simulated packets."""
         ports = [*host.vms, *(host.links[speaker.interface] for speaker in host.speakers)]
         received = [host.tunnel_rx, *(port.rx for port in ports)]
         for counters in (*received, host.tunnel_tx, *(port.tx for port in ports)):

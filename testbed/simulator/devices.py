@@ -33,22 +33,25 @@ class DatapathPort(NamedTuple):
 
 
 def datapath_ports(host: Host) -> list[DatapathPort]:
-    """The ports in the order of their numbers. An interface that is not plugged in leaves a gap."""
+    """Return the datapath's ports in numerical order.
+
+    An interface that is not plugged in leaves a gap in the numbers.
+    """
     built_in = agent_ports.built_in(host.version)
     ports = [
         DatapathPort(number, port.name, port.type, *_counters(host, port))
         for number, port in enumerate(built_in)
         if host.base_ports or not port.is_tunnel
     ]
-    for number, link in enumerate(_pluggable(host), start=len(built_in)):
+    for number, link in enumerate(_pluggable_links(host), start=len(built_in)):
         if link.master == DATAPATH:
             ports.append(DatapathPort(link.number or number, link.name, "NetDev", link.rx, link.tx))
     return ports
 
 
 def links(host: Host) -> list[Link]:
-    """All links in the host's own namespace."""
-    all_links = [*host.links.values(), *fallback_links(host), *_agent_links(host), *_pluggable(host)]
+    """Return all links in the host's own namespace."""
+    all_links = [*host.links.values(), *fallback_links(host), *_agent_links(host), *_pluggable_links(host)]
     for speaker in host.speakers:
         all_links += _vty_links(host, speaker)
     # The plugged copy of an uplink replaces the original and keeps its position.
@@ -60,7 +63,7 @@ def links(host: Host) -> list[Link]:
 
 
 def fallback_links(host: Host) -> list[Link]:
-    """The devices of ip_gre, which are down and exist in every namespace."""
+    """Return the devices of ip_gre, which are down and exist in every namespace."""
     if not (_agent_has_started(host) and _has_tunnel_links(host.kernel)):
         return []
     mtus = {"gre": 1476, "gretap": 1462}
@@ -70,14 +73,14 @@ def fallback_links(host: Host) -> list[Link]:
 
 
 def vty_names(host: Host, speaker: Speaker) -> tuple[str, str]:
-    """The outer and the inner end of the veth pair that leads to bgpd's terminal."""
+    """Return the outer and the inner end of the veth pair that leads to bgpd's terminal."""
     suffix = "_vty" if host.generation == "legacy" else "_v"
     outer = speaker.outer_link + suffix
     return outer, f"{outer}m"
 
 
 def udp_port(host: Host, port: agent_ports.Port) -> int:
-    """The UDP port on which a VXLAN port listens."""
+    """Return the UDP port on which a VXLAN port listens."""
     if host.agent and port.name == agent_ports.VXLAN_PORT:
         return host.agent.overlay_port
     return port.udp_port
@@ -92,7 +95,7 @@ def _has_tunnel_links(kernel: Kernel) -> bool:
 
 
 def _agent_has_started(host: Host) -> bool:
-    """Whether an agent has set the host up since it booted, which it cannot do without the kernel module."""
+    """Return whether an agent has set the host up since it booted, which it cannot do without the kernel module."""
     return host.agent is not None and (host.kernel.ovs_loaded or host.kernel.ovs_built_in)
 
 
@@ -102,13 +105,13 @@ def _master(host: Host, is_plugged: bool = True) -> str:
 
 
 def _mac(host: Host, name: str) -> str:
-    """A locally administered address, as the kernel draws one for a virtual link."""
+    """Return a locally administered MAC address, like the random one that the kernel gives a virtual link."""
     number = drawn_between(0, 2**40 - 1, "mac", host.name, name)
     return "ae:" + number.to_bytes(5, "big").hex(":")
 
 
 def _counters(host: Host, port: agent_ports.Port) -> tuple[Counters, Counters]:
-    """The received and sent packets of a built-in port."""
+    """Return the (rx, tx) counters of a built-in port."""
     overlay_port = agent_ports.VXLAN_PORT if host.tunnel_type == "vxlan" else agent_ports.GRE_PORT
     rx, tx = Counters(), Counters()
     if port.name == overlay_port:
@@ -119,7 +122,10 @@ def _counters(host: Host, port: agent_ports.Port) -> tuple[Counters, Counters]:
 
 
 def _agent_links(host: Host) -> list[Link]:
-    """The links of the built-in ports. Only the recirculation pair outlives the datapath."""
+    """Return the links of the built-in ports.
+
+    Only the recirculation pair outlives the datapath.
+    """
     if not _agent_has_started(host):
         return []
     shows_tunnels = host.base_ports and _has_tunnel_links(host.kernel)
@@ -143,7 +149,7 @@ def _port_link(host: Host, port: agent_ports.Port) -> Link:
 
 
 def _recirculation_pair(host: Host, mtu: int) -> list[Link]:
-    """Both ends have the same addresses on every host."""
+    """Return the recirculation veth pair, whose addresses are the same on every host."""
     port, peer = agent_ports.RECIRCULATION_PORT, agent_ports.RECIRCULATION_PEER
     return [
         Link(port, "02:00:11:00:11:02", mtu=mtu, kind="veth", parent=peer, master=_master(host), multicast=False),
@@ -151,8 +157,11 @@ def _recirculation_pair(host: Host, mtu: int) -> list[Link]:
     ]
 
 
-def _pluggable(host: Host) -> list[Link]:
-    """Each uplink with the veth of its BGP namespace, then the taps. Those in the datapath have it as their master."""
+def _pluggable_links(host: Host) -> list[Link]:
+    """Return each uplink and the veth of its BGP namespace, followed by the taps.
+
+    Links that are plugged in have the datapath as their master.
+    """
     pluggable = []
     for speaker in host.speakers:
         master = _master(host, speaker.bound)
@@ -163,7 +172,7 @@ def _pluggable(host: Host) -> list[Link]:
 
 
 def _tap(host: Host, vm: Vm) -> Link:
-    """A tap keeps the agent's MTU after it is unplugged."""
+    """Return a VM's tap, which keeps the agent's MTU even after it is unplugged."""
     return Link(
         vm.tap,
         f"fe{vm.mac[2:]}",
@@ -179,7 +188,7 @@ def _tap(host: Host, vm: Vm) -> Link:
 
 
 def _vty_links(host: Host, speaker: Speaker) -> list[Link]:
-    """The bridge and the veth through which the agent reaches bgpd's terminal."""
+    """Return the bridge and the veth through which the agent reaches bgpd's terminal."""
     veth, _inner = vty_names(host, speaker)
     bridge = f"{speaker.outer_link}_br"
     mac = _mac(host, veth)

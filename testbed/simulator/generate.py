@@ -16,7 +16,7 @@ from pathlib import Path
 
 _HERE = Path(__file__).resolve().parent
 if __name__ == "__main__":
-    # As a script, from the tree: the package's parent, and the link farm that `make setup` builds.
+    # When run as a script, import from testbed/ and from the symlink tree that `make setup` builds.
     sys.path[:0] = [str(_HERE.parent), str(_HERE.parents[1] / ".build")]
 
 from simulator import inject, layout, healthy_variants, tenants, decoys  # noqa: E402
@@ -37,7 +37,7 @@ def fleet(
     nameless: bool = False,
     deleted: int = 0,
 ) -> tuple[FleetState, inject.Expected]:
-    """Build a fleet with decoys and faults. Returns its simulated state and the expected diagnosis."""
+    """Build a fleet with decoys and faults, and return its simulated state and the expected diagnosis."""
     built: Fleet = layout.build(hosts, generation, seed)
     if ports:
         tenants.populate(built, ports)

@@ -35,19 +35,22 @@ Evidence = dict[tuple[str, int], write.Output]
 
 
 def evidence(name: str, tries_nsdb: bool = True) -> Evidence:
-    """A host's outputs by command and round. The caller may change the dictionary. Without `tries_nsdb`, the API tells the topology."""
+    """Return a host's outputs by (command ID, round), in a dictionary that the caller may change.
+
+    Without `tries_nsdb`, the topology comes from the API.
+    """
     return {(output.command_id, output.round): output for outputs in _host_outputs(tries_nsdb)[name] for output in outputs}
 
 
 def host(name: str) -> dict[str, Any]:
-    """A host's entry in the record, as `facts.build` takes it."""
+    """Return a host's entry in the record, as `facts.build` takes it."""
     number = 11 + NAMES.index(name)
     clock = {"skew_s": 0.01 + number / 10000, "skew_error_s": 0.002}
     return {"name": name, "groups": [_GROUPS[name[0]]], "state": "complete", "reason": "", "address": f"10.0.0.{number}", "clock": clock}
 
 
 def fleet() -> dict[str, Evidence]:
-    """The evidence of every host."""
+    """Return the evidence of every host."""
     return {name: evidence(name) for name in NAMES}
 
 
@@ -80,7 +83,7 @@ def _host_outputs(tries_nsdb: bool) -> dict[str, tuple[list[write.Output], list[
 
 
 def _counters(packets: int) -> model.Counters:
-    """Counters that double between the two samples."""
+    """Return counters that double between the two samples."""
     return model.Counters(packets, more_packets=packets, size=100)
 
 

@@ -1,18 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Healthy fleets that are set up in another way than the simulator's own. healthy_variants.yml holds them, by name:
+"""Healthy fleets that are set up differently from the simulator's default.
+
+healthy_variants.yml defines them by name, with these keys:
 
 title       what is unusual
-generation  legacy or v5, when it exists in one only
-changes     hosts: "all", "agent", a group or the name of a host, and what changes on each of them, H:
-              set, to, append, value    the model, as in ../faults
-              item                      what hosts print (a pattern takes several items):
-                says                      instead
-                adds                      in addition
-                regex                     pairs of a pattern (^ and $ are ends of lines) and its replacement
+generation  legacy or v5, if the variant applies to only one
+changes     a list; each has `hosts` ("all", "agent", a group or a host's name) and a change to each of these hosts, called H:
+              set, to, append, value    changes the model, as in ../faults
+              item                      changes the output of this command ID, which may be a glob pattern:
+                says                      replaces the output
+                adds                      is appended to the output
+                regex                     pairs of a pattern (^ and $ match at each line) and its replacement
                 nodes                     changes to the objects of topology.nsdb (nsdb_edits.py)
-                fails                     nothing but this complaint
-                round                     only in this round
+                fails                     makes the command fail with this error message
+                round                     limits the change to this round
 """
 
 from __future__ import annotations
@@ -38,7 +40,7 @@ def every() -> dict[str, dict[str, Any]]:
 
 
 def names(generation: Generation) -> list[str]:
-    """Those that exist in a generation."""
+    """Return the names of the variants that apply to a generation."""
     return [name for name, one in every().items() if one.get("generation", generation) == generation]
 
 
@@ -59,18 +61,18 @@ def _hosts(fleet: Fleet, group: str) -> Iterable[Host]:
     return list(fleet.hosts.values()) if group == "all" else fleet.agents if group == "agent" else fleet.of(group)
 
 
-def edited(command_id: str, said: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
+def edited(command_id: str, result: tuple[str, str, int], edits: Iterable[Mapping[str, Any]], round: int) -> tuple[str, str, int]:
     """Apply a host's edits to a command's output."""
-    text, complaint, code = said
+    text, stderr, code = result
     for edit in edits:
         if fnmatchcase(command_id, edit["item"]) and edit.get("round", round) == round:
             if "fails" in edit:
-                text, complaint, code = "", edit["fails"], 1
+                text, stderr, code = "", edit["fails"], 1
             if "says" in edit:
-                text, complaint, code = edit["says"], "", 0
+                text, stderr, code = edit["says"], "", 0
             for pattern, new in edit.get("regex", ()):
                 text = re.sub(pattern, new, text, flags=re.MULTILINE)
             if "nodes" in edit:
                 text = nsdb_edits.edited(text, edit["nodes"])
             text += edit.get("adds", "")
-    return text, complaint, code
+    return text, stderr, code

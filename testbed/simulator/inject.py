@@ -1,15 +1,18 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Inject faults into a fleet's model. The simulator reads these fields of testbed/faults/ID.yml:
+"""Inject faults into a fleet's model.
 
-    hosts       the hosts it falls on, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
+The simulator reads these fields of testbed/faults/ID.yml:
+
+    hosts       the hosts it affects, by letter: a group, "agent" (compute or gateway), or "compute near A" (in A's rack)
     simulator   what changes, in this order: {host: LETTER, set: PATH, to: VALUE}, {host: LETTER, append: PATH, value: VALUE}, one of the
-                words of FLEET_WORDS, or {fault: ID, with: {letter there: letter here}}; letters left out are chosen again.
+                words of FLEET_WORDS, or {fault: ID, with: {its letter: our letter}}; omitted letters get new hosts.
                 {host: LETTER, item: ID, …} changes what the host prints, as in healthy_variants.py.
                 A path leads through attributes, keys and numbers; "links.underlay" and "links.uplink" are the host's own.
                 A text that begins with "$" is looked up: "$B.address"
-    expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack. Of #NAME only interfaces count; >PEER is for the lab
-    generation  legacy or v5, when it exists in one only
+    expect      "check@LETTER"; "check@*" is on any host, "check@LETTER.rack" on every host of that rack.
+                A #NAME suffix counts only if it names an interface; >PEER is for the lab
+    generation  legacy or v5, if the fault applies to only one
 """
 
 from __future__ import annotations
@@ -56,13 +59,13 @@ class Expected:
     meanwhile: set[str] = field(default_factory=set)
     never: set[str] = field(default_factory=set)
     waits: set[str] = field(default_factory=set)  # causes that no check names
-    links: set[str] = field(default_factory=set)  # "host#interface" of the causes that are on one
+    links: set[str] = field(default_factory=set)  # "host#interface" for each cause that concerns an interface
     cards: int | None = None
     hosts: dict[str, str] = field(default_factory=dict)
 
 
 class TooSmall(ValueError):
-    """The fleet has no host that a fault could fall on."""
+    """The fleet has no suitable host left for a fault."""
 
 
 @cache
@@ -75,12 +78,12 @@ def load(name: str) -> Fault:
 
 @cache
 def every() -> tuple[Fault, ...]:
-    """The faults that come with the project and are not for the lab alone, by id."""
+    """Return the project's faults that the simulator supports, sorted by ID."""
     return tuple(load(path.stem) for path in sorted(faults.OURS.glob("*.yml")) if "simulator" in faults.read(path))
 
 
 def inject(fleet: Fleet, wanted: list[Fault]) -> Expected:
-    """Change the model; each fault falls on hosts that no fault before it has."""
+    """Inject each fault on hosts that no earlier fault uses, and return the expected diagnosis."""
     expected = Expected()
     taken: set[str] = set()
     for number, fault in enumerate(wanted):
@@ -90,34 +93,35 @@ def inject(fleet: Fleet, wanted: list[Fault]) -> Expected:
 
 
 def _inject(
-    fleet: Fleet, fault: Fault, given: dict[str, Host], taken: set[str], rng: random.Random, expected: Expected, speaks: bool
+    fleet: Fleet, fault: Fault, given: dict[str, Host], taken: set[str], rng: random.Random, expected: Expected, sets_expected: bool
 ) -> None:
     letters = dict(given)
     for letter, wanted in fault.hosts.items():
         if letter not in letters:
             letters[letter] = _choose(fleet, wanted, letters, taken, rng)
             taken.add(letters[letter].name)
-    # A compound that names its causes speaks for its parts.
+    # If a compound fault lists its own causes or warnings, they replace those of its parts.
     own = bool(fault.expect.keys() & {"causes", "warnings"})
     for change in fault.changes:
         if "fault" in change:
             inner = {there: letters[here] for there, here in change.get("with", {}).items()}
-            _inject(fleet, load(change["fault"]), inner, taken, rng, expected, speaks and not own)
+            _inject(fleet, load(change["fault"]), inner, taken, rng, expected, sets_expected and not own)
         else:
             apply(fleet, change, letters, rng)
-    if speaks:
+    if sets_expected:
         for word, names in (("causes", expected.roots), ("warnings", expected.warns), ("meanwhile", expected.meanwhile)):
-            names.update(name for one in fault.expect.get(word, ()) for name in _named(fleet, one, letters))
-        expected.waits.update(name for one in fault.waits for name in _named(fleet, one, letters))
+            names.update(name for one in fault.expect.get(word, ()) for name in _expand_hosts(fleet, one, letters))
+        expected.waits.update(name for one in fault.waits for name in _expand_hosts(fleet, one, letters))
         for one in fault.expect.get("causes", ()):
             if link := re.search(r"#(?:eth|bond)\d+$", one):
-                expected.links.update(name.partition("@")[2] + link[0] for name in _named(fleet, one, letters))
+                expected.links.update(name.partition("@")[2] + link[0] for name in _expand_hosts(fleet, one, letters))
         expected.never.update(fault.expect.get("never", ()))
         expected.cards = fault.expect.get("cards")
     expected.hosts.update({letter: host.name for letter, host in letters.items()})
 
 
-def _named(fleet: Fleet, root: str, letters: Mapping[str, Host]) -> list[str]:
+def _expand_hosts(fleet: Fleet, root: str, letters: Mapping[str, Host]) -> list[str]:
+    """Expand "check@LETTER" or "check@LETTER.rack" to a list of "check@host"."""
     check, at, letter = re.sub("[>#].*", "", root).partition("@")
     if letter.endswith(".rack"):
         rack = letters[letter.removesuffix(".rack")].rack
@@ -200,7 +204,7 @@ def resolved(value: Any, letters: Mapping[str, Host]) -> Any:
     return value
 
 
-# ---- words for what belongs to no host alone
+# ---- handlers for the keywords in FLEET_WORDS
 
 
 def _leave_zones(fleet: Fleet, host: Host, _value: Any, _rng: random.Random) -> None:
@@ -244,7 +248,7 @@ def _tunnels(fleet: Fleet, _host: Host, kind: Any, _rng: random.Random) -> None:
 
 
 def _packet_filter(_fleet: Fleet, host: Host, rule: Any, _rng: random.Random) -> None:
-    """A rule in front of all others; the table is loaded with it."""
+    """Insert a firewall rule before all others, which also loads the filter table."""
     host.firewall.loaded = True
     host.firewall.rules = [Rule(**rule), *host.firewall.rules]
 
@@ -257,22 +261,22 @@ def _clone(fleet: Fleet, host: Host, identity_: Any, _rng: random.Random) -> Non
 
 
 def _add_link(_fleet: Fleet, host: Host, name: Any, _rng: random.Random) -> None:
-    """An interface that nothing uses and that has no cable."""
+    """Add an unused interface without a carrier."""
     host.links[name] = Link(name, mac(3, host.number), carrier=False, carrier_changes=0)
 
 
 def _selinux(_fleet: Fleet, host: Host, denial: Any, _rng: random.Random) -> None:
-    """A host on which SELinux is at work and refuses something."""
+    """Switch the host to CentOS with SELinux enforcing, and log a denial."""
     centos(host)
     host.security.denials.append(Denial(system="selinux", enforced=True, **denial))
 
 
 def _apparmor(fleet: Fleet, host: Host, denial: Any, _rng: random.Random) -> None:
-    """A host on which AppArmor is at work and refuses something."""
+    """Enable AppArmor on the host, and log a denial."""
     if not host.security.apparmor:
         ubuntu(host, fleet.generation)
     host.security.denials.append(Denial(system="apparmor", enforced=True, **denial))
-    # The refusal stands in the kernel's log alone.
+    # The denial appears only in the kernel log.
     host.missing_tools.discard("dmesg")
 
 
@@ -291,14 +295,17 @@ def _network_elsewhere(fleet: Fleet, _host: Host, name: Any, rng: random.Random)
     fleet.networks_elsewhere.append((identity(rng), name))
 
 
-def _bind_again(fleet: Fleet, host: Host, machine: Any, _rng: random.Random) -> None:
-    """The port of a machine that is elsewhere is bound to this host, too."""
+def _bind_again(fleet: Fleet, host: Host, vm: Any, _rng: random.Random) -> None:
+    """Bind the port of another host's VM to this host too."""
     if host.agent:
-        fleet.more_bindings.append((host.agent.host_id, machine.tap, machine.port))
+        fleet.more_bindings.append((host.agent.host_id, vm.tap, vm.port))
 
 
 def _drop_tunnels(fleet: Fleet, host: Host, to: Any, _rng: random.Random, least: int = 0) -> None:
-    """The network drops tunnel packets of a size: to another host, or "rack" (between the host's rack and all others), "from rack" or "all"."""
+    """Make the network drop the host's tunnel packets of `least` bytes or more.
+
+    `to` is a host, "all", "from rack" (from the host's rack to all other racks) or "rack" (the same in both directions).
+    """
     if to == "all":
         _make_testable(fleet, host)
         fleet.dropped_tunnels.update({(host.name, other.name): least for other in fleet.agents})
@@ -334,7 +341,7 @@ def _traffic(fleet: Fleet, _host: Host, settings: Any, _rng: random.Random) -> N
 
 
 def _take_vms(fleet: Fleet, host: Host, count: Any, _rng: random.Random) -> None:
-    """Make a gateway a compute host too, and move so many VMs to it."""
+    """Make a gateway a compute host too, and move `count` VMs to it."""
     donors = fleet.of("compute")
     host.vms += [max(donors, key=lambda donor: len(donor.vms)).vms.pop() for _ in range(count)]
     host.groups = tuple(sorted({*host.groups, "compute"}))
@@ -349,14 +356,17 @@ def _mislead(fleet: Fleet, host: Host, hosts: Any, _rng: random.Random) -> None:
 
 
 def _loss_to(fleet: Fleet, host: Host, share: Any, _rng: random.Random) -> None:
-    """A share of the packets to the host gets lost in the network."""
+    """Make the network lose a fraction of the packets to the host."""
     fleet.loss_to[host.name] = share
     host.firewall.rules = [rule for rule in host.firewall.rules if rule.protocol != "icmp"]
 
 
-def _routers_drop_pings(fleet: Fleet, _host: Host, quiet: bool, _rng: random.Random) -> None:
-    """The network passes no pings between racks, and everything else; quiet: no machine talks to one on another host."""
-    fleet.routers_drop_pings, fleet.quiet_tunnels = True, quiet
+def _routers_drop_pings(fleet: Fleet, _host: Host, is_idle: bool, _rng: random.Random) -> None:
+    """Drop pings between racks, but no other traffic.
+
+    With `is_idle`, there is also no traffic between VMs on different hosts.
+    """
+    fleet.routers_drop_pings, fleet.quiet_tunnels = True, is_idle
 
 
 def _leave_port_group(fleet: Fleet, host: Host, _value: bool, _rng: random.Random) -> None:

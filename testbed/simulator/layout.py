@@ -64,7 +64,7 @@ _CENTOS_KERNEL = ("3.10.0-693.el7.x86_64", "#1 SMP Tue Aug 22 21:09:27 UTC 2017"
 
 
 def centos(host: Host) -> None:
-    """Make a host one of CentOS, with SELinux that enforces."""
+    """Make the host a CentOS system with SELinux enforcing."""
     host.os_release, host.redhat_release = _CENTOS
     host.kernel.release, host.kernel.version = _CENTOS_KERNEL
     host.security = Security(selinux="enforcing", apparmor=False)
@@ -79,18 +79,21 @@ def ubuntu(host: Host, generation: Generation) -> None:
         host.security.profiles += [("/usr/sbin/libvirtd", "enforce"), *((f"libvirt-{vm.port}", "enforce") for vm in host.vms)]
 
 
-def identity(random_: random.Random) -> str:
-    """A UUID out of a seeded source."""
-    return str(uuid.UUID(int=random_.getrandbits(128), version=4))
+def identity(rng: random.Random) -> str:
+    """Draw a UUID from a seeded random generator."""
+    return str(uuid.UUID(int=rng.getrandbits(128), version=4))
 
 
 def mac(prefix: int, number: int) -> str:
-    """52:54:<prefix>:<number>: the vendor part that QEMU uses."""
+    """Return the MAC address 52:54:<prefix>:<number>, which begins like QEMU's."""
     return f"52:54:{prefix:02x}:{number >> 16 & 255:02x}:{number >> 8 & 255:02x}:{number & 255:02x}"
 
 
 def kinds(count: int) -> list[tuple[str, ...]]:
-    """The groups of each host. Small fleets share hosts between services, as small clouds do."""
+    """Return the groups of each host.
+
+    Small fleets share hosts between services, as small clouds do.
+    """
     if not MIN_HOSTS <= count <= MAX_HOSTS:
         raise ValueError(f"a fleet has {MIN_HOSTS} to {MAX_HOSTS} hosts, not {count}")
     if count < 9:
@@ -105,7 +108,7 @@ def kinds(count: int) -> list[tuple[str, ...]]:
 
 
 def build(count: int, generation: Generation, seed: int) -> Fleet:
-    """The same fleet for the same arguments."""
+    """Build a healthy fleet of `count` hosts, which is always the same for the same arguments."""
     rng = random.Random(f"fleet {seed} {count} {SEED_LETTERS[generation]}")
     fleet = Fleet(seed, generation, router_id=identity(rng), tenant_router_id=identity(rng), tenant_port_id=identity(rng))
     groups = kinds(count)
@@ -128,7 +131,7 @@ def build(count: int, generation: Generation, seed: int) -> Fleet:
     fleet.zones.append(zone)
     for host in fleet.agents:
         host.tunnel_type = zone.type
-    _neighbours(fleet)
+    _add_neighbours(fleet)
     add_old_logs(fleet)
     return fleet
 
@@ -174,7 +177,7 @@ def new_host(fleet: Fleet, name: str, groups: tuple[str, ...], number: int) -> H
 
 
 def _machine(host: Host) -> Machine:
-    """By words of its own, so that it takes nothing from the host's source of chance."""
+    """Choose a host's CPUs, memory and load from hashes of its name, without advancing its random generator."""
     return Machine(
         processors=(4, 8, 16)[drawn_between(0, 2, "processors", host.name)],
         memory_kb=(16_430_000, 32_870_000, 65_861_632)[drawn_between(0, 2, "memory", host.name)],
@@ -248,7 +251,7 @@ def add_services(fleet: Fleet) -> None:
 
 
 def add_tenant(fleet: Fleet) -> None:
-    """One tenant with one network, in which every machine has an address, and one security group."""
+    """Add one tenant with one security group and one network, and give every VM an address in it."""
     rng = random.Random(f"tenant {fleet.seed} {SEED_LETTERS[fleet.generation]}")
     fleet.bridge_id, fleet.group_id = identity(rng), identity(rng)
     fleet.tenant_id = identity(rng).replace("-", "")
@@ -269,12 +272,12 @@ def add_old_logs(fleet: Fleet) -> None:
 
 
 def _logged_after_start(entries: Iterable[old_logs.Entry], uptime_s: int) -> list[tuple[int, str, str, str]]:
-    """The entries one minute apart, each with its age in seconds."""
+    """Space the log entries one minute apart, and prefix each with its age in seconds."""
     return [(uptime_s - 60 * minute, *entry) for minute, entry in enumerate(entries, start=2)]
 
 
-def _neighbours(fleet: Fleet) -> None:
-    """Every host lately spoke to its router and to the servers and some hosts of its rack."""
+def _add_neighbours(fleet: Fleet) -> None:
+    """Fill each host's neighbour table with its routers and up to eight hosts of its rack."""
     by_rack: dict[int, list[Host]] = {}
     for host in fleet.hosts.values():
         by_rack.setdefault(host.rack, []).append(host)

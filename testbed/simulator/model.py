@@ -17,7 +17,7 @@ from typing import Any, Literal, NamedTuple
 from formats.flow_masks import Packet
 
 Generation = Literal["legacy", "v5"]
-# In the seeds of random numbers: with them a seed gives the same fleet as ever.
+# These letters are part of the random seeds, so changing them would change every generated fleet.
 SEED_LETTERS = {"legacy": "A", "v5": "B"}
 VERSION = {"legacy": "2015.06.1", "v5": "5.2.2"}
 GROUPS = ("compute", "gateway", "zookeeper", "cassandra", "api")
@@ -27,24 +27,24 @@ BETWEEN_ROUNDS = 10  # seconds from the first to the second sample of a counter
 
 
 def drawn(*words: object) -> float:
-    """A number from 0 to 1 (excluded) that is the same for the same words, whatever else is drawn."""
+    """Hash the arguments to a number in [0, 1), which is independent of any other random choice."""
     return int.from_bytes(hashlib.blake2b(" ".join(map(str, words)).encode(), digest_size=6).digest(), "big") / 2**48
 
 
 def drawn_between(low: int, high: int, *words: object) -> int:
-    """The same, a whole number from low to high."""
+    """Hash `words` to an integer from `low` to `high` inclusive."""
     return low + int(drawn(*words) * (high - low + 1))
 
 
 @lru_cache(maxsize=65536)
 def network_of(address: str) -> str:
-    """The network of an interface's address, both with their prefix length."""
+    """Return the network of an interface address, such as "10.0.0.0/24" for "10.0.0.5/24"."""
     return str(ipaddress.ip_interface(address).network)
 
 
 @dataclass
 class Counters:
-    """One direction of an interface: counts before the run, and their growth between the two samples."""
+    """The counters for one direction of an interface, and their deltas (`more_*`) between the two samples."""
 
     packets: int = 0
     errors: int = 0
@@ -52,10 +52,13 @@ class Counters:
     more_packets: int = 0
     more_errors: int = 0
     more_dropped: int = 0
-    size: int = 420  # bytes a packet
+    size: int = 420  # bytes per packet
 
     def at(self, round: int) -> tuple[int, int, int, int]:
-        """bytes, packets, errors, dropped as the sample of this round shows them; never below 0 after a reset."""
+        """Return (bytes, packets, errors, dropped) as sampled in a round.
+
+        Packets and bytes never fall below 0 after a counter reset.
+        """
         late = round - 1
         packets = max(0, self.packets + late * self.more_packets)
         return packets * self.size, packets, self.errors + late * self.more_errors, self.dropped + late * self.more_dropped
@@ -74,7 +77,7 @@ class Link:
     kind: str = "ether"
     rx: Counters = field(default_factory=Counters)
     tx: Counters = field(default_factory=Counters)
-    driver: str = "ixgbe"  # virtio_net tells neither speed nor duplex
+    driver: str = "ixgbe"  # virtio_net reports neither speed nor duplex
     speed_mbps: int = 10_000
     duplex: str = "Full"
     large_receive_offload: bool = False
@@ -109,14 +112,14 @@ class Rule:
 
     text: str
     packets: int = 0
-    stops: str = ""  # "drop" or "reject"; empty for a rule that stops nothing of ours
+    stops: str = ""  # "drop" or "reject"; empty if the rule blocks no simulated traffic
     protocol: str = ""
     port: int = 0
 
 
 @dataclass
 class Firewall:
-    """loaded False: the table is not there. Otherwise the policy of INPUT and its rules; extra: chains of other programs."""
+    """The filter table: whether it is loaded, the policy and rules of INPUT, and other programs' chains."""
 
     loaded: bool = False
     policy: str = "ACCEPT"
@@ -135,7 +138,13 @@ class Filesystem:
 
 @dataclass
 class Clock:
-    """daemon: ntpd, chrony or timesyncd. offset_s: ahead of its source; skew_s: what the controller measures."""
+    """A host's clock and time daemon.
+
+    Attributes:
+        daemon: ntpd, chrony or timesyncd.
+        offset_s: How far the clock is ahead of its time source.
+        skew_s: The skew that the controller measures.
+    """
 
     daemon: str = "ntpd"
     synced: bool = True
@@ -146,8 +155,8 @@ class Clock:
     zone: str = "UTC"
     zone_offset_s: int = 0
     reach: str = "377"
-    reachable: bool = True  # the source answered lately
-    now_s: int = STARTED  # the true time at which the host answers
+    reachable: bool = True  # the time source responded recently
+    now_s: int = STARTED  # the true time of the collection
 
 
 @dataclass
@@ -197,7 +206,12 @@ class Denial:
 
 @dataclass
 class Security:
-    """selinux: enforcing or permissive; empty where the kernel has none. profiles: of AppArmor, with their modes."""
+    """The state of SELinux and AppArmor.
+
+    Attributes:
+        selinux: "enforcing", "permissive", or empty if the kernel has no SELinux.
+        profiles: The (name, mode) of each AppArmor profile.
+    """
 
     selinux: str = ""
     apparmor: bool = True
@@ -207,9 +221,12 @@ class Security:
 
 @dataclass
 class Agent:
-    """The MidoNet agent. restarts: (seconds ago, exit status); log: (seconds ago, level, logger, message).
+    """The MidoNet agent.
 
-    listed_id: the identity under which NSDB lists the host and its ports, when the host has another by now.
+    Attributes:
+        listed_id: The ID under which NSDB lists the host and its ports, if the host's ID has since changed.
+        restarts: (seconds ago, exit status) for each restart.
+        log: (seconds ago, level, logger, message) for each entry.
     """
 
     host_id: str
@@ -220,7 +237,7 @@ class Agent:
     watchdog: bool = True
     watchdog_disabled: bool = False  # by its start script
     uptime_s: int = 0
-    registered: bool = True  # NSDB has ever heard of it
+    registered: bool = True  # it has an entry in NSDB
     listed_id: str = ""
     restarts: list[tuple[int, int]] = field(default_factory=list)
     log: list[tuple[int, str, str, str]] = field(default_factory=list)
@@ -230,7 +247,7 @@ class Agent:
     overlay_port: int = 6677
     log_level: str = "INFO"
     version: str = ""  # of its package; empty: that of its generation
-    metrics: bool = False  # it writes its measurements down
+    metrics: bool = False  # it writes midolman.metrics.log
     on_hold: int = 0
     htb_drops_per_s: float = 0.0
 
@@ -252,7 +269,7 @@ class Datapath:
 
 @dataclass
 class Vm:
-    """A machine's port: the tap on the host and the virtual port that is bound to it; its address in the tenant's network."""
+    """A VM with its tap, the virtual port that is bound to the tap, and its address in the tenant's network."""
 
     port: str
     tap: str
@@ -261,9 +278,9 @@ class Vm:
     admin_up: bool = True
     carrier: bool = True
     in_datapath: bool = True
-    rx: Counters = field(default_factory=Counters)  # from the machine
+    rx: Counters = field(default_factory=Counters)  # from the VM
     tx: Counters = field(default_factory=Counters)
-    bound_to: str = ""  # NSDB has the binding under this host's identity; empty: under that of the host where the machine is
+    bound_to: str = ""  # the host ID of the binding in NSDB; empty: the host that runs the VM
     bound: bool = True
     port_admin_up: bool = True  # a port that is administratively down stays plugged in and active
     active: bool | None = None  # in NSDB, where that lags behind the datapath
@@ -282,19 +299,19 @@ class Vm:
 
     @property
     def mac(self) -> str:
-        """The machine's own; that of its tap begins with fe."""
+        """The VM's MAC address. Its tap has the same address, but beginning with fe."""
         return "fa:16:3e:" + ":".join(f"{int(self.port[at : at + 2], 16):02x}" for at in (0, 2, 4))
 
 
 @dataclass
 class Conversation:
-    """Tunnel flows to (`sent`) or from another host: packets before the first sample, and their growth until the second."""
+    """Tunnel flows to (`sent`) or from another host, with the packet count at the first sample and the delta at the second."""
 
     peer: str  # tunnel address
     sent: bool
     packets: int
     more_packets: int
-    size: int  # bytes a packet
+    size: int  # bytes per packet
     dropped: bool = False  # the receiver has no port for them
 
 
@@ -303,10 +320,10 @@ class Traffic:
     """The TCP connections between VMs and the outside (connections.py), and what the networks do to them. Hosts are given by name."""
 
     active_vms: int | None = None  # None: all
-    every_s: int = 8  # each of them opens a connection so often, and each floating IP gets one
+    every_s: int = 8  # the interval at which each active VM opens a connection, and each floating IP receives one
     clients: int = 4  # outside
     servers: int = 4  # outside
-    dead_servers: int = 0  # of those
+    dead_servers: int = 0  # how many of the servers never reply
     upstream_prefers: str = ""  # the gateway that gets everything; empty: the upstream router hashes
     upstream_drops_from: str = ""
     upstream_drops_to: str = ""
@@ -314,7 +331,7 @@ class Traffic:
 
 
 class Segment(NamedTuple):
-    """A TCP packet, so many seconds after the first sample."""
+    """A TCP packet, sent `time` seconds after the first sample."""
 
     time: float
     flags: int
@@ -346,7 +363,7 @@ class Peer:
     shutdown: bool = False
     advertises: int = 2
     uptime_s: int = 86400
-    down_s: int = 600  # since when, if it is
+    down_s: int = 600  # how long the session has been down, if it is down
     listed_as: int = 0  # in NSDB, where it is not what the daemon was configured with
 
 
@@ -390,8 +407,8 @@ class ZooKeeper:
     leader_serves: bool = True  # leaderServes; else clients are refused while it leads
     version: str = "3.4.5--1, built on 06/10/2013 17:26 GMT"
     latency_ms: tuple[float, float, float] = (0, 1, 40)
-    outstanding: int = 0  # requests that wait
-    outstanding_again: int = 0  # when it is asked a second time
+    outstanding: int = 0  # queued requests
+    outstanding_again: int = 0  # queued requests at the second sample
     max_client_connections: int = 60
     more_connections: list[str] = field(default_factory=list)  # addresses of clients beside agents and API servers
     log: list[tuple[int, str, str, str]] = field(default_factory=list)  # seconds ago, level, place, message
@@ -463,12 +480,12 @@ class Host:
     security: Security = field(default_factory=Security)
     machine: Machine = field(default_factory=Machine)
     namespaces: list[str] = field(default_factory=list)  # of other programs, as `ip netns list` shows them
-    booting: bool = False  # its machines have just been started
+    booting: bool = False  # its VMs have just been started
     dead_hops: list[str] = field(default_factory=list)  # next hops for which it has a wrong hardware address
     missing_tools: set[str] = field(default_factory=set)
     missing_files: list[str] = field(default_factory=list)
-    filtered_ports: list[int] = field(default_factory=list)  # of TCP: what the network lets nobody else reach
-    edits: list[dict[str, Any]] = field(default_factory=list)  # of what it prints: healthy_variants.py
+    filtered_ports: list[int] = field(default_factory=list)  # TCP ports that the network blocks for all other hosts
+    edits: list[dict[str, Any]] = field(default_factory=list)  # changes to its commands' output (healthy_variants.py)
 
     @property
     def is_agent(self) -> bool:
@@ -482,11 +499,14 @@ class Host:
         return VERSION[self.generation]
 
     def link_of(self, address: str) -> Link | None:
-        """The link that holds an address."""
+        """Return the link that has an address, or None."""
         return next((link for link in self.links.values() if any(own.split("/")[0] == address for own in link.addresses)), None)
 
     def table(self, links: Iterable[Link] | None = None) -> list[Route]:
-        """The main table: the connected routes of `links` (by default the host's own) and the others. Links that are down have none."""
+        """Return the main routing table: static routes, and the connected routes of `links` (by default the host's own).
+
+        Links that are administratively down have no routes.
+        """
         own = [
             Route(network_of(address), "", link.name)
             for link in links or self.links.values()
@@ -509,7 +529,7 @@ class Zone:
 
 @dataclass
 class StaleHost:
-    """A host that NSDB still lists and that is no more."""
+    """A host that no longer exists, but that NSDB still lists."""
 
     id: str
     name: str
@@ -518,9 +538,11 @@ class StaleHost:
 
 @dataclass
 class Rack:
-    """A segment of the underlay with its router. path_mtu: the largest packet that its switch and router pass.
+    """A segment of the underlay, with its router.
 
-    uplink False: its hosts reach each other, and nobody else.
+    Attributes:
+        path_mtu: The largest packet that its switch and router forward.
+        uplink: False if its hosts can only reach each other.
     """
 
     number: int
@@ -546,28 +568,28 @@ class Fleet:
     asn: int = 64513
     bridge_id: str = ""
     tenant_id: str = ""
-    group_id: str = ""  # the security group of all machines
+    group_id: str = ""  # the security group of all VMs
     neutron: dict[str, list[dict[str, Any]]] = field(default_factory=dict)  # the objects of a public cloud by kind (tenants.py)
     left_addresses: list[tuple[str, str]] = field(default_factory=list)  # group and address of deleted ports, which MidoNet keeps
-    networks_elsewhere: list[tuple[str, str]] = field(default_factory=list)  # id and name of those that Neutron alone knows
+    networks_elsewhere: list[tuple[str, str]] = field(default_factory=list)  # (ID, name) of networks that only Neutron has
     announced: tuple[str, ...] = ("198.51.100.0/24",)  # the networks that NSDB has for the edge router to announce
     group_admits: tuple[str, ...] = ("icmp", "tcp", "udp")
     source_nat: bool = False  # the tenant's router links its network to the edge router
     dhcp_mtu: int = 0  # of the tenant's subnet; 0: whatever the agents work out
-    lone_lost: set[tuple[str, str]] = field(default_factory=set)  # pairs of host and address between which one packet of a ping was lost
-    more_bindings: list[tuple[str, str, str]] = field(default_factory=list)  # host id, interface, virtual port, beside those of hosts
-    quiet_tunnels: bool = False  # no machine talks to one on another host
-    more_talks: set[tuple[str, str]] = field(default_factory=set)  # pairs of hosts whose machines talk to each other, beside others
-    # (from, to) hosts: from which size in bytes the network drops tunnel packets, and nothing else
+    lone_lost: set[tuple[str, str]] = field(default_factory=set)  # (host, address) for each ping that loses a single packet
+    more_bindings: list[tuple[str, str, str]] = field(default_factory=list)  # extra bindings: (host ID, interface, virtual port)
+    quiet_tunnels: bool = False  # idle tunnels: no traffic between VMs on different hosts
+    more_talks: set[tuple[str, str]] = field(default_factory=set)  # extra pairs of hosts whose VMs exchange traffic
+    # By (source host, destination host): the network drops tunnel packets of at least this many bytes.
     dropped_tunnels: dict[tuple[str, str], int] = field(default_factory=dict)
-    misled_tunnels: dict[tuple[str, str], str] = field(default_factory=dict)  # (from, to) hosts: the host that gets the packets instead
+    misled_tunnels: dict[tuple[str, str], str] = field(default_factory=dict)  # by (source, destination): the actual receiver
     loss_to: dict[str, float] = field(default_factory=dict)  # host: the share of packets that is lost on the way to it
     traffic: Traffic | None = None  # replaces the drawn conversations
     routers_drop_pings: bool = False
     age_s: int = 600  # how long faults have been there
 
     def of(self, group: str) -> list[Host]:
-        """Hosts of a group, by name."""
+        """Return the hosts of a group, sorted by name."""
         return [self.hosts[name] for name in sorted(self.hosts) if group in self.hosts[name].groups]
 
     @property

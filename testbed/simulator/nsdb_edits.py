@@ -1,10 +1,12 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Change objects in the output of topology.nsdb, and keep its counts right. A change has a `kind`, such as Port or HostAlive, and:
+"""Change objects in the output of topology.nsdb, and keep its counts right.
+
+A change has a `kind`, such as Port or HostAlive, and:
 
 add      a new object, with its `at`
-id       how the IDs of the objects to change begin; without it, all of the kind
-set      their new fields; null takes one away
+id       the ID prefix of the objects to change; by default, all objects of the kind
+set      their new fields; null removes a field
 remove   true to remove them
 """
 
@@ -18,7 +20,7 @@ Node = dict[str, Any]
 
 
 def edited(text: str, changes: Iterable[Mapping[str, Any]]) -> str:
-    """Raises LookupError if a change finds no object."""
+    """Apply the changes to the output of topology.nsdb, or raise LookupError if a change matches no object."""
     about: dict[str, Any] = {}
     kinds: dict[str, list[Node]] = {}
     for section in text.split("### ")[1:]:

@@ -27,14 +27,17 @@ _SESSION_AFTER = 10  # seconds from the start of an agent to its session
 
 @dataclass(frozen=True)
 class PacketPath:
-    """A packet's path to an address. `fate` is "arrives", "lost", "no_route" or "no_neighbour"."""
+    """A packet's path to an address.
+
+    `disposition` is "arrives", "lost", "no_route" or "no_neighbour". For a ping, it may also be "unanswered", "too_long" or "frag_needed".
+    """
 
     disposition: str
     link: str = ""
     next_hop: str = ""
-    mtu: int = 9216  # the smallest on the way, the sender's own left out
+    mtu: int = 9216  # the smallest MTU on the path, excluding the sender's
     own_mtu: int = 9216
-    limited_by: str = ""  # the router that says so; empty when a switch or the receiver drops silently
+    limited_by: str = ""  # the router that reports the MTU; empty if a switch or the receiver drops silently
     to: str = ""  # the host that gets it
 
 
@@ -48,19 +51,19 @@ class FleetState:
     leader: str = ""
     sessions: dict[str, str] = field(default_factory=dict)  # client host: the server that it holds a session with
     refused_ids: set[str] = field(default_factory=set)  # agents whose identity another one holds
-    _ways: dict[tuple[str, str, str], PacketPath] = field(default_factory=dict)
+    _paths: dict[tuple[str, str, str], PacketPath] = field(default_factory=dict)
 
     # ---- packets
 
-    def way(self, host: Host, address: str) -> PacketPath:
+    def path_to(self, host: Host, address: str) -> PacketPath:
         """Follow a packet from `host` to `address` in the underlay."""
         key = (host.name, address, "")
-        found = self._ways.get(key)
+        found = self._paths.get(key)
         if found is None:
-            found = self._ways[key] = self._find_way(host, address)
+            found = self._paths[key] = self._find_path(host, address)
         return found
 
-    def _find_way(self, host: Host, address: str) -> PacketPath:
+    def _find_path(self, host: Host, address: str) -> PacketPath:
         if host.link_of(address) is not None:
             return PacketPath("arrives", "lo", address, to=host.name)
         route = lookup(host.table(), address)
@@ -92,17 +95,17 @@ class FleetState:
         return PacketPath("arrives", route.link, hop, min(smallest, on.mtu), link.mtu, rack.gateway if smallest < min(on.mtu, link.mtu) else "", owner.name)
 
     def pings(self, host: Host, source: str, address: str, size: int) -> PacketPath:
-        """The way of an echo request of `size` bytes; "lost" too when the answer does not come back."""
-        there = self.way(host, address)
+        """Return the path of an echo request of `size` bytes, which also counts as "lost" if the reply does not arrive."""
+        there = self.path_to(host, address)
         if there.disposition == "no_neighbour" and there.next_hop == address:
-            # Nobody else sends there, and before the kernel gives up after three seconds ping has ended.
+            # There is no other traffic to this address, and ping exits before the kernel gives up ARP after three seconds.
             return PacketPath("unanswered", there.link, there.next_hop)
         if there.disposition != "arrives" or there.link == "lo":
             return there
         far = self.fleet.hosts[there.to]
         if self.stopped(far, "icmp", 0) or (self.fleet.routers_drop_pings and far.rack != host.rack):
             return PacketPath("lost", there.link, there.next_hop)
-        back = self.way(far, source)
+        back = self.path_to(far, source)
         if back.disposition != "arrives" or back.to != host.name:
             return PacketPath("lost", there.link, there.next_hop)
         if size > there.own_mtu:
@@ -115,15 +118,15 @@ class FleetState:
 
     @staticmethod
     def stopped(host: Host, protocol: str, port: int) -> str:
-        """How the packet filter of a host stops a new packet: drop, reject, or not at all."""
+        """Return how a host's firewall blocks a new packet: "drop", "reject", or "" if it passes."""
         for rule in host.firewall.rules if host.firewall.loaded else ():
             if rule.stops and rule.protocol in (protocol, "all") and rule.port in (0, port):
                 return rule.stops
         return ""
 
     def connects(self, host: Host, address: str, port: int) -> tuple[Outcome, str]:
-        """A TCP connection from `host`; the second is the error's text."""
-        there = self.way(host, address)
+        """Simulate a TCP connection from `host`, and return its outcome and error message."""
+        there = self.path_to(host, address)
         if there.disposition == "no_route":
             return "unreachable", "Network is unreachable"
         if there.disposition == "no_neighbour":
@@ -131,7 +134,7 @@ class FleetState:
         if there.disposition != "arrives":
             return "timeout", ""
         far = self.fleet.hosts[there.to]
-        back = self.way(far, host.address)
+        back = self.path_to(far, host.address)
         if there.link != "lo" and (back.disposition != "arrives" or back.to != host.name):
             return "timeout", ""
         stopped = self.stopped(far, "tcp", port) if there.link != "lo" else ""
@@ -155,28 +158,28 @@ class FleetState:
     # ---- services
 
     def serves(self, host: Host, server: str) -> bool:
-        """Whether `host` gets an answer from a server of the network state database ("172.16.0.11:2181")."""
+        """Return whether `host` gets a response from an NSDB server, such as "172.16.0.11:2181"."""
         address, _unused, port = server.rpartition(":")
-        owner = self.way(host, address).to
+        owner = self.path_to(host, address).to
         return self.connects(host, address, int(port))[0] == "open" and self.takes_clients(owner) and _in_ensemble(self, owner)
 
     def takes_clients(self, server: str) -> bool:
-        """Whether a ZooKeeper server answers clients."""
-        told = self.fleet.hosts[server].zookeeper if server in self.serving else None
-        return told is not None and (told.leader_serves or server != self.leader)
+        """Return whether a ZooKeeper server serves clients."""
+        zookeeper = self.fleet.hosts[server].zookeeper if server in self.serving else None
+        return zookeeper is not None and (zookeeper.leader_serves or server != self.leader)
 
     def gossips(self, host: Host, other: Host) -> bool:
-        """Whether a Cassandra node has another one for up."""
+        """Return whether one Cassandra node sees another as up."""
         there = other.cassandra is not None and other.powered and other.cassandra.running
-        return there and (other is host or self.way(host, other.address).disposition == "arrives")
+        return there and (other is host or self.path_to(host, other.address).disposition == "arrives")
 
     def alive(self, host: Host) -> bool:
-        """Whether NSDB has the ephemeral node of this host's agent."""
+        """Return whether NSDB has the ephemeral node of this host's agent."""
         return host.agent is not None and host.agent.running and host.name in self.sessions
 
     @property
-    def topology_told(self) -> bool:
-        """Whether some API host can be asked for the virtual topology."""
+    def has_topology(self) -> bool:
+        """Whether any API server can provide the virtual topology."""
         return any(self.api_works(host) for host in self.fleet.of("api") if host.powered)
 
     def api_works(self, host: Host) -> bool:
@@ -195,7 +198,7 @@ def _number(address: str) -> int:
 
 
 def lookup(table: list[Route], address: str) -> Route | None:
-    """Longest prefix, then lowest metric."""
+    """Find the route to an address by longest prefix, then by lowest metric."""
     value = _number(address)
     best: tuple[int, int] | None = None
     found = None
@@ -212,60 +215,60 @@ def fleet_state(fleet: Fleet) -> FleetState:
     """Apply the consequences to the fleet: agents restart and log, ports are unplugged, and sessions end."""
     found = FleetState(fleet)
     for host in fleet.agents:
-        _without_module(host)
+        _stop_agent_without_module(host)
     for host in fleet.hosts.values():
         for link in host.links.values():
             for address in link.addresses:
                 found.holders.setdefault(address.split("/")[0], []).append((host, link))
-    _ensemble(found)
+    _elect_leader(found)
     _refuse_duplicate_ids(found)
     for name in sorted(fleet.hosts):
-        _client(found, fleet.hosts[name])
+        _open_session(found, fleet.hosts[name])
     for host in fleet.agents:
-        _consequences(found, host)
+        _apply_session_loss(found, host)
     for host in fleet.hosts.values():
-        _unresolved(found, host)
-        # Sources of time are asked by way of the underlay.
-        _logs(found, host)
+        _fail_neighbours(found, host)
+        _add_peer_logs(found, host)
+        # Time sources are reached through the underlay.
         host.clock.reachable = (link := host.links[host.underlay]).works and bool(link.addresses)
     if fleet.traffic:
         connections.simulate(fleet, fleet.traffic, partial(_delivers, found))
     else:
-        _converse(found)
+        _add_tunnel_traffic(found)
     return found
 
 
-# ---- what machines say to each other through tunnels
+# ---- VM traffic through tunnels
 
-# How far apart in a ring those hosts are whose machines talk to each other.
-_TALKS = (1, 2, 3, 5, 8)
+# With the hosts arranged in a ring, each exchanges VM traffic with the hosts at these offsets.
+_TRAFFIC_OFFSETS = (1, 2, 3, 5, 8)
 _HEADERS_OF_TUNNEL = 50
 
 
-def _converse(found: FleetState) -> None:
-    """Every agent host has machines that talk to some on other hosts, in both directions."""
+def _add_tunnel_traffic(found: FleetState) -> None:
+    """Add VM traffic in both directions between each working agent and several others."""
     fleet = found.fleet
     if fleet.quiet_tunnels:
         return
     ready = [host for host in fleet.agents if host.powered and host.agent and host.agent.running and host.datapath and host.datapath.exists]
-    # Whose counters stand at nothing is one that nobody talks to yet.
+    # A host whose tunnel counters are zero stays idle.
     agents = [host for host in ready if host.tunnel_rx.packets or host.tunnel_tx.packets]
-    pairs = [(host, agents[(place + step) % len(agents)]) for place, host in enumerate(agents) for step in _TALKS]
+    pairs = [(host, agents[(place + step) % len(agents)]) for place, host in enumerate(agents) for step in _TRAFFIC_OFFSETS]
     pairs += [(fleet.hosts[one], fleet.hosts[other]) for one, other in sorted(fleet.more_talks)]
     for host, other in pairs:
         if other is not host:
-            _talk(found, host, other)
-            _talk(found, other, host)
+            _send_traffic(found, host, other)
+            _send_traffic(found, other, host)
 
 
-def _talk(found: FleetState, host: Host, other: Host) -> None:
+def _send_traffic(found: FleetState, host: Host, other: Host) -> None:
     """Send small and large packets between two hosts, and count the ones that arrive at the receiver."""
     fleet = found.fleet
-    ends = [(_member(zone.members, host), _member(zone.members, other)) for zone in fleet.zones]
+    ends = [(_zone_address(zone.members, host), _zone_address(zone.members, other)) for zone in fleet.zones]
     source, target = next((pair for pair in ends if all(pair)), ("", ""))
     if not target or not host.base_ports or any(one.sent and one.peer == target for one in host.conversations):
         return
-    packet_path = found.way(host, target)
+    packet_path = found.path_to(host, target)
     to = fleet.hosts.get(fleet.misled_tunnels.get((host.name, other.name), packet_path.to))
     if to is not other and (host.name, other.name) in fleet.misled_tunnels and to is not None:
         target = to.address
@@ -276,13 +279,13 @@ def _talk(found: FleetState, host: Host, other: Host) -> None:
             to.conversations.append(Conversation(source, False, packets, more, size, dropped=to is not other))
 
 
-def _member(members: list[tuple[str, str]], host: Host) -> str:
-    """A host's address in a tunnel zone; empty when it is not in it."""
+def _zone_address(members: list[tuple[str, str]], host: Host) -> str:
+    """Return a host's address in a tunnel zone, or "" if it is not a member."""
     return next((address for identity, address in members if host.agent and identity == host.agent.host_id), "")
 
 
 def _accepts(found: FleetState, host: Host, to: Host, size: int) -> bool:
-    """Whether tunnel packets of one host get through to the datapath of another."""
+    """Return whether tunnel packets of one host get through to the datapath of another."""
     if size >= found.fleet.dropped_tunnels.get((host.name, to.name), math.inf) or not (host.agent and to.agent and to.agent.running):
         return False
     stopped = found.stopped(to, *(("udp", 6677) if to.tunnel_type == "vxlan" else ("gre", 0)))
@@ -291,17 +294,20 @@ def _accepts(found: FleetState, host: Host, to: Host, size: int) -> bool:
 
 
 def _delivers(found: FleetState, host: Host, to: Host, size: int) -> bool:
-    return found.way(host, to.address).disposition == "arrives" and _accepts(found, host, to, size)
+    return found.path_to(host, to.address).disposition == "arrives" and _accepts(found, host, to, size)
 
 
-def _without_module(host: Host) -> None:
-    """Without the kernel module the agent's start fails, and there is no datapath."""
+def _stop_agent_without_module(host: Host) -> None:
+    """Stop the agent and remove the datapath if the host lacks the kernel module."""
     if host.agent and host.datapath and not host.kernel.ovs_loaded and not host.kernel.ovs_built_in:
         host.agent.running = host.agent.watchdog = host.datapath.exists = False
 
 
-def _ensemble(found: FleetState) -> None:
-    """Which servers serve: a majority of the voters of a list that reach each other, one of them leading."""
+def _elect_leader(found: FleetState) -> None:
+    """Determine the leader and the serving ZooKeeper servers.
+
+    An ensemble serves only if a majority of its configured voters reach each other.
+    """
     fleet = found.fleet
     servers = [host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write]
     for host in servers:
@@ -312,7 +318,7 @@ def _ensemble(found: FleetState) -> None:
         assert host.zookeeper
         if host.zookeeper.servers:
             in_lists.setdefault(host.zookeeper.my_id, []).append(host)
-    # A number that two servers have belongs to the one whose address the list has for it.
+    # If two servers have the same ID, it belongs to the one whose address zoo.cfg lists for that ID.
     members = []
     for number, mine in in_lists.items():
         right = [host for host in mine if host.zookeeper and any(one[0] == number and one[1] == host.address for one in host.zookeeper.servers)]
@@ -334,13 +340,13 @@ def _ensemble(found: FleetState) -> None:
 def _elects(found: FleetState, one: Host, other: Host) -> bool:
     if one is other:
         return True
-    reach = found.way(one, other.address).disposition == "arrives" and found.way(other, one.address).disposition == "arrives"
+    reach = found.path_to(one, other.address).disposition == "arrives" and found.path_to(other, one.address).disposition == "arrives"
     closed = any(found.stopped(host, "tcp", port) or port in host.filtered_ports for host in (one, other) for port in (2888, 3888))
     return reach and not closed
 
 
 def _refuse_duplicate_ids(found: FleetState) -> None:
-    """When agents share an identity, its original owner keeps it."""
+    """Mark the agents that use another agent's host ID as refused, so that the original owner keeps it."""
     seen: set[str] = set()
     for host in sorted(found.fleet.agents, key=lambda host: bool(host.agent and host.agent.listed_id)):
         if host.agent and host.agent.host_id in seen:
@@ -349,14 +355,14 @@ def _refuse_duplicate_ids(found: FleetState) -> None:
             seen.add(host.agent.host_id)
 
 
-def _client(found: FleetState, host: Host) -> None:
-    """Give a client a session when it can have one: a server that accepts it and serves in the ensemble."""
+def _open_session(found: FleetState, host: Host) -> None:
+    """Give a host a session with a ZooKeeper server that it reaches and that serves in the ensemble, if there is one."""
     if not host.powered or not (host.agent or host.api):
         return
-    if host.name in found.refused_ids or not _is_up(host):
+    if host.name in found.refused_ids or not _runs_client(host):
         return
     servers = client_servers(found.fleet, host)
-    # Clients spread over the list; who comes where does not matter as long as it stays the same.
+    # Spread the clients over the servers in an arbitrary but repeatable way.
     turn = host.number % max(1, len(servers))
     for server in [*servers[turn:], *servers[:turn]]:
         if found.serves(host, server):
@@ -364,33 +370,33 @@ def _client(found: FleetState, host: Host) -> None:
             return
 
 
-def _is_up(host: Host) -> bool:
-    """Whether there is something that would hold a session; the kernel module has to be there for an agent."""
+def _runs_client(host: Host) -> bool:
+    """Return whether the host runs a ZooKeeper client: an API server, or an agent that has finished starting."""
     if host.agent and host.agent.running and not _is_starting(host.agent):
         return True
     return host.api is not None and host.api.running
 
 
 def _is_starting(agent: Agent) -> bool:
-    """Whether the watchdog has started it so lately that it has no session yet."""
+    """Return whether the watchdog restarted the agent so recently that it has no session yet."""
     return bool(agent.restarts) and agent.uptime_s < _SESSION_AFTER
 
 
 def _in_ensemble(found: FleetState, server: str) -> bool:
-    """A standalone server does not have the ensemble's data."""
-    told = found.fleet.hosts[server].zookeeper
-    return bool(told and told.servers) or not found.leader
+    """Return whether a server has the cloud's data, which a standalone server next to a working ensemble lacks."""
+    zookeeper = found.fleet.hosts[server].zookeeper
+    return bool(zookeeper and zookeeper.servers) or not found.leader
 
 
 def client_servers(fleet: Fleet, host: Host) -> list[str]:
-    """The ZooKeeper servers in the configuration of a host's agent or API server."""
+    """Return the ZooKeeper servers in the configuration of a host's agent or API server."""
     if host.agent:
         return host.agent.zookeeper
     return [f"{server.address}:2181" for server in fleet.of("zookeeper")]
 
 
-def _consequences(found: FleetState, host: Host) -> None:
-    """An agent without a session logs errors, exits and is restarted, and BGP goes down with it."""
+def _apply_session_loss(found: FleetState, host: Host) -> None:
+    """Make an agent without a session log errors, exit and restart, and take its BGP daemons down."""
     agent, age = host.agent, found.fleet.age_s
     if agent is None or not host.powered:
         return
@@ -410,15 +416,15 @@ def _consequences(found: FleetState, host: Host) -> None:
             speaker.daemon = False
 
 
-def _logs(found: FleetState, host: Host) -> None:
+def _add_peer_logs(found: FleetState, host: Host) -> None:
     """Add the messages that servers and routing daemons log about unreachable peers."""
     age = found.fleet.age_s
     server, node = host.zookeeper, host.cassandra
     if server and server.running and server.can_write and host.powered:
         for number, address, _observer in server.servers:
-            if number != server.my_id and not _elected_by(found, host, address):
-                where, said = "WorkerSender[myid={0}]:QuorumCnxManager@382", f"Cannot open channel to {number} at election address /{address}:3888"
-                server.log += [(ago, "WARN", where.format(server.my_id), said) for ago in range(age, 0, -60)]
+            if number != server.my_id and not _reaches_election_port(found, host, address):
+                where, message = "WorkerSender[myid={0}]:QuorumCnxManager@382", f"Cannot open channel to {number} at election address /{address}:3888"
+                server.log += [(ago, "WARN", where.format(server.my_id), message) for ago in range(age, 0, -60)]
     if node and node.running and host.powered:
         away = [one.cassandra.address for one in found.fleet.of("cassandra") if one.cassandra and not found.gossips(host, one)]
         node.log += [(age, "INFO", "Gossiper.java (line 962)", f"InetAddress /{address} is now DOWN") for address in away]
@@ -429,19 +435,19 @@ def _logs(found: FleetState, host: Host) -> None:
             if not (peer.answers and speaker.link_up and host.links[speaker.interface].works):
                 speaker.log.append((max(1, age - 180), f"%NOTIFICATION: sent to neighbor {peer.address} 4/0 (Hold Timer Expired) 0 bytes"))
             elif peer.remote_as != peer.actual_as:
-                said = f"%NOTIFICATION: sent to neighbor {peer.address} 2/2 (OPEN Message Error/Bad Peer AS) 2 bytes"
-                speaker.log += [(ago, said) for ago in range(age, 0, -120)]
+                message = f"%NOTIFICATION: sent to neighbor {peer.address} 2/2 (OPEN Message Error/Bad Peer AS) 2 bytes"
+                speaker.log += [(ago, message) for ago in range(age, 0, -120)]
 
 
-def _elected_by(found: FleetState, host: Host, address: str) -> bool:
-    """Whether the server at an address takes connections of elections from here."""
-    there = found.fleet.hosts.get(found.way(host, address).to)
+def _reaches_election_port(found: FleetState, host: Host, address: str) -> bool:
+    """Return whether the host can connect to the election port of the ZooKeeper server at an address."""
+    there = found.fleet.hosts.get(found.path_to(host, address).to)
     closed = there is not None and (found.stopped(there, "tcp", 3888) or 3888 in there.filtered_ports)
     return bool(there and there.zookeeper and there.zookeeper.running and not closed)
 
 
 def _restart_loop(host: Host, status: int, logger: str, message: str, age: int) -> None:
-    """The watchdog starts the agent again and again; without a watchdog it stays down."""
+    """Record that the watchdog keeps restarting the agent, or stop the agent if it has no watchdog."""
     agent = host.agent
     assert agent is not None
     if age <= _RESTART_EVERY:
@@ -462,7 +468,7 @@ def _restart_loop(host: Host, status: int, logger: str, message: str, age: int) 
         agent.log.append((1, "WARN", "ClientCnxn", _NEVER_CONNECTED))
 
 
-def _unresolved(found: FleetState, host: Host) -> None:
+def _fail_neighbours(found: FleetState, host: Host) -> None:
     """Mark the neighbour entries of unresponsive addresses as FAILED."""
     for address, (link, mac, _state) in list(host.neighbours.items()):
         if link != host.underlay:
@@ -482,8 +488,8 @@ def _unresolved(found: FleetState, host: Host) -> None:
 
 
 def probe_peers(found: FleetState) -> dict[str, tuple[str, list[str], int]]:
-    """By host: its tunnel address, the addresses it pings, and the full packet size. Empty if the topology is unavailable."""
-    if not found.topology_told:
+    """Return {host: (tunnel address, addresses to ping, full packet size)}, or {} if the topology is unavailable."""
+    if not found.has_topology:
         return {}
     fleet = found.fleet
     by_id: dict[str, list[Host]] = {}
@@ -498,14 +504,17 @@ def probe_peers(found: FleetState) -> dict[str, tuple[str, list[str], int]]:
         usual = max(sorted(set(sizes), reverse=True), key=sizes.count) if sizes else 1500
         for place, name in enumerate(names):
             host = fleet.hosts[name]
-            peers = [ends[names[(place + step) % len(names)]] for step in _steps(len(names))]
+            peers = [ends[names[(place + step) % len(names)]] for step in _peer_offsets(len(names))]
             if peers and host.link_of(ends[name]) is not None:
                 planned[name] = (ends[name], peers, usual)
     return planned
 
 
-def _steps(count: int) -> list[int]:
-    """All others in a small zone; beyond 30 members steps of powers of two, so that the number of probes grows with the logarithm."""
+def _peer_offsets(count: int) -> list[int]:
+    """Return the offsets from a host to the peers that it pings, in a zone of `count` members.
+
+    Up to 30 members, it pings all others. In larger zones the offsets are powers of two, so their number grows logarithmically.
+    """
     if count <= 30:
         return list(range(1, count))
     return [2**power for power in range(max(3, (count - 1).bit_length()))]

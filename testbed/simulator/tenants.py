@@ -73,7 +73,7 @@ _GROUP_NAMES = ("web", "app", "db", "admin", "cache", "backup")
 
 
 def populate(fleet: Fleet, ports: int) -> None:
-    """Replace the compute hosts' VMs by those of as many tenants as it takes to have at least so many of Neutron's ports.
+    """Replace the compute hosts' VMs with tenants' VMs, adding tenants until Neutron has at least `ports` ports.
 
     With the same fleet, a larger cloud begins with the tenants of a smaller one. Raises ValueError for a legacy fleet.
     """
@@ -92,18 +92,21 @@ def populate(fleet: Fleet, ports: int) -> None:
 
 
 def vm_ports(fleet: Fleet) -> list[Row]:
-    """Neutron's ports of the tenants' VMs. Their names are like t7-web1."""
+    """Return the Neutron ports of the tenants' VMs, which have names such as t7-web1."""
     return [port for port in fleet.neutron["ports"] if port["device_owner"] == VM_OWNER]
 
 
 def drop_port_names(fleet: Fleet) -> None:
-    """Leave the VMs' ports nameless, as Nova does. Only libvirt then knows the server web1 of the project t7."""
+    """Remove the names of the VMs' ports, as Nova sets none.
+
+    Only libvirt then knows the names of a VM (web1) and its project (t7).
+    """
     for port in vm_ports(fleet):
         port["name"] = ""
 
 
 def delete_vms(fleet: Fleet, count: int) -> None:
-    """Delete so many of the tenants' VMs, drawn by the seed. Raises ValueError if there are fewer."""
+    """Delete `count` of the tenants' VMs at random, or raise ValueError if there are fewer."""
     for port in random.Random(f"deleted {fleet.seed}").sample(vm_ports(fleet), count):
         delete_port(fleet, port)
 
@@ -118,7 +121,7 @@ def delete_port(fleet: Fleet, port: Row) -> None:
 
 
 def floating_ips_of(fleet: Fleet, port: Row) -> list[Row]:
-    """The floating IPs that lead to a port."""
+    """Return the floating IPs that are associated with a port."""
     return [floating for floating in fleet.neutron["floating_ips"] if floating["port_id"] == port["id"]]
 
 
@@ -130,7 +133,7 @@ def release_floating_ips(fleet: Fleet, port: Row) -> None:
 
 
 def address_of(port: Row) -> str:
-    """The first fixed address of one of Neutron's ports."""
+    """Return a Neutron port's first fixed IP address."""
     return str(port["fixed_ips"][0]["ip_address"])
 
 
@@ -163,7 +166,7 @@ class _Network:
 
 
 class _Cloud:
-    """`neutron` has the objects by kind. At first they are the operator's: the public network behind the edge, and the shared one."""
+    """A builder that collects Neutron's objects by kind in `neutron`, starting with the operator's public and shared networks."""
 
     def __init__(self, fleet: Fleet) -> None:
         self.neutron: dict[str, list[Row]] = {kind: [] for kind in _KINDS}
@@ -242,7 +245,10 @@ class _Cloud:
     # ---- ports
 
     def _draw_id_and_mac(self) -> tuple[str, str]:
-        """The fleet makes a MAC address of six digits of the port's ID, and those repeat among thousands."""
+        """Draw a port ID whose MAC address is unused, and return both.
+
+        The MAC address is derived from six digits of the ID, so collisions occur among thousands of ports.
+        """
         while True:
             identity = layout.identity(self._rng)
             mac = Vm(identity, tap="").mac
@@ -260,7 +266,7 @@ class _Cloud:
         )  # fmt: skip
 
     def _add_public_port(self, owner: str, device: str) -> Row:
-        """Neutron gives such a port to no project."""
+        """Add a port on the public network, which Neutron assigns to no project."""
         port = self._add_port("", self._public, owner, device)
         self._public_addresses.append(address_of(port))
         return port
@@ -282,7 +288,7 @@ class _Cloud:
     # ---- security groups
 
     def _add_groups(self, tenant: _Tenant, size: int, networks: list[_Network]) -> list[Row]:
-        """The default group comes first."""
+        """Add a tenant's security groups and return them, with the default group first."""
         names = ("default", *_GROUP_NAMES[: min(self._draw(_GROUP_COUNTS), size)])
         groups = [self._add("security_groups", tenant.project, name=name, description=name, security_group_rules=[]) for name in names]
         limits_egress = self._happens(_WITH_LIMITED_EGRESS)
@@ -321,7 +327,7 @@ class _Cloud:
         return _Service(self._draw({"tcp": 80, "udp": 20}), first, first + further_ports)
 
     def _draw_source(self, groups: list[Row], networks: list[_Network]) -> tuple[str | None, str | None]:
-        """A prefix and a group's ID, of which one is None."""
+        """Draw a rule's (remote prefix, remote group ID), one of which is None."""
         source = self._draw(_SOURCES)
         if source == "group":
             return None, self._rng.choice(groups)["id"]

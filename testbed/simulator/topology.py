@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology of a fleet as the network state database has it: the things that formats.rest.Api answers from."""
+"""Build a fleet's virtual topology as NSDB holds it, in the form of the objects that formats.rest.Api serves."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _PROTOCOLS = {"icmp": 1, "tcp": 6, "udp": 17}
 
 
 def api(fleet_state: FleetState) -> rest.Api:
-    """The REST API of a fleet; all its servers answer the same."""
+    """Build a fleet's REST API, which is the same on all API servers."""
     fleet = fleet_state.fleet
     links = {host.agent.host_id: list(_interfaces(host)) for host in _registered(fleet) if host.agent and fleet_state.alive(host)}
     subnet = {"bridgeId": fleet.bridge_id, "subnetPrefix": "10.9.0.0", "subnetLength": 16}
@@ -34,7 +34,7 @@ def api(fleet_state: FleetState) -> rest.Api:
             {"id": fleet.router_id, "name": fleet.router_name, "asNumber": fleet.asn},
             {"id": fleet.tenant_router_id, "name": "tenant-router", "tenantId": fleet.tenant_id, "asNumber": 0},
         ],
-        "ports": [*_uplinks(fleet_state), *_inner(fleet), *_taps(fleet_state), *_others(fleet_state)],
+        "ports": [*_uplinks(fleet_state), *_tenant_router_ports(fleet), *_taps(fleet_state), *_extra_ports(fleet_state)],
         "routes": [*_routes(fleet_state), _route(fleet.tenant_router_id, "10.9.0.1/32", fleet.tenant_port_id)],
         "bridges": [{"id": fleet.bridge_id, "name": "tenant-net", "tenantId": fleet.tenant_id}],
         "subnets": [{
@@ -73,7 +73,7 @@ def _with_tenants(fleet_state: FleetState, objects: dict[str, list[Row]]) -> Map
 
 
 def _merged(rows: list[Row], updates: list[Row]) -> list[Row]:
-    """One row for each ID, with the fields of both lists."""
+    """Merge two lists of rows by ID, giving precedence to the fields in `updates`."""
     by_id = {row["id"]: row for row in rows}
     for update in updates:
         by_id[update["id"]] = by_id.get(update["id"], {}) | update
@@ -88,12 +88,12 @@ def _registered(fleet: Fleet) -> list[Host]:
 
 
 def _interfaces(host: Host) -> Iterator[Row]:
-    """A host's interfaces in NSDB. They disappear with its agent's session."""
+    """Yield a host's interfaces in NSDB, which exist only while its agent has a session."""
     assert host.agent is not None
     for link in devices.links(host):
         yield {
             "hostId": host.agent.host_id, "name": link.name, "mac": link.mac, "mtu": link.mtu, "status": link.admin_up + 2 * link.carrier,
-            "type": "Physical" if link.kind == "ether" else "Virtual", "endpoint": _endpoint(link), "addresses": [_long(address) for address in link.addresses],
+            "type": "Physical" if link.kind == "ether" else "Virtual", "endpoint": _endpoint(link), "addresses": [_java_address(address) for address in link.addresses],
         }  # fmt: skip
 
 
@@ -101,14 +101,17 @@ def _endpoint(link: Link) -> str:
     return {"ether": "PHYSICAL", "loopback": "LOCALHOST", "tun": "TUNTAP"}.get(link.kind, "UNKNOWN")
 
 
-def _long(address: str) -> str:
-    """Java shows all groups of an IPv6 address, without leading zeros."""
+def _java_address(address: str) -> str:
+    """Format an IP address as Java does, with all groups of an IPv6 address but no leading zeros."""
     parsed = ipaddress.ip_interface(address).ip
     return str(parsed) if parsed.version == 4 else ":".join(f"{int(group, 16):x}" for group in parsed.exploded.split(":"))
 
 
 def _hosts(fleet_state: FleetState, links: dict[str, list[Row]]) -> Iterator[Row]:
-    """Up to 2015.06 a host's addresses outlive its agent; later they come from its interfaces."""
+    """Yield the hosts in NSDB, including stale ones.
+
+    Up to 2015.06, a host's addresses outlive its agent. In later versions they come from its interfaces.
+    """
     old = fleet_state.fleet.generation == "legacy"
     for host in _registered(fleet_state.fleet):
         assert host.agent is not None
@@ -120,7 +123,7 @@ def _hosts(fleet_state: FleetState, links: dict[str, list[Row]]) -> Iterator[Row
 
 
 def _bindings(fleet: Fleet) -> Iterator[Row]:
-    """As the hosts have them."""
+    """Yield the port bindings that NSDB lists under each host."""
     for host in fleet.agents:
         if host.agent and host.agent.registered:
             listed = host.agent.listed_id or host.agent.host_id
@@ -130,7 +133,7 @@ def _bindings(fleet: Fleet) -> Iterator[Row]:
 
 
 def _more_bindings(fleet: Fleet) -> list[tuple[str, str, str]]:
-    """Legacy ports on an uplink's device go with its binding."""
+    """Return the fleet's extra bindings, except for those on the interface of an unbound uplink."""
     unbound = {(host.agent.host_id, one.interface) for host in fleet.agents if host.agent for one in host.speakers if not one.bound}
     return [one for one in fleet.more_bindings if one[:2] not in unbound]
 
@@ -147,23 +150,23 @@ def _all_vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
 
 
 def _vms(fleet: Fleet) -> Iterator[tuple[Host, Vm]]:
-    """Those in the fleet's one network."""
+    """Yield (host, VM) for the fleet's default network, which excludes the VMs of tenants.py."""
     return ((host, vm) for host, vm in _all_vms(fleet) if not vm.is_of_tenant)
 
 
 def carried(host: Host, speaker: Speaker) -> bool:
-    """Whether packets of the namespace reach the uplink: the interface works and the agent has plugged it."""
+    """Return whether packets from the BGP namespace reach the uplink, which must be up and bound."""
     return host.links[speaker.interface].works and speaker.bound
 
 
 def _status(fleet_state: FleetState, host: Host, speaker: Speaker) -> str | None:
-    """The BGP status that the agent reports while it has a session."""
+    """Return the BGP status that the agent reports while it has a session."""
     told = speaker.bound and speaker.daemon and fleet_state.alive(host)
     return bgp.sessions(speaker, carried(host, speaker)) if told else None
 
 
 def _router_port(identity: str, router: str, address: str, mac: str) -> Row:
-    """With an address such as "192.0.2.1/29"."""
+    """Return a router port with an address such as "192.0.2.1/29"."""
     network = ipaddress.ip_interface(address).network
     return {
         "id": identity, "type": "Router", "deviceId": router, "portAddress": address.split("/", maxsplit=1)[0], "portMac": mac, "portSubnet": [address],
@@ -217,8 +220,7 @@ def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
     }
 
 
-def _inner(fleet: Fleet) -> list[Row]:
-    """The tenant router's port."""
+def _tenant_router_ports(fleet: Fleet) -> list[Row]:
     return [_router_port(fleet.tenant_port_id, fleet.tenant_router_id, "10.9.0.1/16", "ac:ca:ba:ff:00:01")]
 
 
@@ -230,7 +232,7 @@ def _taps(fleet_state: FleetState) -> Iterator[Row]:
 
 
 def _tap(fleet_state: FleetState, host: Host, vm: Vm) -> Row:
-    """The binding and the state of a VM's port."""
+    """Return the binding and the state of a VM's port."""
     assert host.agent is not None
     own = host.agent.listed_id or host.agent.host_id
     binding = {"hostId": vm.bound_to or own, "interfaceName": vm.tap} if vm.bound else {}
@@ -240,14 +242,14 @@ def _tap(fleet_state: FleetState, host: Host, vm: Vm) -> Row:
 
 
 def _is_learned(fleet_state: FleetState, host: Host, vm: Vm) -> bool:
-    """Whether the MAC table has a VM. The bridge forgets one that it has not heard from for about half a minute."""
+    """Return whether a VM is in the MAC table, whose entries expire after about half a minute without traffic."""
     is_sending = vm.rx.more_packets > 0
     reaches_bridge = fleet_state.alive(host) and vm.is_plugged and vm.port_admin_up
     return is_sending and reaches_bridge
 
 
-def _others(fleet_state: FleetState) -> Iterator[Row]:
-    """Ports that appear only in bindings, and share a plugged device."""
+def _extra_ports(fleet_state: FleetState) -> Iterator[Row]:
+    """Yield the ports that appear only in extra bindings and share a plugged interface."""
     known = {vm.port for _host, vm in _all_vms(fleet_state.fleet)}
     alive = {host.agent.host_id for host in fleet_state.fleet.agents if host.agent and fleet_state.alive(host)}
     for identity, interface, port in _more_bindings(fleet_state.fleet):
@@ -261,7 +263,7 @@ def _others(fleet_state: FleetState) -> Iterator[Row]:
 
 
 def _chain_id(vm: Vm, place: str) -> str:
-    """Derived from the port's, as Neutron's translator does."""
+    """Derive a chain's ID from its port's ID, as the Neutron translator does."""
     return f"{vm.port[:14]}{place}{vm.port[15:]}"
 
 
@@ -272,12 +274,12 @@ def _group_chain(fleet: Fleet) -> str:
 def _chains(fleet: Fleet) -> Iterator[Row]:
     yield {"id": _group_chain(fleet), "name": f"OS_SG_{fleet.group_id}_INGRESS", "tenantId": fleet.tenant_id}
     for _host, vm in _vms(fleet):
-        for place, packet_path in (("1", "INBOUND"), ("2", "OUTBOUND")):
-            yield {"id": _chain_id(vm, place), "name": f"OS_PORT_{vm.port}_{packet_path}", "tenantId": fleet.tenant_id}
+        for place, direction in (("1", "INBOUND"), ("2", "OUTBOUND")):
+            yield {"id": _chain_id(vm, place), "name": f"OS_PORT_{vm.port}_{direction}", "tenantId": fleet.tenant_id}
 
 
 def _rules(fleet: Fleet) -> Iterator[Row]:
-    """The security group's accept rules, and each VM's chain: accept replies, jump to the group, drop the rest."""
+    """Yield the security group's accept rules, then each VM's rules: accept replies, jump to the group, drop the rest."""
     group = _group_chain(fleet)
     for place, number in enumerate((_PROTOCOLS[one] for one in fleet.group_admits), start=1):
         yield {"id": f"{group[:9]}{number:04x}{group[13:]}", "chainId": group, "type": "accept", "position": place, "dlType": 2048, "nwProto": number}
@@ -294,7 +296,7 @@ def _rules(fleet: Fleet) -> Iterator[Row]:
 
 
 def _route(router: str, destination: str, port: str, gateway: str | None = None) -> Row:
-    """A local route, or one learnt from a gateway."""
+    """Return a learnt route via `gateway`, or a local route if there is no gateway."""
     network, length = destination.split("/")
     return {
         "id": f"{port[:9]}{int(length):04x}{port[13:]}", "routerId": router, "type": "Normal" if gateway else "Local", "srcNetworkAddr": "0.0.0.0",
@@ -304,7 +306,7 @@ def _route(router: str, destination: str, port: str, gateway: str | None = None)
 
 
 def _routes(fleet_state: FleetState) -> Iterator[Row]:
-    """The edge router's routes, learnt by all its gateways."""
+    """Yield the edge router's local routes, and the default routes that its gateways have learnt."""
     router = fleet_state.fleet.router_id
     for host, one in _speakers(fleet_state.fleet):
         yield _route(router, f"{one.address.split('/')[0]}/32", one.port)
@@ -318,7 +320,7 @@ def _peer_id(speaker: Speaker, place: int) -> str:
 
 
 def _bgp_of_router(fleet: Fleet) -> dict[str, list[Row]]:
-    """5.x: peers and networks belong to the router."""
+    """Return the BGP objects of 5.x, where peers and networks belong to the router."""
     peers: list[Row] = [
         {"id": _peer_id(one, place), "routerId": fleet.router_id, "address": peer.address, "asNumber": peer.listed_as or peer.remote_as,
          "keepAlive": 60, "holdTime": 180, "connectRetry": 120}
@@ -333,7 +335,7 @@ def _bgp_of_router(fleet: Fleet) -> dict[str, list[Row]]:
 
 
 def _bgp_of_ports(fleet_state: FleetState) -> dict[str, list[Row]]:
-    """Legacy BGP: each port has its peers, and each peer its advertised networks."""
+    """Return the legacy BGP objects, where peers belong to a port and advertised networks to a peer."""
     peers: list[Row] = [
         {"id": _peer_id(one, place), "portId": one.port, "localAS": one.asn, "peerAS": peer.listed_as or peer.remote_as, "peerAddr": peer.address,
          "status": _status(fleet_state, host, one) or "bgpd daemon is not ready"}

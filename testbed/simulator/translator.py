@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""MidoNet's objects for Neutron's, as the translator of 5.x makes them. tests/unit/simulator/test_translator.py compares both.
+"""Translate Neutron's objects into MidoNet's, as 5.x does. tests/unit/simulator/test_translator.py compares the two.
 
-It knows what tenants.py draws: IPv4 subnets, VMs with port security, routers with SNAT, floating IPs, and firewalls for single ports.
+It covers what tenants.py creates: IPv4 subnets, VMs with port security, routers with SNAT, floating IPs, and firewalls for single ports.
 A field in snake case is a reference that NSDB has and the API does not show.
 """
 
@@ -30,7 +30,7 @@ _REVERSE_SNAT = {"type": "rev_snat", "flowAction": "accept"}
 
 
 def translate(neutron: Mapping[str, list[Row]]) -> dict[str, list[Row]]:
-    """From Neutron's objects by kind to the things of a formats.rest.Api. No port is bound to a host."""
+    """Translate Neutron's objects into those of a formats.rest.Api, by kind, leaving all ports unbound."""
     translator = _Translator(ObjectIndex(neutron))
     for network in neutron["networks"]:
         translator.add_network(network)
@@ -108,7 +108,10 @@ def _anti_spoof_rules(port: Row) -> list[Row]:
 
 
 def _group_rules(rule: Row) -> list[Row]:
-    """A rule with ports becomes two, because only a packet's first fragment has ports."""
+    """Translate a security group rule.
+
+    A rule with ports becomes two, because only a packet's first fragment has ports.
+    """
     group_field, match_prefix = ("ipAddrGroupSrc", _from) if rule["direction"] == "ingress" else ("ipAddrGroupDst", _to)
     accept: Row = {"type": "accept", "dlType": _ETHER_TYPES[rule["ethertype"]], "nwProto": _PROTOCOLS[rule["protocol"]]}
     accept[group_field] = rule["remote_group_id"]
@@ -128,7 +131,7 @@ def _firewall_rule(rule: Row) -> Row:
 
 
 class _RouterChains:
-    """`rules` has a router's rules by the kind of chain. Each feature adds its own."""
+    """A router's rules by kind of chain, to which each feature adds its own."""
 
     def __init__(self, router_id: str) -> None:
         self._router_id = router_id
@@ -168,7 +171,7 @@ class _RouterChains:
         self.rules["SKIP_SNAT"].append({"type": "accept", "inPorts": [gateway["id"]], **common})
 
     def add_hairpin(self, interface: Row) -> None:
-        """What turns back into its own subnet gets the router's address, so that the reply passes the router too."""
+        """Add SNAT for packets that are routed back into their own subnet, so that replies also pass through the router."""
         enters = {"inPorts": [interface["id"]]}
         turns_back = {**enters, "outPorts": [interface["id"]], **_to(_METADATA), "invNwDst": True}
         self.rules["PRE_ROUTING"].append({**_REVERSE_SNAT, **enters, **_to(interface["portAddress"]), "matchReturnFlow": True})
@@ -197,7 +200,10 @@ class _Translator:
         return self._subnets[port["fixed_ips"][0]["subnet_id"]]
 
     def _add_chain(self, name: str, rules: list[Row], revision: int = 0, **fields: object) -> str:
-        """A rule keeps its ID while others come and go. A new revision replaces the rules, as the update of a port does."""
+        """Add a chain with its rules, and return its ID.
+
+        A rule keeps its ID when other rules are added or removed. A new revision changes the generated IDs, as updating a port does.
+        """
         chain = _derived_id(name)
         self.objects["chains"].append({"id": chain, "name": name, **fields})
         for position, rule in enumerate(rules, start=1):
@@ -265,7 +271,7 @@ class _Translator:
         })  # fmt: skip
 
     def _add_port_groups(self, router: Row) -> str:
-        """One for the router's uplinks, and one for its interfaces, whose ID is returned."""
+        """Add port groups for the router's uplinks and for its interfaces, and return the ID of the latter."""
         interfaces = _derived_id(router["id"], "interfaces")
         self.objects["port_groups"] += [
             uplink_group(router["id"], router["tenant_id"]),
@@ -290,7 +296,7 @@ class _Translator:
         chains.add_hairpin(interface)
 
     def _link_router(self, port: Row, **fields: object) -> Row:
-        """Neutron's port becomes the bridge's end of the link. Returns the router's end."""
+        """Link a router to a bridge, with the Neutron port as the bridge's end, and return the router's end."""
         address = address_of(port)
         network, length = _split(self._subnet_of(port)["cidr"])
         peer = {

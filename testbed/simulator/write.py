@@ -47,10 +47,10 @@ from simulator.printers import (
 from simulator.simulate import PacketPath, FleetState, client_servers, probe_peers
 from simulator.topology import carried
 
-Said = tuple[str, str, int]
-CommandOutputs = list[tuple[str, Said]]  # item, what it said
+CommandResult = tuple[str, str, int]
+CommandOutputs = list[tuple[str, CommandResult]]  # (command ID, (stdout, stderr, exit code))
 
-# Small packets of one ping, and of those that cross a lossy interface the share that gets lost.
+# The number of small packets per ping, and the fraction that a lossy interface loses.
 _SMALL_PACKETS = 20
 _LOST_ON_LOSSY = 0.05
 
@@ -69,9 +69,10 @@ NOT_REACHED = "ssh: connect to host {address} port 22: Connection timed out"
 def write(fleet_state: FleetState, path: Path, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True) -> Record:
     """Write the record into an empty or new directory.
 
-    lose    the share of items that their time-out ends, drawn by the seed
-    heavy   also items that a run over a fleet leaves out, as if the modules that ask for them had been run
-    tries_nsdb   see answers()
+    Args:
+        lose: The fraction of commands that time out, chosen by the seed.
+        heavy: Whether to include the commands that only modules run, and a fleet run omits.
+        tries_nsdb: See host_outputs().
     """
     fleet = fleet_state.fleet
     record = Record.create(path, manifest(fleet))
@@ -97,7 +98,7 @@ def write_flows(fleet: Fleet, directory: Path) -> None:
 
 
 def manifest(fleet: Fleet) -> dict[str, object]:
-    """The manifest of a simulated run."""
+    """Return the manifest of a simulated run."""
     return {
         "tool": {"name": "midonet.diagnostics", "version": "1.0.0"},
         "kind": "troubleshoot",
@@ -117,70 +118,73 @@ def _instant(seconds: float, zone: str) -> str:
 def host_outputs(
     fleet_state: FleetState, lose: float = 0.0, heavy: bool = False, tries_nsdb: bool = True
 ) -> Iterator[tuple[str, tuple[list[Output], list[Output]]]]:
-    """By host: the outputs of both rounds. Without `tries_nsdb`, those of a run with midonet_skip_evidence=topology.nsdb."""
+    """Yield each host's name with its outputs of both rounds.
+
+    Without `tries_nsdb`, simulate a run with midonet_skip_evidence=topology.nsdb.
+    """
     fleet = fleet_state.fleet
     of_topology = _topology(fleet_state, lose, heavy, tries_nsdb)
     peers, pinged = probe_peers(fleet_state), _pinged_servers(fleet)
-    clients, visits = _clients(fleet_state), _visits(fleet)
+    clients, extra_connections = _clients(fleet_state), _extra_connections(fleet)
     for name in sorted(fleet.hosts):
         host = fleet.hosts[name]
         rng = random.Random(f"answers {fleet.seed} {name}")
         if not host.powered:
             yield name, ([], [])
             continue
-        first = _first(fleet_state, host, clients.get(name, []), visits.get(host.address, []), of_topology.get(name, []))
+        first = _round_one(fleet_state, host, clients.get(name, []), extra_connections.get(host.address, []), of_topology.get(name, []))
         first += _heavy(fleet_state, host) if heavy else []
-        second = _second(fleet_state, host, peers.get(name), pinged.get(name, []), rng)
-        # The server's queue is looked at twice.
+        second = _round_two(fleet_state, host, peers.get(name), pinged.get(name, []), rng)
+        # ZooKeeper's request queue is sampled in both rounds.
         second += [one for one in _zookeeper(fleet_state, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
         first, second = (
-            [(command_id, edited(command_id, said, host.edits, round)) for command_id, said in one] for round, one in enumerate((first, second), 1)
+            [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in one] for round, one in enumerate((first, second), 1)
         )
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
 
-def state_of(fleet_state: FleetState, host: Host) -> dict[str, Said]:
-    """By command, what a host prints in round 1, without the topology."""
+def state_of(fleet_state: FleetState, host: Host) -> dict[str, CommandResult]:
+    """Return a host's round 1 results by command ID, without the topology."""
     clients = _clients(fleet_state).get(host.name, [])
-    visits = _visits(fleet_state.fleet).get(host.address, [])
-    return dict(_first(fleet_state, host, clients, visits, []) + _examples(host, 1, heavy=False))
+    extra_connections = _extra_connections(fleet_state.fleet).get(host.address, [])
+    return dict(_round_one(fleet_state, host, clients, extra_connections, []) + _examples(host, 1, heavy=False))
 
 
-def sample_of(fleet_state: FleetState, host: Host, number: int) -> dict[str, Said]:
-    """By command, what a host prints in round 2, but with the counters of this sample."""
+def sample_of(fleet_state: FleetState, host: Host, number: int) -> dict[str, CommandResult]:
+    """Return a host's round 2 results by command ID, with the counters of sample `number`."""
     rng = random.Random(f"answers {fleet_state.fleet.seed} {host.name}")
     peers = probe_peers(fleet_state).get(host.name)
     pinged = _pinged_servers(fleet_state.fleet).get(host.name, [])
-    said = _second(fleet_state, host, peers, pinged, rng, number)
-    said += [one for one in _zookeeper(fleet_state, host, _clients(fleet_state).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
-    return dict(said + _examples(host, 2, heavy=False))
+    result = _round_two(fleet_state, host, peers, pinged, rng, number)
+    result += [one for one in _zookeeper(fleet_state, host, _clients(fleet_state).get(host.name, []), number) if one[0] == "zookeeper.srvr"]
+    return dict(result + _examples(host, 2, heavy=False))
 
 
 def _clients(fleet_state: FleetState) -> dict[str, list[Host]]:
-    """By ZooKeeper server, the hosts that have a session with it."""
+    """Map each ZooKeeper server's name to the hosts that have a session with it."""
     clients: dict[str, list[Host]] = {}
     for name, server in fleet_state.sessions.items():
         client = fleet_state.fleet.hosts[name]
-        clients.setdefault(fleet_state.way(client, server.rpartition(":")[0]).to, []).append(client)
+        clients.setdefault(fleet_state.path_to(client, server.rpartition(":")[0]).to, []).append(client)
     return clients
 
 
-def _visits(fleet: Fleet) -> dict[str, list[str]]:
-    """By address, the ZooKeeper servers that other programs there are connected to."""
-    visits: dict[str, list[str]] = {}
+def _extra_connections(fleet: Fleet) -> dict[str, list[str]]:
+    """Map each client address to the ZooKeeper servers that programs other than MidoNet connect to from there."""
+    extra_connections: dict[str, list[str]] = {}
     for server_host in fleet.of("zookeeper"):
         for visitor in server_host.zookeeper.more_connections if server_host.zookeeper else ():
-            visits.setdefault(visitor, []).append(f"{server_host.address}:2181")
-    return visits
+            extra_connections.setdefault(visitor, []).append(f"{server_host.address}:2181")
+    return extra_connections
 
 
-def _first(fleet_state: FleetState, host: Host, clients: list[Host], visits: list[str], of_topology: CommandOutputs) -> CommandOutputs:
+def _round_one(fleet_state: FleetState, host: Host, clients: list[Host], extra_connections: list[str], of_topology: CommandOutputs) -> CommandOutputs:
     pids: dict[str, int] = {}
     return [
         *_agent(fleet_state, host, pids),
         *_underlay(fleet_state, host, pids, 1),
-        *_sessions(fleet_state, host, pids, visits),
+        *_sessions(fleet_state, host, pids, extra_connections),
         *_overlay(fleet_state, host),
         *of_topology,
         *_bgp(fleet_state, host),
@@ -191,14 +195,14 @@ def _first(fleet_state: FleetState, host: Host, clients: list[Host], visits: lis
 
 
 def pings(fleet_state: FleetState, name: str, source: str, peers: list[str], size: int) -> list[Output]:
-    """A host's tunnel pings for a given plan; `size` is in bytes on the wire."""
+    """Return the outputs of a host's tunnel pings to `peers`, with `size` in bytes on the wire."""
     rng = random.Random(f"answers {fleet_state.fleet.seed} {name}")
     return _outputs(_pings(fleet_state, fleet_state.fleet.hosts[name], (source, peers, size), rng), 2, fleet_state.fleet, name, 0.0)
 
 
 @cache
 def commands_with_examples() -> list[dict[str, Any]]:
-    """The entries of roles/*/commands.yml that have an `example` instead of a printer."""
+    """Return the entries of roles/*/commands.yml that have an `example` instead of a printer."""
     paths = sorted(Path(__file__).resolve().parents[2].glob("roles/*/commands.yml"))
     return [one for file in paths for one in yaml.safe_load(file.read_text("utf-8"))["commands"] if "example" in one]
 
@@ -214,7 +218,7 @@ def _examples(host: Host, round: int, heavy: bool) -> CommandOutputs:
 
 
 def _heavy(fleet_state: FleetState, host: Host) -> CommandOutputs:
-    """The commands that only modules run."""
+    """Return the results of the commands that only modules run."""
     found: CommandOutputs = []
     if host.agent:
         found += [
@@ -230,13 +234,16 @@ def _heavy(fleet_state: FleetState, host: Host) -> CommandOutputs:
     return found
 
 
-def _outputs(said: CommandOutputs, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
-    """Randomise each command's outcome independently, so that adding a command does not change the others."""
+def _outputs(result: CommandOutputs, round: int, fleet: Fleet, name: str, lose: float) -> list[Output]:
+    """Convert command results to Output records, timing out the fraction `lose` of them.
+
+    Each command is randomised independently, so that adding a command does not change the others.
+    """
     outputs = []
     whose = (fleet.seed, name)
     # A record holds the time by the host's clock.
     moment = int(system.local_time(fleet.hosts[name].clock).timestamp()) + (round - 1) * BETWEEN_ROUNDS
-    for command_id, (text, complaint, code) in said:
+    for command_id, (text, stderr, code) in result:
         output = Output(
             command_id=command_id,
             round=round,
@@ -244,8 +251,8 @@ def _outputs(said: CommandOutputs, round: int, fleet: Fleet, name: str, lose: fl
             exit_code=code,
             duration_ms=drawn_between(4, 400, "duration", *whose, command_id, round),
             stdout=text,
-            stderr=complaint,
-            reason="" if not code else complaint.rstrip("\n").rpartition("\n")[2] or f"exit code {code}",
+            stderr=stderr,
+            reason="" if not code else stderr.rstrip("\n").rpartition("\n")[2] or f"exit code {code}",
             started=_instant(moment, "Z"),
         )
         if _is_lost(fleet, name, command_id, round, lose):
@@ -258,7 +265,7 @@ def _is_lost(fleet: Fleet, name: str, command_id: str, round: int, share: float)
     return drawn("lost", fleet.seed, name, command_id, round) < share
 
 
-def _ok(text: str) -> Said:
+def _ok(text: str) -> CommandResult:
     return text, "", 0
 
 
@@ -289,16 +296,19 @@ def _underlay(fleet_state: FleetState, host: Host, pids: dict[str, int], round: 
 
 
 def _namespaces(host: Host) -> list[Speaker]:
-    """An agent that loses its session ends the daemon and leaves the namespace as it is."""
+    """Return the BGP speakers that have a namespace.
+
+    An agent that loses its session stops the daemon, but leaves the namespace in place.
+    """
     return [speaker for speaker in host.speakers if speaker.bound]
 
 
 def _agent(fleet_state: FleetState, host: Host, pids: dict[str, int]) -> CommandOutputs:
     found = servers.processes(host, pids)
-    said: CommandOutputs = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
+    result: CommandOutputs = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
     agent = host.agent
     if agent:
-        said += [
+        result += [
             ("agent.config", _ok(_configuration(host, agent))),
             ("agent.settings", _settings(fleet_state, host)),
             ("agent.host_id", _ok(midonet.host_id(agent))),
@@ -307,8 +317,8 @@ def _agent(fleet_state: FleetState, host: Host, pids: dict[str, int]) -> Command
             ("agent.metrics", _ok(midonet.metrics(host, agent))),
         ]
     if "compute" in host.groups:
-        said.append(("vm.libvirt", _ok(libvirt.domains(host))))
-    return said
+        result.append(("vm.libvirt", _ok(libvirt.domains(host))))
+    return result
 
 
 def _configuration(host: Host, agent: Agent) -> str:
@@ -317,8 +327,8 @@ def _configuration(host: Host, agent: Agent) -> str:
     return main + midonet.environment(agent)
 
 
-def _settings(fleet_state: FleetState, host: Host) -> Said:
-    """mn-conf reads the settings from the NSDB servers in the host's configuration."""
+def _settings(fleet_state: FleetState, host: Host) -> CommandResult:
+    """Return the result of mn-conf, which reads the settings from the NSDB servers in the host's configuration."""
     servers_ = client_servers(fleet_state.fleet, host)
     if not any(fleet_state.serves(host, server) for server in servers_):
         return f"### {'local' if host.agent else 'default'}\n", mm_tools.no_zookeeper(servers_), 0
@@ -326,21 +336,24 @@ def _settings(fleet_state: FleetState, host: Host) -> Said:
     return _ok(midonet.settings("local" if host.agent else "default", host.agent, servers_, cassandra, host.generation))
 
 
-def _sessions(fleet_state: FleetState, host: Host, pids: dict[str, int], visits: list[str]) -> CommandOutputs:
-    """visits: servers that hold a connection of another program of this host."""
+def _sessions(fleet_state: FleetState, host: Host, pids: dict[str, int], extra_connections: list[str]) -> CommandOutputs:
+    """Return the result of nsdb.sessions and, on an API host without an agent, the NSDB client's configuration.
+
+    `extra_connections` lists the ZooKeeper servers that other programs on this host are connected to.
+    """
     if not (host.agent or host.api):
         return []
-    said: CommandOutputs = []
+    result: CommandOutputs = []
     if host.agent is None:
         root_key = "/midonet/v1" if host.generation == "legacy" else "/midonet"
-        said.append(("agent.config", _ok(midonet.config(client_servers(fleet_state.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
-        said.append(("agent.settings", _settings(fleet_state, host)))
+        result.append(("agent.config", _ok(midonet.config(client_servers(fleet_state.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
+        result.append(("agent.settings", _settings(fleet_state, host)))
     mine = []
     server = fleet_state.sessions.get(host.name)
     if server:
         mine = [(server, "java", pids[program]) for program in ("agent", "api") if program in pids]
-    mine += [(visited, "python", 30_000 + place) for place, visited in enumerate(visits)]
-    return [*said, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
+    mine += [(visited, "python", 30_000 + place) for place, visited in enumerate(extra_connections)]
+    return [*result, ("nsdb.sessions", _ok(servers.sessions(host.address, mine)))]
 
 
 def _overlay(fleet_state: FleetState, host: Host) -> CommandOutputs:
@@ -353,10 +366,10 @@ def _overlay(fleet_state: FleetState, host: Host) -> CommandOutputs:
     return found
 
 
-def _datapath(host: Host, datapath: Datapath, round: int) -> Said:
-    text, complaint, code = midonet.show(host, datapath, round)
+def _datapath(host: Host, datapath: Datapath, round: int) -> CommandResult:
+    text, stderr, code = midonet.show(host, datapath, round)
     printer = flows if host.segments is None else sampled_flows
-    return text + printer.tunnels(host, round), complaint, code
+    return text + printer.tunnels(host, round), stderr, code
 
 
 def _datapath_features(host: Host, datapath: Datapath) -> str:
@@ -368,12 +381,18 @@ def _datapath_features(host: Host, datapath: Datapath) -> str:
 
 
 def _listens(fleet_state: FleetState, host: Host) -> bool:
-    """Whether the API takes connections: that of 5.x ends when it has lost ZooKeeper, and waits for it when it is started again."""
+    """Return whether the API accepts connections.
+
+    In 5.x it exits when it loses ZooKeeper, and waits for ZooKeeper after a restart.
+    """
     return host.api is not None and host.api.running and (host.generation == "legacy" or fleet_state.api_works(host))
 
 
-def _api_failure(fleet_state: FleetState, host: Host) -> Said | None:
-    """What topology.rest prints if the API does not work. No further request follows then."""
+def _api_failure(fleet_state: FleetState, host: Host) -> CommandResult | None:
+    """Return the result of topology.rest if the API fails, or None if it works.
+
+    After a failure, the collector sends no further requests.
+    """
     assert host.api is not None
     if not _listens(fleet_state, host):
         return rest.unreachable(servers.api_port(host.generation))
@@ -383,14 +402,17 @@ def _api_failure(fleet_state: FleetState, host: Host) -> Said | None:
 
 
 def _topology(fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: bool) -> dict[str, CommandOutputs]:
-    """By host, in the order of run/topology_readers.py: a few hosts try NSDB, and only if all fail is an API host asked for everything."""
+    """Return the results of the topology commands by host.
+
+    As in run/topology_readers.py, a few hosts try NSDB in turn. The whole topology is fetched from the API only if they all fail.
+    """
     fleet = fleet_state.fleet
     api = topology.api(fleet_state)
     found: dict[str, CommandOutputs] = defaultdict(list)
     is_read = False
     for host in _nsdb_readers(fleet) if tries_nsdb else ():
-        text, complaint, code = _nsdb(fleet_state, host, api)
-        found[host.name].append(("topology.nsdb", (text, complaint, code)))
+        text, stderr, code = _nsdb(fleet_state, host, api)
+        found[host.name].append(("topology.nsdb", (text, stderr, code)))
         is_read = code == 0 and not _is_lost(fleet, host.name, "topology.nsdb", 1, lose)
         if is_read:
             break
@@ -409,16 +431,16 @@ def _topology(fleet_state: FleetState, lose: float, heavy: bool, tries_nsdb: boo
 
 
 def _nsdb_readers(fleet: Fleet) -> list[Host]:
-    """The first host of each group, then the second of each, and so on."""
+    """Return the hosts that try to read NSDB: the first host of each group, then the second of each, and so on."""
     groups = ([host.name for host in fleet.of(group) if host.powered] for group in ("api", "zookeeper", "gateway", "compute"))
     in_turn = dict.fromkeys(name for turn in zip_longest(*groups) for name in turn if name)
     return [fleet.hosts[name] for name in in_turn][:_NSDB_READERS]
 
 
-def _nsdb(fleet_state: FleetState, host: Host, api: Api) -> Said:
+def _nsdb(fleet_state: FleetState, host: Host, api: Api) -> CommandResult:
     fleet = fleet_state.fleet
     known = client_servers(fleet, host) if host.agent or host.api else [f"{host.address}:2181"]
-    owners = {server: fleet_state.way(host, server.rpartition(":")[0]).to for server in known if fleet_state.serves(host, server)}
+    owners = {server: fleet_state.path_to(host, server.rpartition(":")[0]).to for server in known if fleet_state.serves(host, server)}
     if not owners:
         return nsdb.unreachable(known)
     server = min(owners, key=lambda server: owners[server] == fleet_state.leader)
@@ -431,7 +453,7 @@ def _bgp(fleet_state: FleetState, host: Host) -> CommandOutputs:
         return []
     up = _namespaces(host)
     daemons = all(speaker.daemon for speaker in up)
-    complaint = "" if daemons else "".join(bgp.NOT_RUNNING[speaker.software] for speaker in up if not speaker.daemon)
+    stderr = "" if daemons else "".join(bgp.NOT_RUNNING[speaker.software] for speaker in up if not speaker.daemon)
     return [
         ("bgp.namespaces", _ok(bgp.namespaces(host, up))),
         ("bgp.links", _ok(bgp.every(up, lambda one: bgp.ip_link(host, one)))),
@@ -439,21 +461,21 @@ def _bgp(fleet_state: FleetState, host: Host) -> CommandOutputs:
         ("bgp.neighbours", _ok(bgp.every(up, lambda one: bgp.neighbours(one, carried(host, one))))),
         (
             "bgp.summary",
-            (bgp.every(up, lambda one: bgp.summary(one, carried(host, one)) if one.daemon else ""), complaint, 1 if complaint else 0),
+            (bgp.every(up, lambda one: bgp.summary(one, carried(host, one)) if one.daemon else ""), stderr, 1 if stderr else 0),
         ),
-        ("bgp.config", (bgp.every(up, lambda one: bgp.config(one, host) if one.daemon else ""), complaint, 1 if complaint else 0)),
+        ("bgp.config", (bgp.every(up, lambda one: bgp.config(one, host) if one.daemon else ""), stderr, 1 if stderr else 0)),
         (
             "bgp.sessions",
-            (bgp.every(up, lambda one: bgp.sessions(one, carried(host, one)) if one.daemon else ""), complaint, 1 if complaint else 0),
+            (bgp.every(up, lambda one: bgp.sessions(one, carried(host, one)) if one.daemon else ""), stderr, 1 if stderr else 0),
         ),
         # Its exit code is that of awk.
-        ("bgp.routes", (bgp.every(up, lambda one: bgp.routes(one, carried(host, one)) if one.daemon else ""), complaint, 0)),
+        ("bgp.routes", (bgp.every(up, lambda one: bgp.routes(one, carried(host, one)) if one.daemon else ""), stderr, 0)),
         ("bgp.log", _ok(logs.bgp(host, host.speakers))),
     ]
 
 
 def _mode(fleet_state: FleetState, host: Host) -> str:
-    """A ZooKeeper server's mode; "" if it is not serving."""
+    """Return a ZooKeeper server's mode, or "" if it is not serving."""
     server = host.zookeeper
     if server is None or host.name not in fleet_state.serving:
         return ""
@@ -508,7 +530,7 @@ def _api(fleet_state: FleetState, host: Host) -> CommandOutputs:
     ]
 
 
-def _second(
+def _round_two(
     fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int] | None, servers_: list[str], rng: random.Random, sample: int = 2
 ) -> CommandOutputs:
     links = devices.links(host)
@@ -522,7 +544,7 @@ def _second(
     if probes and host.is_agent:
         found += _pings(fleet_state, host, probes, rng)
     if servers_:
-        found.append(("underlay.ping_servers", _ok("".join(_server(fleet_state, host, address, rng) for address in servers_))))
+        found.append(("underlay.ping_servers", _ok("".join(_ping_server(fleet_state, host, address, rng) for address in servers_))))
     if host.zookeeper:
         voters = [
             f"{address}:3888" for number, address, observer in host.zookeeper.servers if number != host.zookeeper.my_id and not observer
@@ -542,19 +564,19 @@ def _second(
 def _pings(fleet_state: FleetState, host: Host, probes: tuple[str, list[str], int], rng: random.Random) -> CommandOutputs:
     source, peers, usual = probes
     return [
-        ("underlay.ping", _ok("".join(_small(fleet_state, host, source, peer, rng) for peer in peers))),
-        ("underlay.ping_full_size", _ok(_all_full(fleet_state, host, source, peers, usual, rng))),
+        ("underlay.ping", _ok("".join(_ping_small(fleet_state, host, source, peer, rng) for peer in peers))),
+        ("underlay.ping_full_size", _ok(_ping_full_size(fleet_state, host, source, peers, usual, rng))),
     ]
 
 
 def _pinged_servers(fleet: Fleet) -> dict[str, list[str]]:
-    """By host, the servers that it pings: only their first few users do."""
+    """Map each of the first eight hosts to the server addresses that it pings."""
     pinged = [*fleet.of("zookeeper"), *fleet.of("cassandra"), *fleet.of("api")]
     return {host.name: [one.address for one in pinged if one is not host] for host in [*fleet.agents, *pinged][:8]}
 
 
-def _server(fleet_state: FleetState, host: Host, address: str, rng: random.Random) -> str:
-    """Full-size packets to a server; small ones, where none is answered."""
+def _ping_server(fleet_state: FleetState, host: Host, address: str, rng: random.Random) -> str:
+    """Render full-size pings to a server, followed by small pings if none is answered."""
     size = min(1500, host.links[host.underlay].mtu)
     text = ""
     for number, bytes_ in enumerate((size, 84)):
@@ -562,24 +584,27 @@ def _server(fleet_state: FleetState, host: Host, address: str, rng: random.Rando
         share = fleet_state.fleet.loss_to.get(packet_path.to, fleet_state.fleet.loss_to.get(host.name, 0.0))
         lost = sum(rng.random() < share for _ in range(_SMALL_PACKETS)) if share else 0
         received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
-        said = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
-        text += said.replace(f"### {address}", f"### {address} small", 1) if number else said
+        result = ping.ping(host.address, address, bytes_ - 28, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
+        text += result.replace(f"### {address}", f"### {address} small", 1) if number else result
         if received:
             break
     return text
 
 
-def _small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random) -> str:
+def _ping_small(fleet_state: FleetState, host: Host, source: str, peer: str, rng: random.Random) -> str:
     packet_path = fleet_state.pings(host, source, peer, 84)
-    # The dice are thrown for every pair, so that one that is lossy changes no other.
+    # Draw a number for every pair, so that making one pair lossy does not change the others.
     dice = rng.random()
-    lost = _lost(dice) if _is_lossy(fleet_state, host, packet_path) else int((host.name, peer) in fleet_state.fleet.lone_lost)
+    lost = _lost_packet_count(dice) if _is_lossy(fleet_state, host, packet_path) else int((host.name, peer) in fleet_state.fleet.lone_lost)
     received = 0 if packet_path.disposition != "arrives" else _SMALL_PACKETS - lost
     return ping.ping(source, peer, 56, _SMALL_PACKETS, received, packet_path, rng.uniform(0.1, 0.9))
 
 
-def _lost(dice: float) -> int:
-    """How many packets of one ping over a lossy interface get lost, for a number drawn from 0 to 1: each packet by itself."""
+def _lost_packet_count(dice: float) -> int:
+    """Convert a random number in [0, 1) to the number of packets that a ping loses on a lossy interface.
+
+    Packets are lost independently, so the distribution is binomial.
+    """
     number, left = 0, dice
     while number < _SMALL_PACKETS:
         share = math.comb(_SMALL_PACKETS, number) * _LOST_ON_LOSSY**number * (1 - _LOST_ON_LOSSY) ** (_SMALL_PACKETS - number)
@@ -593,14 +618,14 @@ def _is_lossy(fleet_state: FleetState, host: Host, packet_path: PacketPath) -> b
     return host.lossy or (packet_path.to in fleet_state.fleet.hosts and fleet_state.fleet.hosts[packet_path.to].lossy)
 
 
-def _all_full(fleet_state: FleetState, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
-    """Full-size pings to all peers, then tracepath to each one that did not answer."""
-    ways = {peer: fleet_state.pings(host, source, peer, usual) for peer in peers}
+def _ping_full_size(fleet_state: FleetState, host: Host, source: str, peers: list[str], usual: int, rng: random.Random) -> str:
+    """Render full-size pings to all peers, then a tracepath to each peer that did not reply."""
+    paths = {peer: fleet_state.pings(host, source, peer, usual) for peer in peers}
     text = "".join(
         ping.ping(source, peer, usual - 28, 2, 2 if packet_path.disposition == "arrives" else 0, packet_path, rng.uniform(0.1, 0.9), quiet=False)
-        for peer, packet_path in ways.items()
+        for peer, packet_path in paths.items()
     )
-    return text + "".join(ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in ways.items() if packet_path.disposition != "arrives")
+    return text + "".join(ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in paths.items() if packet_path.disposition != "arrives")
 
 
 def _connect(fleet_state: FleetState, host: Host, server: str) -> str:

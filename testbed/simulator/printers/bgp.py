@@ -14,25 +14,28 @@ NOT_RUNNING = {"quagga": "Exiting: failed to connect to any daemons.\n", "frr": 
 
 
 def every(speakers: list[Speaker], say: Callable[[Speaker], str]) -> str:
-    """One section for each namespace."""
+    """Render one section for each namespace."""
     return "".join(f"### {one.namespace}\n{say(one)}" for one in speakers)
 
 
 def namespaces(host: Host, speakers: list[Speaker]) -> str:
-    """`ip netns list`, then the processes in MidoNet's namespaces. A namespace gets an ID once a veth leads into it."""
+    """Render `ip netns list`, then the processes in MidoNet's namespaces.
+
+    A namespace gets an ID once a veth leads into it.
+    """
     names = [*(one.namespace for one in speakers), *host.namespaces]
     told = [f"{name} (id: {number})\n" if host.generation == "v5" else f"{name}\n" for number, name in enumerate(names)]
     return "".join(told) + every(speakers, processes)
 
 
 def files(host: Host) -> str:
-    """The files that the host's own daemons would be started with."""
+    """Render the files that the host's own daemons would be started with."""
     quagga = f"### /etc/quagga/daemons\nzebra=no\nbgpd={'yes' if host.host_daemon else 'no'}\nospfd=no\n\n"
     return f"{quagga}### /etc/quagga/debian.conf\nvtysh_enable=yes\n\n### /etc/quagga/bgpd.conf\nhostname bgpd\npassword ***REDACTED***\n\n"
 
 
 def links(host: Host, speaker: Speaker) -> list[Link]:
-    """Loopback, the kernel's fallback devices, and the inner ends of the veth pairs to the datapath and to the agent."""
+    """Return a namespace's links: loopback, fallback devices, and the inner ends of the veths to the datapath and the agent."""
     number = sum(speaker.namespace.encode()) % 251
     _outer, vty = devices.vty_names(host, speaker)
     return [
@@ -52,7 +55,7 @@ def ip_addr(host: Host, speaker: Speaker) -> str:
 
 
 def processes(speaker: Speaker) -> str:
-    """`ip netns pids` with command lines."""
+    """Render `ip netns pids` with command lines."""
     if not speaker.daemon:
         return ""
     short = speaker.outer_link
@@ -63,7 +66,7 @@ def processes(speaker: Speaker) -> str:
 
 
 def neighbours(speaker: Speaker, carried: bool) -> str:
-    """The inner neighbour table: a peer that does not answer has failed; a link that is down has no entries."""
+    """Render the namespace's neighbour table, which is empty if the link is down and shows unresponsive peers as FAILED."""
     if not speaker.link_up:
         return ""
     rows = {}
@@ -75,7 +78,7 @@ def neighbours(speaker: Speaker, carried: bool) -> str:
 
 
 def state(speaker: Speaker, peer: Peer, carried: bool) -> str:
-    """The word of the last column; empty for an established session."""
+    """Return the state in the summary's last column, or "" for an established session."""
     if peer.shutdown:
         return "Idle (Admin)"
     if not (speaker.link_up and peer.answers and carried):
@@ -85,7 +88,7 @@ def state(speaker: Speaker, peer: Peer, carried: bool) -> str:
 
 
 def summary(speaker: Speaker, carried: bool) -> str:
-    """`show ip bgp summary`."""
+    """Render `show ip bgp summary`."""
     router_id = speaker.address.split("/")[0]
     rows = []
     frr = speaker.software == "frr"
@@ -130,7 +133,7 @@ _QUAGGA_CAPABILITIES = """  Neighbor capabilities:
 
 
 def sessions(speaker: Speaker, carried: bool) -> str:
-    """`show ip bgp neighbors`: one paragraph a peer."""
+    """Render `show ip bgp neighbors`, with one paragraph per peer."""
     return "".join(_session(speaker, peer, state(speaker, peer, carried)) for peer in speaker.peers)
 
 
@@ -153,7 +156,7 @@ def _session(speaker: Speaker, peer: Peer, word: str) -> str:
     text += "".join(f"    {name + ':':<15} {value:>10} {value:>10}\n" for name, value in rows.items())
     text += f"  Minimum time between advertisement runs is {0 if frr else 30} seconds\n\n For address family: IPv4 Unicast\n"
     text += f"  Community attribute sent to this neighbor({'all' if frr else 'both'})\n  {0 if word else peer.advertises} accepted prefixes\n\n"
-    # The peer was there before whatever happened to it.
+    # The session was established once before the fault.
     there = int(not peer.shutdown)
     text += f"  Connections established {there}; dropped {there if word else 0}\n  Last reset {_reset(frr, peer, word)}\n"
     if word:
@@ -163,7 +166,7 @@ def _session(speaker: Speaker, peer: Peer, word: str) -> str:
 
 
 def _reset(frr: bool, peer: Peer, word: str) -> str:
-    """When a session ended last, and why."""
+    """Describe when and why a session was last reset."""
     if peer.shutdown:
         return "never"
     if not word:
@@ -174,14 +177,14 @@ def _reset(frr: bool, peer: Peer, word: str) -> str:
 
 
 def routes(speaker: Speaker, carried: bool) -> str:
-    """`show ip bgp`: what the peers announce, the default route first, and the router's own networks."""
+    """Render `show ip bgp`: what the peers announce, the default route first, and the router's own networks."""
     frr, own = speaker.software == "frr", speaker.address.split("/")[0]
     rows: list[str] = []
     for peer in speaker.peers:
         if not state(speaker, peer, carried):
             learned = ["0.0.0.0/0" if frr else "0.0.0.0", *(f"192.0.2.{32 * number}/27" for number in range(peer.advertises - 1))][: peer.advertises]
             rows += [f"*> {network:<16} {peer.address:<20}     0             0 {peer.remote_as} i" for network in learned]
-    # Quagga leaves out what the class of a network tells.
+    # Quagga omits the prefix length of a classful network.
     for own_network in speaker.networks:
         classful = own_network.endswith("/24") and int(own_network.partition(".")[0]) >= 192
         told = own_network.partition("/")[0] if classful and not frr else own_network
@@ -206,7 +209,7 @@ def _since(seconds: int) -> str:
 
 
 def config(speaker: Speaker, host: Host) -> str:
-    """`show running-config`."""
+    """Render `show running-config`."""
     router_id = speaker.address.split("/")[0]
     frr = speaker.software == "frr"
     lines = ["Building configuration...", "", "Current configuration:", "!"]

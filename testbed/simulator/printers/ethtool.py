@@ -53,14 +53,14 @@ l2-fwd-offload: off
 
 
 def settings(host: Host) -> tuple[str, str, int]:
-    """`ethtool`, `ethtool -i` and `ethtool -k` of one interface after the other: text, standard error, exit code."""
+    """Render `ethtool`, `ethtool -i` and `ethtool -k` for each interface, as (stdout, stderr, exit code)."""
     if "ethtool" in host.missing_tools:
         return "", "", 127
     links = [link for name, link in sorted(host.links.items()) if link.kind == "ether"]
-    return "".join(_one(link, number, host.generation) for number, link in enumerate(links)), "", 0
+    return "".join(_interface(link, number, host.generation) for number, link in enumerate(links)), "", 0
 
 
-def _one(link: Link, number: int, generation: Generation) -> str:
+def _interface(link: Link, number: int, generation: Generation) -> str:
     virtual = link.driver == "virtio_net"
     bus = f"virtio{number}" if virtual else f"0000:{4 + number // 2:02x}:00.{number % 2}"
     version, firmware = _DRIVER[link.driver]
@@ -91,7 +91,7 @@ def _physical(link: Link) -> str:
 
 
 def _virtual(link: Link) -> str:
-    """A network card that a hypervisor makes up has no speed."""
+    """Render the settings of a virtual NIC, which reports no speed."""
     return (
         f"Settings for {link.name}:\n\tSupported ports: [ ]\n\tSupported link modes:   Not reported\n\tSupported pause frame use: No\n"
         "\tSupports auto-negotiation: No\n\tAdvertised link modes:  Not reported\n\tAdvertised pause frame use: No\n\tAdvertised auto-negotiation: No\n"

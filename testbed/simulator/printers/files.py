@@ -14,7 +14,7 @@ File = tuple[str, int, str, str]
 
 
 def files(host: Host) -> str:
-    """The clock, then one line a file."""
+    """Render the host's time, then one line per file."""
     now = host.clock.now_s + round(host.clock.skew_s)
     lines = [date_line(host.clock, "%Y-%m-%d %H:%M:%S %z")]
     for path, size, mode, owner in (one for one in _all(host) if one[0] not in host.missing_files):
@@ -27,7 +27,7 @@ def files(host: Host) -> str:
 def _all(host: Host) -> Iterator[File]:
     old = host.generation == "legacy"
     if host.agent:
-        yield from _of_agent(host, host.agent.trace_log)
+        yield from _agent_files(host, host.agent.trace_log)
     if host.api and not old:
         yield "/etc/midonet/midonet.conf", 101, "644", "root"
         yield "/etc/midonet-cluster/logback.xml", 2105, "644", "root"
@@ -55,8 +55,11 @@ def _all(host: Host) -> Iterator[File]:
         yield "/root/.midonetrc", 110, "600", "root"
 
 
-def _of_agent(host: Host, traced: bool) -> Iterator[File]:
-    """Legacy agents keep their identity elsewhere and have an Akka file. mm-trace.log is empty unless a trace runs."""
+def _agent_files(host: Host, traced: bool) -> Iterator[File]:
+    """Yield the agent's configuration files and logs.
+
+    Legacy agents keep their host ID elsewhere and have an Akka file. mm-trace.log is empty unless a trace runs.
+    """
     old = host.generation == "legacy"
     names = ("host_uuid.properties", "logback.xml", "midolman-akka.conf", "midolman-env.sh", "midolman.conf") if old else ("logback.xml", "midolman-env.sh", "midolman.conf")
     if not old:
@@ -67,7 +70,7 @@ def _of_agent(host: Host, traced: bool) -> Iterator[File]:
 
 
 def bgp_log(host: Host, speaker: Speaker) -> str:
-    """Where a namespace's daemon logs."""
+    """Return the path of a BGP daemon's log."""
     if host.generation == "legacy":
         return f"/var/log/quagga/bgpd.{speaker.vty}.log"
     return f"/var/log/midolman/quagga.{speaker.vty}.{speaker.namespace}.{speaker.address.split('/')[0]}/bgpd.log"

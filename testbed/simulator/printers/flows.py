@@ -26,7 +26,7 @@ _ANSWERED, _ASKED = 0x18, 0xC2
 
 
 class _Flow(NamedTuple):
-    """A flow without actions drops its packets."""
+    """A datapath flow, which drops its packets if it has no actions."""
 
     first_packet: Packet
     handling: Handling
@@ -54,7 +54,7 @@ class _Endpoint(NamedTuple):
 
 
 def dump(host: Host) -> Iterator[str]:
-    """All flows of a host's datapath, least recently used first; nothing if there is no datapath."""
+    """Yield the dump of a host's flows, least recently used first, or nothing if there is no datapath."""
     if host.datapath is None or not host.datapath.exists:
         return
     count = host.datapath.flows
@@ -67,7 +67,7 @@ def dump(host: Host) -> Iterator[str]:
 
 
 def tunnels(host: Host, round: int) -> str:
-    """The output of the collector's tunnel_flows for such a dump."""
+    """Render the collector's tunnel_flows summary of the host's flows."""
     if host.datapath is None or not host.datapath.exists:
         return ""
     if host.datapath.flows > 100_000:
@@ -97,7 +97,7 @@ def _mean_size(flow: _TunnelFlow) -> int:
 
 
 def _tunnel_flows(host: Host, round: int) -> list[_TunnelFlow]:
-    """One flow for each conversation into a tunnel, and one for all that a peer sends to a port."""
+    """Return one flow for each outgoing conversation, and one for all traffic from a peer to a port."""
     outgoing = [[conversation] for conversation in host.conversations if conversation.sent]
     incoming: dict[tuple[str, bool], list[Conversation]] = {}
     for conversation in host.conversations:
@@ -118,14 +118,14 @@ def _summed(conversations: list[Conversation], round: int) -> _TunnelFlow:
 
 
 def _endpoints(host: Host) -> list[_Endpoint]:
-    """The plugged VMs; on a host without any, the outside at the first port after the built-in ones."""
+    """Return the plugged VMs or, if there are none, an external endpoint at the first port after the built-in ones."""
     numbers = {port.name: port.number for port in datapath_ports(host)}
     outside = _Endpoint(len(agent_ports.built_in(host.version)), Vm("00000000", "", "203.0.113.9"))
     return [_Endpoint(numbers[vm.tap], vm) for vm in host.vms if vm.tap in numbers] or [outside]
 
 
 def _dropped(host: Host, endpoints: list[_Endpoint]) -> Iterator[_Flow]:
-    """Short-lived drop flows of a few packets each, for a booting VM's unanswered requests."""
+    """Yield short-lived drop flows of a few packets each, for booting VMs' unanswered requests."""
     if not host.booting:
         return
     for number, (port, vm) in enumerate(endpoints):
@@ -141,7 +141,7 @@ def _dropped(host: Host, endpoints: list[_Endpoint]) -> Iterator[_Flow]:
 
 
 def _tunnelled(host: Host, local: _Endpoint) -> Iterator[_Flow]:
-    """The flows between one local endpoint and the VMs on other hosts."""
+    """Yield the flows between one local endpoint and the VMs on other hosts."""
     overlay_port = 2 if host.tunnel_type == "vxlan" else 1
     for number, flow in enumerate(_tunnel_flows(host, 1)):
         remote = Vm(f"{number + 1:06x}00", "", f"10.9.200.{number % 250 + 2}")
@@ -159,7 +159,7 @@ def _tunnelled(host: Host, local: _Endpoint) -> Iterator[_Flow]:
 
 
 def _local(host: Host, endpoints: list[_Endpoint], number: int) -> _Flow:
-    """One direction of a connection between two endpoints on this host."""
+    """Return the flow for one direction of a connection between two endpoints on this host."""
     sender = endpoints[number % len(endpoints)]
     receiver = endpoints[(number + 1) % len(endpoints)]
     ports = (1024 + number % 60_000, (22, 53, 80, 443, 3306)[number // 60_000 % 5])

@@ -16,14 +16,14 @@ _TCP = "SyncookiesSent SyncookiesRecv SyncookiesFailed EmbryonicRsts PruneCalled
 
 
 def resources(host: Host, links: Iterable[Link], pids: Mapping[str, int]) -> str:
-    """/proc/meminfo, tracked connections, forwarding and the reverse path filter; then who has memory swapped out."""
+    """Render /proc/meminfo, conntrack usage, the forwarding and reverse path settings, and swap usage by process."""
     machine = host.machine
     available = round(machine.memory_kb * machine.available_ratio)
     cached = available * 2 // 3
     swap = machine.memory_kb // 8
     swapped = sum(machine.swapped_kb.values())
     rows = {"MemTotal": machine.memory_kb, "MemFree": available // 4}
-    # Kernels before 3.14 do not tell what is available.
+    # Kernels before 3.14 do not report MemAvailable.
     rows |= {} if host.generation == "legacy" else {"MemAvailable": available}
     rows |= {"Buffers": available // 20, "Cached": cached, "SwapCached": swapped // 9, "Active": machine.memory_kb // 5, "Inactive": cached // 2}
     rows |= {"Unevictable": 0, "Mlocked": 0, "SwapTotal": swap, "SwapFree": swap - swapped, "Dirty": 336, "Writeback": 0}
@@ -43,7 +43,7 @@ def resources(host: Host, links: Iterable[Link], pids: Mapping[str, int]) -> str
 
 
 def activity(host: Host, links: Iterable[Link], round: int) -> str:
-    """/proc/stat, the counters of IP and TCP, changes of carrier."""
+    """Render /proc/stat, the IP and TCP counters, and the links' carrier changes."""
     machine = host.machine
     shares = (machine.busy, 0.0, machine.busy / 3, 0.0, machine.iowait, 0.0, machine.softirq, machine.steal)
     shares = (*shares[:3], max(0.0, 1 - sum(shares)), *shares[4:])
@@ -71,15 +71,15 @@ def activity(host: Host, links: Iterable[Link], round: int) -> str:
 
 
 def _changes(link: Link, round: int) -> int:
-    """How often a link got or lost its carrier: one that has none any more lost it once."""
+    """Count a link's carrier changes, adding one if it has now lost its carrier."""
     more = (round - 1) * link.more_carrier_changes
     return 0 if link.kind == "loopback" else more + link.carrier_changes + (not link.carrier and link.carrier_changes > 0)
 
 
 def log(host: Host, age_s: int) -> tuple[str, str, int]:
-    """The host's clock and uptime, then the relevant dmesg lines. Returns (stdout, stderr, exit code).
+    """Render the host's time, its uptime and the relevant dmesg lines, as (stdout, stderr, exit code).
 
-    age_s: seconds since cables that have no carrier any more were pulled
+    `age_s` is how long ago the links without a carrier lost it.
     """
     head = f"{date_line(host.clock, '%Y-%m-%d %H:%M:%S %z')}{host.uptime_s}.{host.number % 100:02d} {host.uptime_s * 7}.35\n"
     if "dmesg" in host.missing_tools:
@@ -92,7 +92,7 @@ def log(host: Host, age_s: int) -> tuple[str, str, int]:
     if host.is_agent and host.kernel.ovs_loaded:
         told.append((9.4, "openvswitch: Open vSwitch switching datapath"))
     if not host.redhat_release:
-        # Without auditd the kernel keeps refusals itself; older kernels do not say "audit:".
+        # Without auditd, denials go to the kernel log. Older kernels omit the "audit:" prefix.
         word = "" if host.generation == "legacy" else "audit: "
         told += [(host.uptime_s - one.ago_s + 0.5, f"{word}type=1400 {denial_line(host, one, number)}")
                  for number, one in enumerate(host.security.denials)]  # fmt: skip
@@ -100,5 +100,5 @@ def log(host: Host, age_s: int) -> tuple[str, str, int]:
 
 
 def names(host: Host) -> str:
-    """The host's own name; its servers are configured by their addresses."""
+    """Render the lookup of the host's own name, which is the only one because servers are configured by address."""
     return f"### {host.name}\n{host.address:<15} {host.name}\n"

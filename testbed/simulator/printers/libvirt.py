@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What vm.libvirt prints of a host's guests."""
+"""Render the output of vm.libvirt for a host's VMs."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import json
 
 from simulator.model import Host, Vm
 
-# By Vm.guest: the status file's state and reason, QEMU's process state, and the end in the log.
-_SIGNS = {
+# By `Vm.guest`: the state and reason in the status file, QEMU's process state, and the shutdown reason in the log.
+_INDICATORS = {
     "running": ("running", "booted", "S", None),
     "link_down": ("running", "booted", "S", None),
     "frozen": ("running", "booted", "T", None),
@@ -32,7 +32,7 @@ def domains(host: Host) -> str:
 
 
 def _domain(vm: Vm) -> dict[str, object]:
-    status, reason, process, ended = _SIGNS[vm.guest or "running"]
+    status, reason, process, ended = _INDICATORS[vm.guest or "running"]
     held = "yes" if vm.exists and vm.carrier else "no"
     link = "down" if vm.guest == "link_down" else None
     defined = "no" if vm.guest == "arriving" else "yes"

@@ -25,7 +25,7 @@ def _stats(received: Counters, sent: Counters, round: int) -> str:
 
 
 def show(host: Host, datapath: Datapath, round: int) -> tuple[str, str, int]:
-    """`mm-dpctl … show`: text, standard error, exit code."""
+    """Render `mm-dpctl … show`, as (stdout, stderr, exit code)."""
     if not datapath.exists:
         if host.generation == "legacy":
             told = "03:14:09.120 ERROR [] Mmdpctl -  Error while retrieving the datapath: {}\n"
@@ -52,7 +52,10 @@ def show(host: Host, datapath: Datapath, round: int) -> tuple[str, str, int]:
 
 
 def packages(host: Host) -> tuple[str, str, int]:
-    """MidoNet packages from `dpkg-query` or rpm as (stdout, stderr, exit code). ZooKeeper and Cassandra hosts have none."""
+    """Render MidoNet packages from `dpkg-query` or rpm as (stdout, stderr, exit code).
+
+    ZooKeeper and Cassandra hosts have none.
+    """
     rpm = bool(host.redhat_release)
     version = VERSION[host.generation] + ("-1.0.el7 installed" if rpm else " ii ")
     lines = []
@@ -62,13 +65,13 @@ def packages(host: Host) -> tuple[str, str, int]:
         lines.append(f"{'midonet-api' if host.generation == 'legacy' else 'midonet-cluster'} {version}")
         lines.append(f"python-midonetclient {version}")
     text = "".join(f"{line}\n" for line in lines)
-    # rpm has nothing to say of what is not there.
+    # rpm prints no error for packages that are not installed.
     complaint = "" if text or rpm else "".join(f"dpkg-query: no packages found matching {name}*\n" for name in ("midolman", "midonet", "python-midonetclient"))
     return text, complaint, 1 if complaint else 0
 
 
 def config(zookeeper: Sequence[str], cassandra: Sequence[str], root_key: str, path: str) -> str:
-    """midolman.conf or midonet.conf as `cat` shows it below its name."""
+    """Render midolman.conf or midonet.conf under a heading with its path."""
     text = f"### {path}\n[zookeeper]\nzookeeper_hosts = {','.join(zookeeper)}\nroot_key = {root_key}\nsession_gracetime = 30000\n\n"
     if cassandra:
         text += f"[cassandra]\nservers = {','.join(cassandra)}\nreplication_factor = 1\ncluster = midonet\n\n"
@@ -80,7 +83,7 @@ def host_id(agent: Agent) -> str:
 
 
 def watchdog_log(agent: Agent, clock: Clock, generation: Generation) -> str:
-    """The time of the host, then the end of upstart-stderr.log."""
+    """Render the time of the host, then the end of upstart-stderr.log."""
     text = ""
     for place, (ago, status) in enumerate(sorted(agent.restarts, reverse=True)):
         when = local_time(clock) - timedelta(seconds=ago)
@@ -90,7 +93,7 @@ def watchdog_log(agent: Agent, clock: Clock, generation: Generation) -> str:
 
 
 def environment(agent: Agent) -> str:
-    """midolman-env.sh and logback.xml below their names."""
+    """Render midolman-env.sh and logback.xml, each under a heading with its path."""
     disabled = "export WATCHDOG_DISABLE=1\n" if agent.watchdog_disabled else ""
     return (
         f'### /etc/midolman/midolman-env.sh\nMAX_HEAP_SIZE="2048M"\nHEAP_NEWSIZE="1600M"\n{disabled}\n'
@@ -107,7 +110,7 @@ def logback(program: str, level: str) -> str:
 
 
 def settings(which: str, agent: Agent | None, zookeeper: Sequence[str], cassandra: Sequence[str], generation: Generation) -> str:
-    """`mn-conf dump` without the descriptions, of one host ("local") or of the template that all hosts follow ("default")."""
+    """Render `mn-conf dump` without descriptions, for one host ("local") or for the template of all hosts ("default")."""
     old = generation == "legacy"
     values: dict[str, object] = {
         "agent.cassandra.cluster": "midonet",
@@ -137,21 +140,24 @@ def settings(which: str, agent: Agent | None, zookeeper: Sequence[str], cassandr
 
 
 def tracers(agent: Agent) -> tuple[str, str, int]:
-    """`mm-trace list`, which queries the agent over JMX. No tracers are set."""
+    """Render `mm-trace list`, which queries the agent over JMX.
+
+    No tracers are set.
+    """
     return ("", "", 0) if agent.running else ("", mm_tools.no_agent("mm-trace"), 1)
 
 
 def meters(fleet: Fleet, host: Host, agent: Agent) -> tuple[str, str, int]:
-    """`mm-meter list`: devices, then both directions of each port."""
+    """Render `mm-meter list`: devices, then both directions of each port."""
     if not agent.running:
         return "", mm_tools.no_agent("mm-meter"), 1
     ports = [*(one.port for one in host.speakers), *(vm.port for vm in host.vms if vm.bound and vm.in_datapath)]
     lines = [f"meters:device:{fleet.router_id}"] + [f"meters:device:{fleet.bridge_id}"] * bool(host.vms)
-    return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{packet_path}:{port}" for port in ports for packet_path in ("tx", "rx"))]), "", 0
+    return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{direction}:{port}" for port in ports for direction in ("tx", "rx"))]), "", 0
 
 
 def metrics(host: Host, agent: Agent) -> str:
-    """The host's clock, and the last of midolman.metrics.log where the agent writes one (5.x)."""
+    """Render the host's time, then the end of midolman.metrics.log if the agent writes one (5.x only)."""
     text = date_line(host.clock, "%Y-%m-%d %H:%M:%S %z")
     if not agent.metrics or host.generation == "legacy":
         return text
@@ -166,7 +172,7 @@ def metrics(host: Host, agent: Agent) -> str:
 
 
 def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
-    """Files of the API server and of midonet-cli, each below its name."""
+    """Render the configuration files of the API server and midonet-cli, each under a heading with its path."""
     port = 8080 if generation == "legacy" else 8181
     client = f"### /root/.midonetrc\n[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\npassword = ***REDACTED***\nproject_id = admin\n\n"
     if generation == "v5":

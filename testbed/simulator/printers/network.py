@@ -31,7 +31,7 @@ _NEVER_UP = ("gre", "gretap", "erspan", "openvswitch")
 
 
 def flags(link: Link) -> str:
-    """The flags between < and >."""
+    """Render the flags between < and >."""
     words = list(_FLAGS.get(link.kind, ("BROADCAST", "MULTICAST")))
     if not link.multicast:
         words.remove("MULTICAST")
@@ -45,7 +45,7 @@ def flags(link: Link) -> str:
 
 
 def state(link: Link) -> str:
-    """The operational state."""
+    """Return the link's operational state."""
     if not link.works:
         return "DOWN"
     return "UNKNOWN" if link.kind in _STATELESS else "UP"
@@ -85,7 +85,7 @@ def _hardware(link: Link) -> str:
 
 
 def _details(link: Link) -> list[str]:
-    """The lines that `ip -d` of 6.1 adds, beginning with the one that has the hardware address."""
+    """Render the lines that `ip -d` of 6.1 adds, beginning with the one that has the hardware address."""
     promiscuity = int(bool(link.master) or link.kind == "openvswitch")
     lines = [f"    {_hardware(link)} promiscuity {promiscuity}  allmulti 0 minmtu 0 maxmtu 65535 "]
     if link.kind == "gretap" and link.master:
@@ -99,7 +99,7 @@ def _details(link: Link) -> list[str]:
 
 
 def ip_link(links: Iterable[Link], generation: Generation, round: int) -> str:
-    """`ip -s -s -d link show`."""
+    """Render `ip -s -s -d link show`."""
     lines: list[str] = []
     for number, link in enumerate(links, start=1):
         lines.append(_head(link.number or number, link, generation, "mode DEFAULT "))
@@ -131,7 +131,7 @@ def ip_link(links: Iterable[Link], generation: Generation, round: int) -> str:
 
 
 def ip_addr(links: Iterable[Link], generation: Generation) -> str:
-    """`ip addr show`."""
+    """Render `ip addr show`."""
     lines: list[str] = []
     for number, link in enumerate(links, start=1):
         lines += [_head(link.number or number, link, generation, ""), f"    {_hardware(link)}"]
@@ -145,13 +145,13 @@ def ip_addr(links: Iterable[Link], generation: Generation) -> str:
         if link.kind == "loopback":
             lines += ["    inet6 ::1/128 scope host ", "       valid_lft forever preferred_lft forever"]
         elif link.admin_up and (link.carrier or link.addresses or link.kind == "veth"):
-            # The kernel makes it when the cable is first plugged in, and keeps it.
+            # The kernel assigns the link-local address when the link first has a carrier, and keeps it.
             lines += [f"    inet6 {link_local(link.mac)}/64 scope link ", "       valid_lft forever preferred_lft forever"]
     return "\n".join(lines) + "\n"
 
 
 def link_local(mac: str) -> str:
-    """The IPv6 address that the kernel makes of a MAC address."""
+    """Return the IPv6 link-local address that the kernel derives from a MAC address."""
     octets = [int(part, 16) for part in mac.split(":")]
     octets[0] ^= 2
     parts = [octets[0] << 8 | octets[1], octets[2] << 8 | 0xFF, 0xFE00 | octets[3], octets[4] << 8 | octets[5]]
@@ -159,7 +159,7 @@ def link_local(mac: str) -> str:
 
 
 def ip_route(table: Iterable[Route], links: Mapping[str, Link]) -> str:
-    """`ip -4 route show`, then `ip -4 rule show`."""
+    """Render `ip -4 route show`, then `ip -4 rule show`."""
     lines = []
     for route in sorted(table, key=lambda route: (route.destination != "default", route.destination, route.metric)):
         link = links.get(route.link)
@@ -182,7 +182,7 @@ def ip_route(table: Iterable[Route], links: Mapping[str, Link]) -> str:
 
 
 def ip_neigh(neighbours: Mapping[str, tuple[str, str, str]]) -> str:
-    """`ip -4 neigh show`."""
+    """Render `ip -4 neigh show`."""
     return "".join(
         f"{address} dev {link}  {state}\n" if state in ("FAILED", "INCOMPLETE") else f"{address} dev {link} lladdr {mac} {state} \n"
         for address, (link, mac, state) in neighbours.items()

@@ -12,7 +12,7 @@ Rows = list[dict[str, object]]
 
 
 def lists(fleet: Fleet) -> str:
-    """Networks, routers, ports, security groups, agents, each below its name."""
+    """Render the networks, routers, ports, security groups and agents, each in its own section."""
     networks = [(fleet.bridge_id, "tenant-net"), *fleet.networks_elsewhere]
     subnet = f"{fleet.bridge_id[:9]}5b5b{fleet.bridge_id[13:]}"
     vms = [(host, vm) for host in fleet.agents for vm in host.vms]
@@ -27,7 +27,7 @@ def lists(fleet: Fleet) -> str:
 
 
 def tenants_lists(fleet: Fleet) -> str:
-    """The lists of a public cloud (tenants.py)."""
+    """Render the lists of a public cloud (tenants.py)."""
     parts = {kind: fleet.neutron[kind] for kind in ("networks", "subnets", "ports", "floating_ips", "routers")}
     groups = [dict(group) for group in fleet.neutron["security_groups"]]
     rules = [rule for group in groups for rule in group.pop("security_group_rules")]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""topology.nsdb: what the real reader prints of a tree of nodes. It runs in this process, and needs no server."""
+"""Render topology.nsdb by running the real reader on a tree of nodes, in this process and without a server."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from formats import nsdb, nsdb_legacy, rest
 
 from simulator.model import STARTED
 
-Said = tuple[str, str, int]
+CommandResult = tuple[str, str, int]
 # By path: ctime and mtime (ms), version, and the data as `text` or `base64`. Recordings of real trees have the same form.
 Tree = dict[str, dict[str, Any]]
 
@@ -32,7 +32,7 @@ _WRITTEN_MS = int(STARTED - 30 * 86400) * 1000  # too long ago to explain a faul
 
 
 def objects_of(listings: dict[str, Any]) -> dict[str, Any]:
-    """The things behind the API's lists, which are given by path."""
+    """Convert the API's lists, keyed by path, to objects by kind."""
     objects: dict[str, Any] = defaultdict(list, neutron={})
     for path, rows in listings.items():
         parts = path.split("/")[1:]
@@ -49,26 +49,32 @@ def objects_of(listings: dict[str, Any]) -> dict[str, Any]:
 
 
 def tree(objects: Mapping[str, Any], generation: str = "v5") -> Tree:
-    """The nodes that hold the things of a formats.rest.Api."""
+    """Return the ZooKeeper nodes that store the objects of a formats.rest.Api."""
     nodes = (nsdb_legacy if generation == "legacy" else nsdb).nodes(objects)
     written = {"ctime": _WRITTEN_MS, "mtime": _WRITTEN_MS, "version": 0}
     return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
 
 
-def snapshot(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> Said:
-    """Standard output, standard error and exit code of the reader, before any redaction. With names, it reads only their part."""
+def snapshot(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> CommandResult:
+    """Run the reader and return its unredacted (stdout, stderr, exit code).
+
+    With `names`, it takes a partial snapshot for the named objects.
+    """
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
         code = _run_reader(_Session(nodes), server, mode, now_s, names)
     return nsdb_journal.unpack(Output("topology.nsdb", stdout=text.getvalue())).stdout, complaint.getvalue(), code
 
 
-def unreachable(servers: Iterable[str]) -> Said:
-    """No server answers."""
+def unreachable(servers: Iterable[str]) -> CommandResult:
+    """Return the reader's result when no server responds."""
     return "", "; ".join(f"{server} is unreachable" for server in servers) + "\n", 75
 
 
 def _run_reader(session: _Session, server: str, mode: str, now_s: float, names: Iterable[str]) -> int:
-    """Run the reader with stand-ins for its network, its host's settings and its clock. Nothing else here knows its names."""
+    """Run the reader with stand-ins for its network, its host's settings and its clock.
+
+    Only this function depends on the reader's internal names.
+    """
     reader: dict[str, Any] = {"__name__": "read_nsdb"}
     exec(_program(), reader)
     reader.update(
@@ -86,7 +92,7 @@ def _program() -> CodeType:
 
 
 class _Session:
-    """Answers as zookeeper_client.ZooKeeper does, from a tree that does not change."""
+    """A stand-in for zookeeper_client.ZooKeeper that serves a fixed tree."""
 
     deadline = float("inf")
 

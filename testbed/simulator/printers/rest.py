@@ -12,12 +12,12 @@ from formats import rest
 
 from simulator.model import Generation
 
-Said = tuple[str, str, int]
+CommandResult = tuple[str, str, int]
 _LOGIN = "### login\nHTTP/1.1 200 OK\n"
-_MAX_OBJECTS = 100  # of each kind in the detailed answers
+_MAX_OBJECTS = 100  # of each kind in topology.rest_details
 _ZONES = _EDGES = 64
 _HOSTS = 1000
-_REQUESTS_IN_TIME = 1000  # what a command gets through before its deadline
+_REQUESTS_IN_TIME = 1000  # how many requests a command completes before its deadline
 _UNSET_FLAG = re.compile(r'"[A-Za-z]*":(?:false|\[\]),')
 _LINK = re.compile(r'"https?://[^"]*"')
 _PASSWORD = re.compile(r'("password":)"[^"]*"')
@@ -27,19 +27,19 @@ _INTERFACES = re.compile(r'"hostInterfaces":\[(?:\{[^{}]*\},?)*\],')
 
 
 class Client:
-    """Queries the API like the collector's rest_get and rest_each, and collects their output in `text`."""
+    """A client that queries the API like the collector's rest_get and rest_each, and collects their output in `text`."""
 
     def __init__(self, api: rest.Api) -> None:
         self.api = api
         self.text = _LOGIN
 
     def get(self, path: str, *types: str, lean: bool = False) -> list[dict[str, object]]:
-        """The list at a path in the first of these types that the API serves."""
+        """Fetch the list at a path, in the first of these media types that the API accepts."""
         for accept in (*(f"application/vnd.org.midonet.{one}+json" for one in types), "*/*"):
             status, media, body = self.api.respond(path, accept)
             if status != 406:
                 break
-        self.text += _kept(path, status, media, body, lean)
+        self.text += _saved_response(path, status, media, body, lean)
         found = json.loads(body) if status == 200 else []
         return found if isinstance(found, list) else [found]
 
@@ -49,7 +49,7 @@ class Client:
 
 
 class InTime(Client):
-    """Like the collector's rest_in_time."""
+    """A client with a limited number of requests, which models the deadline of the collector's rest_in_time."""
 
     def __init__(self, api: rest.Api) -> None:
         super().__init__(api)
@@ -71,7 +71,7 @@ def _references(rows: Iterable[dict[str, object]], *prefixes: str) -> list[str]:
     return sorted({str(value) for row in rows for field, value in row.items() if field.startswith(prefixes) and value})
 
 
-def _kept(path: str, status: int, media: str, body: str, lean: bool = False) -> str:
+def _saved_response(path: str, status: int, media: str, body: str, lean: bool = False) -> str:
     body = _TOKEN.sub(r"\1***REDACTED***", _PASSWORD.sub(r'\1"***REDACTED***"', _LINK.sub('""', body)))
     if lean:
         body = _EMPTY.sub("", _INTERFACES.sub("", body))
@@ -80,12 +80,12 @@ def _kept(path: str, status: int, media: str, body: str, lean: bool = False) -> 
 
 
 def _ids(rows: Iterable[dict[str, object]], *fields: str) -> list[object]:
-    """The IDs of the rows in which all these fields are set."""
+    """Return the IDs of the rows in which all these fields are set."""
     return [row["id"] for row in rows if all(row.get(field) for field in fields)]
 
 
 def lists(api: rest.Api) -> str:
-    """topology.rest"""
+    """Render topology.rest."""
     client = Client(api)
     client.get("/hosts", "collection.Host-v3", "collection.Host-v2", lean=True)
     zones = client.get("/tunnel_zones", "collection.TunnelZone-v1")
@@ -110,7 +110,7 @@ def lists(api: rest.Api) -> str:
 
 
 def brief_lists(api: rest.Api) -> str:
-    """topology.rest with brief=yes, which only shows whether the API works."""
+    """Render topology.rest with brief=yes, which only shows whether the API works."""
     client = Client(api)
     client.get("/hosts", "collection.Host-v3", "collection.Host-v2", lean=True)
     zones = client.get("/tunnel_zones", "collection.TunnelZone-v1")
@@ -122,7 +122,7 @@ def brief_lists(api: rest.Api) -> str:
 
 
 def host_bindings(api: rest.Api) -> str:
-    """topology.host_bindings: each host's own list of bindings, up to 2015.06."""
+    """Render topology.host_bindings: each host's own list of bindings, up to 2015.06."""
     if api.generation != "legacy":
         return ""
     client = Client(api)
@@ -132,7 +132,7 @@ def host_bindings(api: rest.Api) -> str:
 
 
 def subnets(api: rest.Api) -> str:
-    """topology.subnets: what DHCP announces, and to whom."""
+    """Render topology.subnets: the DHCP subnets and their hosts."""
     client = InTime(api)
     bridges = _ids(Client(api).get("/bridges", "collection.Bridge-v4", "collection.Bridge-v3"))
     found = [(bridge, subnet) for bridge in bridges for subnet in client.each("/bridges/ID/dhcp", [bridge], "collection.DhcpSubnet-v2")]
@@ -142,14 +142,14 @@ def subnets(api: rest.Api) -> str:
 
 
 def neutron_copy(api: rest.Api) -> str:
-    """topology.neutron_copy"""
+    """Render topology.neutron_copy."""
     client = Client(api)
     client.each("/neutron/ID", ("networks", "ports", "security_groups", "floating_ips", "subnets", "routers"))
     return client.text
 
 
 def rules(api: rest.Api) -> str:
-    """topology.rules: routes, rules, groups, tables and interfaces."""
+    """Render topology.rules: routes, rules, groups, tables and interfaces."""
     client, unseen = InTime(api), Client(api)
     routers = unseen.get("/routers", "collection.Router-v3", "collection.Router-v2")
     client.each("/routers/ID/routes", _ids(routers), "collection.Route-v1")
@@ -173,7 +173,7 @@ def rules(api: rest.Api) -> str:
 
 
 def details(api: rest.Api) -> str:
-    """topology.rest_details: the children of each listed object, for up to a hundred objects of each kind."""
+    """Render topology.rest_details: the children of each listed object, for up to a hundred objects of each kind."""
     client, unseen = Client(api), Client(api)
     client.get("/", "Application-v5")
     hosts = _ids(client.get("/hosts", "collection.Host-v3", "collection.Host-v2"))[:_MAX_OBJECTS]
@@ -190,19 +190,19 @@ def details(api: rest.Api) -> str:
     return client.text
 
 
-# ---- an API that does not let its client in, or cannot tell it anything
+# ---- API failures
 
 
-def no_database() -> Said:
-    """The API of 2015.06 without ZooKeeper; that of 5.x ends itself."""
-    return _LOGIN + _kept("/hosts", *rest.refusal("no_database", "legacy")), "", 1
+def no_database() -> CommandResult:
+    """Return the result for a 2015.06 API that has lost ZooKeeper (in 5.x, the API exits instead)."""
+    return _LOGIN + _saved_response("/hosts", *rest.refusal("no_database", "legacy")), "", 1
 
 
-def refused(generation: Generation) -> Said:
-    """Keystone does not know the password."""
-    return _kept("login", *rest.refusal("wrong_password", generation, tenant="admin", user="admin")), "", 1
+def refused(generation: Generation) -> CommandResult:
+    """Return the result when Keystone rejects the password."""
+    return _saved_response("login", *rest.refusal("wrong_password", generation, tenant="admin", user="admin")), "", 1
 
 
-def unreachable(port: int) -> Said:
-    """Nothing listens: curl's words."""
+def unreachable(port: int) -> CommandResult:
+    """Return curl's result when nothing listens on the API's port."""
     return "### login\n\n", f"curl: (7) Failed to connect to 127.0.0.1 port {port}: Connection refused\n", 1

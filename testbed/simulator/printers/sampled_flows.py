@@ -21,12 +21,12 @@ import ovs_netlink
 import read_datapath
 import sample_flows
 
-_FLEET_BUDGET, _MIN_SAMPLE, _LARGEST_SAMPLE = 6000, 10, 200
+_FLEET_BUDGET, _MIN_SAMPLE, _MAX_SAMPLE = 6000, 10, 200
 
 
 def size_for(hosts: int) -> int:
-    """Return how many conversations a run collects from each of so many hosts."""
-    return min(max(_FLEET_BUDGET // hosts, _MIN_SAMPLE), _LARGEST_SAMPLE)
+    """Return how many conversations a run collects per host in a fleet of this size."""
+    return min(max(_FLEET_BUDGET // hosts, _MIN_SAMPLE), _MAX_SAMPLE)
 
 
 def flow_sample(host: Host, size: int) -> str:

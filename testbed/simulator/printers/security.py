@@ -9,7 +9,10 @@ from simulator.printers.system import date_line
 
 
 def security(host: Host) -> str:
-    """The clock, then one section for each. SELinux hosts run auditd; AppArmor denials go to the kernel log."""
+    """Render the host's time, then sections for SELinux, AppArmor and the audit log.
+
+    SELinux hosts run auditd; AppArmor denials go to the kernel log.
+    """
     told = host.security
     mode = {"enforcing": "1\n", "permissive": "0\n"}.get(told.selinux, "Disabled\n")
     profiles = "".join(f"{name} ({mode_})\n" for name, mode_ in told.profiles)
@@ -21,7 +24,7 @@ def security(host: Host) -> str:
 
 
 def denial_line(host: Host, denial: Denial, number: int) -> str:
-    """From the word audit on, as both logs have it."""
+    """Render a denial from "audit(" onwards, which is the same in the audit log and the kernel log."""
     epoch = host.clock.now_s + round(host.clock.skew_s) - denial.ago_s
     head = f"audit({epoch}.{denial.ago_s % 1000:03d}:{456 + number}):"
     pid = 1400 + denial.ago_s % 20000

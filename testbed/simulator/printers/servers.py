@@ -10,8 +10,8 @@ from formats import rest
 
 from simulator.model import STARTED, Cassandra, Generation, Host, ZooKeeper, drawn_between
 
-Said = tuple[str, str, int]  # text, standard error, exit code
-REFUSED: Said = ("", "bash: connect: Connection refused\nbash: line 3: /dev/tcp/127.0.0.1/2181: Connection refused\n", 1)
+CommandResult = tuple[str, str, int]  # text, standard error, exit code
+REFUSED: CommandResult = ("", "bash: connect: Connection refused\nbash: line 3: /dev/tcp/127.0.0.1/2181: Connection refused\n", 1)
 _NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n"
 
 
@@ -26,11 +26,11 @@ def zoo_cfg(server: ZooKeeper) -> str:
     return "\n".join(lines) + f"\n\n### myid\n{server.my_id}\n"
 
 
-# A server that cannot write takes the connection and lets it drop.
-_SILENT: Said = ("", "", 1)
+# A server that cannot write accepts the connection and then closes it.
+_SILENT: CommandResult = ("", "", 1)
 
 
-def ruok(server: ZooKeeper) -> Said:
+def ruok(server: ZooKeeper) -> CommandResult:
     if not server.running:
         return REFUSED
     if not server.can_write:
@@ -40,8 +40,8 @@ def ruok(server: ZooKeeper) -> Said:
     return "imok", "", 0
 
 
-def srvr(server: ZooKeeper, mode: str, connections: int, round: int) -> Said:
-    """`srvr`; mode is empty for a server that does not serve."""
+def srvr(server: ZooKeeper, mode: str, connections: int, round: int) -> CommandResult:
+    """Render `srvr`, where an empty `mode` means that the server is not serving."""
     if not server.running:
         return REFUSED
     if not server.can_write:
@@ -59,8 +59,11 @@ def srvr(server: ZooKeeper, mode: str, connections: int, round: int) -> Said:
     )
 
 
-def mntr(server: ZooKeeper, mode: str, connections: int, followers: tuple[int, int]) -> Said:
-    """`mntr`. `followers` holds the leader's number of learners and the number that vote."""
+def mntr(server: ZooKeeper, mode: str, connections: int, followers: tuple[int, int]) -> CommandResult:
+    """Render `mntr`.
+
+    `followers` holds the leader's number of learners and the number that vote.
+    """
     if not server.running:
         return REFUSED
     if not mode:
@@ -88,20 +91,23 @@ def mntr(server: ZooKeeper, mode: str, connections: int, followers: tuple[int, i
     return "".join(f"zk_{name}\t{value}\n" for name, value in rows.items()), "", 0
 
 
-def timed_request(server: ZooKeeper, mode: str) -> Said:
-    """Print the time of a session, which is the server's average."""
+def timed_request(server: ZooKeeper, mode: str) -> CommandResult:
+    """Render the duration of a test session, using the server's average latency."""
     grants_sessions = server.running and server.can_write and mode
     return (f"{server.latency_ms[1]:.0f} ms\n" if grants_sessions else ""), "", 0
 
 
-def isro(server: ZooKeeper, mode: str) -> Said:
+def isro(server: ZooKeeper, mode: str) -> CommandResult:
     if not server.running:
         return REFUSED
     return ("rw" if mode else "null"), "", 0
 
 
-def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]], now_s: int) -> Said:
-    """`cons`: (address, port, seconds that the session is old) of each client, and the question itself."""
+def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]], now_s: int) -> CommandResult:
+    """Render `cons`, which lists the clients and the query's own connection.
+
+    Each client is (address, port, session age in seconds).
+    """
     if not server.running:
         return REFUSED
     if not server.can_write:
@@ -118,8 +124,8 @@ def cons(server: ZooKeeper, mode: str, clients: Iterable[tuple[str, int, int]], 
     return "".join(lines) + " /127.0.0.1:40982[0](queued=0,recved=1,sent=0)\n\n", "", 0
 
 
-def conf(server: ZooKeeper, mode: str) -> Said:
-    """`conf` of 3.4."""
+def conf(server: ZooKeeper, mode: str) -> CommandResult:
+    """Render `conf` of 3.4."""
     if not server.running:
         return REFUSED
     if not server.can_write:
@@ -149,8 +155,8 @@ _PATHS = ("/", "/midonet", "/midonet/v1", "/midonet/zoom")
 _NO_NODE = -101
 
 
-def tree(server: ZooKeeper, mode: str, generation: Generation) -> Said:
-    """The answers of ZooKeeper's protocol to four questions for children, in hexadecimal as od prints it."""
+def tree(server: ZooKeeper, mode: str, generation: Generation) -> CommandResult:
+    """Render ZooKeeper's binary responses to four getChildren requests, in hexadecimal as od prints them."""
     header = f"asked {' '.join(_PATHS)}\n"
     if not server.running or not mode:
         return header, REFUSED[1] if not server.running else "", 0
@@ -172,7 +178,7 @@ def tree(server: ZooKeeper, mode: str, generation: Generation) -> Said:
 
 
 def _buffer(data: bytes) -> bytes:
-    """With its length before it, as a message, a text and a password are sent."""
+    """Prefix data with its length, as ZooKeeper's protocol does for messages, strings and passwords."""
     return len(data).to_bytes(4, "big") + data
 
 
@@ -190,8 +196,8 @@ def cassandra_yaml(node: Cassandra) -> str:
     )
 
 
-def handshake(node: Cassandra) -> Said:
-    """The answer to OPTIONS on the native port: a frame with the versions, as bytes."""
+def handshake(node: Cassandra) -> CommandResult:
+    """Render the response to OPTIONS on the native port, which is a binary frame with the supported versions."""
     if not (node.running and node.native):
         return "", f"bash: connect: Connection refused\nbash: line 3: /dev/tcp/{node.address}/9042: Connection refused\n", 1
     body = _multimap({"CQL_VERSION": ["3.1.7"], "COMPRESSION": ["snappy", "lz4"]})
@@ -209,8 +215,8 @@ def _multimap(values: dict[str, list[str]]) -> bytes:
     return b"".join(parts)
 
 
-def nodetool_status(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> Said:
-    """The ring as one node sees it: (node, up)."""
+def nodetool_status(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> CommandResult:
+    """Render `nodetool status` from one node's view of the ring, given as (node, is up) pairs."""
     if not node.running:
         return "", "Failed to connect to '127.0.0.1:7199': Connection refused\n", 1
     lines = ["Datacenter: datacenter1", "=======================", "Status=Up/Down", "|/ State=Normal/Leaving/Joining/Moving"]
@@ -222,8 +228,8 @@ def nodetool_status(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> 
     return "\n".join(lines) + "\n", "", 0
 
 
-def nodetool_details(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> Said:
-    """info, tpstats and describecluster of 2.0, one after the other."""
+def nodetool_details(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) -> CommandResult:
+    """Render nodetool's info, tpstats and describecluster for Cassandra 2.0."""
     if not node.running:
         return "### info\n### tpstats\n### describecluster\n", "Failed to connect to '127.0.0.1:7199': Connection refused\n" * 3, 1
     used = 300 + drawn_between(0, 900, "heap", node.host_id)
@@ -255,8 +261,8 @@ def nodetool_details(node: Cassandra, ring: Iterable[tuple[Cassandra, bool]]) ->
     )
 
 
-def compactions(node: Cassandra) -> Said:
-    """`nodetool compactionstats` of 2.0 when nothing waits."""
+def compactions(node: Cassandra) -> CommandResult:
+    """Render `nodetool compactionstats` for Cassandra 2.0, with no pending tasks."""
     if not node.running:
         return "", "Failed to connect to '127.0.0.1:7199': Connection refused\n", 1
     return "pending tasks: 0\nActive compaction remaining time :        n/a\n", "", 0
@@ -269,8 +275,8 @@ def api_port(generation: Generation) -> int:
     return 8080 if generation == "legacy" else 8181
 
 
-def api_http(listens: bool, generation: Generation) -> Said:
-    """An anonymous request for the root: Keystone comes before everything else."""
+def api_http(listens: bool, generation: Generation) -> CommandResult:
+    """Render the response to an anonymous request for the API's root, which Keystone authentication rejects."""
     port = api_port(generation)
     if not listens:
         return "", f"bash: connect: Connection refused\nbash: line 3: /dev/tcp/127.0.0.1/{port}: Connection refused\n", 1
@@ -283,7 +289,7 @@ def api_http(listens: bool, generation: Generation) -> Said:
 
 
 def processes(host: Host, pids: dict[str, int]) -> str:
-    """`ps -e -o pid= -o ppid= -o etime= -o args=`, cut down to what matters; pids are filled in by program."""
+    """Render the relevant lines of `ps -e -o pid= -o ppid= -o etime= -o args=`, and store each program's PID in `pids`."""
     rows: list[tuple[int, int, int, str]] = []
 
     def add(program: str, parent: int, age: int, command: str) -> None:
@@ -331,7 +337,7 @@ def processes(host: Host, pids: dict[str, int]) -> str:
 
 
 def elapsed(seconds: int) -> str:
-    """The form of ps: [[days-]hours:]minutes:seconds."""
+    """Format a duration as ps does: [[days-]hours:]minutes:seconds."""
     seconds = max(0, seconds)
     days, rest = divmod(seconds, 86400)
     hours, minutes, left = rest // 3600, rest // 60 % 60, rest % 60
@@ -341,7 +347,7 @@ def elapsed(seconds: int) -> str:
 
 
 def sessions(address: str, servers: Iterable[tuple[str, str, int]]) -> str:
-    """`ss -tnp state established` without its header: (server, program, pid)."""
+    """Render `ss -tnp state established` without its header, from (server, program, PID) tuples."""
     return "".join(
         f'0      0      {address + ":" + str(39000 + pid % 20000):<24} {server:<24} users:(("{program}",pid={pid},fd=45))\n'
         for server, program, pid in servers

@@ -11,14 +11,17 @@ from formats import agent_ports
 from simulator import devices
 from simulator.model import Generation, Host, Speaker
 
-# protocol, address, port, program, process; no process: the kernel's own.
+# (protocol, address, port, program, PID); the kernel's own sockets have PID 0.
 Socket = tuple[str, str, int, str, int]
 _HEAD = "Netid  State      Recv-Q Send-Q     Local Address:Port       Peer Address:Port \n"
 
 
 def listening(host: Host, pids: Mapping[str, int], speakers: list[Speaker], leads: bool) -> str:
-    """All of them; `leads`: the ZooKeeper server here is the leader, who alone listens to followers."""
-    text = _table(_of_host(host, pids, leads), host.generation)
+    """Render the listening sockets of the host and its BGP namespaces.
+
+    `leads` is whether the host is the ZooKeeper leader, the only server that listens for followers.
+    """
+    text = _table(_host_sockets(host, pids, leads), host.generation)
     for one in speakers:
         pid = 3100 + one.vty % 100
         sockets = [("tcp", "172.23.0.2", one.vty, "bgpd", pid), ("tcp", "*", 179, "bgpd", pid)] if one.daemon else []
@@ -26,7 +29,7 @@ def listening(host: Host, pids: Mapping[str, int], speakers: list[Speaker], lead
     return text
 
 
-def _of_host(host: Host, pids: Mapping[str, int], leads: bool) -> Iterator[Socket]:
+def _host_sockets(host: Host, pids: Mapping[str, int], leads: bool) -> Iterator[Socket]:
     daemon = {"ntpd": ("ntpd", 123), "chrony": ("chronyd", 323)}.get(host.clock.daemon)
     if daemon:
         yield "udp", "127.0.0.1" if daemon[0] == "chronyd" else "*", daemon[1], daemon[0], 700 + host.number % 90

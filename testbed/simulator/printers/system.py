@@ -11,7 +11,7 @@ from simulator.model import Clock, Filesystem, Firewall, Host, Kernel
 
 
 def system(host: Host) -> tuple[str, str, int]:
-    """uname -a, hostname, /proc/uptime and /etc/os-release: text, standard error, exit code of the last cat."""
+    """Render uname -a, hostname, /proc/uptime and /etc/os-release, as (stdout, stderr, exit code of the last cat)."""
     complaint = "" if host.redhat_release else "cat: /etc/redhat-release: No such file or directory\n"
     text = (
         f"Linux {host.name} {host.kernel.release} {host.kernel.version} x86_64 x86_64 x86_64 GNU/Linux\n{host.name}\n"
@@ -21,7 +21,7 @@ def system(host: Host) -> tuple[str, str, int]:
 
 
 def filesystems(mounts: Iterable[Filesystem]) -> str:
-    """`df -l -P -k`, then inodes."""
+    """Render `df -l -P -k`, then the inode usage."""
     lines = ["Filesystem     1024-blocks     Used Available Capacity Mounted on"]
     inodes = ["### inodes", "Filesystem       Inodes  IUsed    IFree IUse% Mounted on"]
     for one in mounts:
@@ -35,7 +35,7 @@ def filesystems(mounts: Iterable[Filesystem]) -> str:
 
 
 def kernel_modules(kernel: Kernel) -> tuple[str, str, int]:
-    """/proc/modules, modinfo, modules.builtin: text, standard error, exit code of the last grep."""
+    """Render /proc/modules, modinfo and modules.builtin, as (stdout, stderr, exit code of the last grep)."""
     lines = []
     helpers = ",".join(kernel.helpers)
     if kernel.ovs_loaded and not kernel.ovs_built_in:
@@ -66,23 +66,23 @@ def kernel_modules(kernel: Kernel) -> tuple[str, str, int]:
 
 
 def local_time(clock: Clock, late_s: float = 0) -> datetime:
-    """The host's local time."""
+    """Return the host's local time."""
     return datetime.fromtimestamp(clock.now_s + late_s + round(clock.skew_s), timezone(timedelta(seconds=clock.zone_offset_s)))
 
 
 def date_line(clock: Clock, pattern: str, late_s: float = 0) -> str:
-    """`date '+%s …'`: seconds since the epoch, then the pattern."""
+    """Render `date '+%s …'`: seconds since the epoch, then the pattern."""
     now = local_time(clock, late_s)
     return f"{int(now.timestamp())} {now.strftime(pattern)}\n"
 
 
 def clock(clock: Clock) -> str:
-    """`date '+%s %z %Z'`."""
+    """Render `date '+%s %z %Z'`."""
     return f"{clock.now_s + round(clock.skew_s)} {local_time(clock).strftime('%z')} {clock.zone}\n"
 
 
 def _sources(clock: Clock) -> str:
-    """`chronyc -n sources` of chrony 2.1: the selected source and one that is further away, or two that do not answer."""
+    """Render `chronyc -n sources` for chrony 2.1: the selected source and a more distant one, or two unresponsive sources."""
     head = f"210 Number of sources = 2\nMS Name/IP address         Stratum Poll Reach LastRx Last sample\n{'=' * 79}\n"
     if not clock.synced:
         rows = "".join(f"^? {address:<27}  0  10     0    10y     +0ns[   +0ns] +/-    0ns\n" for address in (clock.source, "198.51.100.123"))
@@ -97,7 +97,7 @@ _NTPQ_HEAD = "     remote           refid      st t when poll reach   delay   of
 
 
 def time_daemon(clock: Clock) -> tuple[str, str, int]:
-    """chronyc, ntpq, timedatectl as far as they are installed: text, standard error, exit code of the last."""
+    """Render whichever of chronyc, ntpq and timedatectl is installed, as (stdout, stderr, exit code of timedatectl)."""
     parts = {"chronyc": "", "chronyc_sources": "", "ntpq": "", "timedatectl": ""}
     stderr = ""
     if clock.daemon == "chrony":
@@ -136,7 +136,7 @@ def _tracking(clock: Clock) -> str:
 
 
 def _peers(clock: Clock) -> str:
-    """ntpq prints the source's time minus the host's, in milliseconds."""
+    """Render ntpq's peers, whose offset is the source's time minus the host's, in milliseconds."""
     offset = -clock.offset_s * 1000
     if not clock.synced:
         rows = f" {clock.source:<15} .INIT.          16 u    - 1024    {clock.reach}    0.000    0.000   0.000\n"
@@ -149,7 +149,10 @@ def _peers(clock: Clock) -> str:
 
 
 def firewall(filter_: Firewall) -> str:
-    """`iptables-save -c -t filter`, or a note that the table is not loaded. Simulated hosts don't use nftables."""
+    """Render `iptables-save -c -t filter`, or a note that the table is not loaded.
+
+    Simulated hosts don't use nftables.
+    """
     nftables = "### nft\n# nf_tables is not loaded\n"
     if not filter_.loaded:
         return f"# table filter is not loaded\n{nftables}"

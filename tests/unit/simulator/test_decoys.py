@@ -30,7 +30,7 @@ INHERENT = {1, 17}
 
 
 @dataclass(frozen=True)
-class Said:
+class CommandResult:
     """A fleet's (stdout, stderr, exit code) by host, command and round, and its flow dumps by host."""
 
     old: bool
@@ -57,7 +57,7 @@ class Said:
 
 
 @cache
-def said(generation: Generation, seed: int, laid: bool = True) -> Said:
+def said(generation: Generation, seed: int, laid: bool = True) -> CommandResult:
     fleet_state, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
     outputs = {
         (host, one.command_id, one.round): (one.stdout, one.stderr, one.exit_code)
@@ -66,7 +66,7 @@ def said(generation: Generation, seed: int, laid: bool = True) -> Said:
         for one in told
     }
     small = [host for host in fleet_state.fleet.agents if host.datapath and host.datapath.flows < 5000]
-    return Said(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
+    return CommandResult(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
 
 
 def _silent(text: str, name: str) -> bool:
@@ -89,7 +89,7 @@ def _own(text: str) -> str:
     return text.partition("### ")[0]
 
 
-DECOYS: dict[int, Callable[[Said], bool]] = {
+DECOYS: dict[int, Callable[[CommandResult], bool]] = {
     # the tunnel port of the other protocol and those for other purposes count nothing
     1: lambda one: any(
         (_silent(text, "tngre-overlay") or _silent(text, "tnvxlan-overlay")) and _silent(text, "tnvxlan-vtep") and _silent(text, "midonet")

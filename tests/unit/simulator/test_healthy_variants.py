@@ -11,7 +11,7 @@ from simulator import healthy_variants, write
 from simulator.generate import fleet
 from simulator.model import Generation
 
-Said = tuple[str, str, int]
+CommandResult = tuple[str, str, int]
 
 
 @pytest.mark.sweep
@@ -23,7 +23,7 @@ def test_each_change_is_seen(name: str, generation: Generation, monkeypatch: pyt
     idle = {(change["hosts"], change["item"]) for change in healthy_variants.every()[name]["changes"] if "item" in change}
     edited = healthy_variants.edited
 
-    def noted(command_id: str, said: Said, edits: list[dict[str, Any]], round: int) -> Said:
+    def noted(command_id: str, said: CommandResult, edits: list[dict[str, Any]], round: int) -> CommandResult:
         idle.difference_update((one["hosts"], one["item"]) for one in edits if edited(command_id, said, [one], round) != said)
         return edited(command_id, said, edits, round)
 

@@ -17,7 +17,7 @@ RULE_LOCAL = re.compile(r"dl_dst=(?P<mac>[0-9a-f:]{17}) .*output:\"?(?P<port>[^\
 
 
 def _output(*command):
-    """A tool's output; empty if Open vSwitch does not answer."""
+    """Run a tool and return its output, or "" if it fails or times out."""
     try:
         return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, check=True, text=True, timeout=5).stdout
     except (subprocess.SubprocessError, OSError):
@@ -25,20 +25,24 @@ def _output(*command):
 
 
 def numbers():
-    """{interface: its OpenFlow number} of the ports of the overlay's bridge."""
-    told = _output("ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE)
-    numbered = {name: int(number) for name, number in re.findall(r'^"?([^",]+)"?,(\d+)$', told, re.M)}
-    return {name: numbered[name] for name in told.splitlines() if name in numbered}
+    """Return {interface: OpenFlow port number} for the overlay bridge."""
+    output = _output("ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE)
+    numbered = {name: int(number) for name, number in re.findall(r'^"?([^",]+)"?,(\d+)$', output, re.M)}
+    return {name: numbered[name] for name in output.splitlines() if name in numbered}
 
 
 def statistics(interface):
-    """{counter: value} of a port, by Open vSwitch's names: rx_packets, tx_bytes, …"""
-    told = _output("ovs-vsctl", "--timeout=3", "get", "interface", interface, "statistics")
-    return {name: int(value) for name, value in re.findall(r"(\w+)=(\d+)", told)}
+    """Return a port's counters under Open vSwitch's names, such as rx_packets and tx_bytes."""
+    output = _output("ovs-vsctl", "--timeout=3", "get", "interface", interface, "statistics")
+    return {name: int(value) for name, value in re.findall(r"(\w+)=(\d+)", output)}
 
 
 def flows():
-    """{interface: {(sender, receiver, IP source, IP destination, protocol): [packets, bytes of frames, idle seconds]}}, ports not told apart."""
+    """Return the datapath's IPv4 flows by input interface, merging those that differ only in TCP or UDP ports.
+
+    Returns:
+        {interface: {(source MAC, destination MAC, source IP, destination IP, protocol): [packets, frame bytes, idle seconds]}}.
+    """
     found = {}
     for match in FLOW.finditer(_output("ovs-appctl", "--timeout=3", "dpctl/dump-flows", "--names")):
         interface = TUNNEL if TUNNEL_PORT.fullmatch(match["port"]) else match["port"]
@@ -50,13 +54,13 @@ def flows():
 
 
 def lookups():
-    """(hits, misses) of the flow table."""
-    told = re.search(r"lookups: hit:(\d+) missed:(\d+)", _output("ovs-appctl", "--timeout=3", "dpctl/show"))
-    return (int(told[1]), int(told[2])) if told else (0, 0)
+    """Return the flow table's (hits, misses)."""
+    match = re.search(r"lookups: hit:(\d+) missed:(\d+)", _output("ovs-appctl", "--timeout=3", "dpctl/show"))
+    return (int(match[1]), int(match[2])) if match else (0, 0)
 
 
 def places():
-    """{hardware address: (interface, tunnel address or None)} as the rules have it."""
-    told = _output("ovs-ofctl", "--names", "dump-flows", BRIDGE)
-    here = {match["mac"]: (match["port"], None) for match in RULE_LOCAL.finditer(told)}
-    return {**here, **{match["mac"]: (TUNNEL, str(ipaddress.ip_address(int(match["peer"], 16)))) for match in RULE_REMOTE.finditer(told)}}
+    """Return where the OpenFlow rules send frames, as {MAC address: (interface, tunnel address or None)}."""
+    output = _output("ovs-ofctl", "--names", "dump-flows", BRIDGE)
+    here = {match["mac"]: (match["port"], None) for match in RULE_LOCAL.finditer(output)}
+    return {**here, **{match["mac"]: (TUNNEL, str(ipaddress.ip_address(int(match["peer"], 16)))) for match in RULE_REMOTE.finditer(output)}}

@@ -22,7 +22,7 @@ TRACK = f"meta mark set {TRACKED}"
 
 
 def parse(word):
-    """A rule such as in:tcp/22, out:any or in:udp/5000-5010:10.0.0.0/24, with Neutron's field names. Raises ValueError."""
+    """Parse a rule such as in:tcp/22, out:any or in:udp/5000-5010:10.0.0.0/24 into Neutron's fields, or raise ValueError."""
     found = RULE.fullmatch(word)
     if not found:
         raise ValueError(f"not a rule: {word}")
@@ -37,24 +37,24 @@ def parse(word):
 
 
 def derived_id(port, name):
-    """A stable ID for something that belongs to a port."""
+    """Derive a stable ID for an object that belongs to a port."""
     return str(uuid.uuid5(uuid.UUID(port), name))
 
 
 def group(words):
-    """The fields that give a VM's port a security group with these rules."""
+    """Return the fields that give a VM's port a security group with these rules."""
     return {"rules": [parse(word) for word in words], "lost": [], "stale": None}
 
 
 def lose(vm, word):
-    """The fields after MidoNet has lost a rule that Neutron still has. Raises ValueError."""
+    """Return the fields that make MidoNet lose a rule that Neutron keeps, or raise ValueError if the VM has no such rule."""
     if parse(word) not in vm.get("rules", ()):
         raise ValueError(f"the group of {vm['address']} has no rule {word}")
     return {"lost": [*vm["lost"], vm["rules"].index(parse(word))]}
 
 
 def stale(words):
-    """The fields that make agents enforce these rules, whatever the API shows."""
+    """Return the fields that make agents enforce these rules, whatever the API shows."""
     return {"stale": [parse(word) for word in words]}
 
 
@@ -75,31 +75,31 @@ def _match(rule):
     return " ".join(words)
 
 
-def _filter(vm, direction, which):
-    """One direction of a VM's group. `which` selects the VM's packets."""
-    allowed = [f"{which} {_match(rule)} return" for rule in _enforced(vm) if rule["direction"] == direction]
-    return [*allowed, *(f"{which} {opening} {REFUSE}" for opening in OPENING)]
+def _filter(vm, direction, selector):
+    """Return the nftables rules for one direction of a VM's security group, for the packets that `selector` matches."""
+    allowed = [f"{selector} {_match(rule)} return" for rule in _enforced(vm) if rule["direction"] == direction]
+    return [*allowed, *(f"{selector} {opening} {REFUSE}" for opening in OPENING)]
 
 
 def _sender(vm, tap):
-    which = f'iifname "{tap}"'
+    selector = f'iifname "{tap}"'
     if vm.get("state") == "down":
-        return [f"{which} {REFUSE}"]
+        return [f"{selector} {REFUSE}"]
     if "rules" not in vm:
         return []
-    spoofed = [f"{which} ether saddr != {vm['mac']} {REFUSE}", f"{which} ip saddr != {vm['address']} {REFUSE}"]
-    return [*spoofed, f"{which} {TRACK}", *_filter(vm, "egress", which)]
+    spoofed = [f"{selector} ether saddr != {vm['mac']} {REFUSE}", f"{selector} ip saddr != {vm['address']} {REFUSE}"]
+    return [*spoofed, f"{selector} {TRACK}", *_filter(vm, "egress", selector)]
 
 
 def _receiver(vm):
-    which = f"ether daddr {vm['mac']}"
+    selector = f"ether daddr {vm['mac']}"
     if vm.get("state") == "down":
-        return [f"{which} {REFUSE}"]
-    return [f"{which} {TRACK}", *_filter(vm, "ingress", which)] if "rules" in vm else []
+        return [f"{selector} {REFUSE}"]
+    return [f"{selector} {TRACK}", *_filter(vm, "ingress", selector)] if "rules" in vm else []
 
 
 def chains(topology, host_id):
-    """{chain: rules} of one host, in the agent's order: the sender's port, the network, the receiver's port."""
+    """Return a host's {chain: rules}, which filter in the agent's order: sender's port, network, receiver's port."""
     vms = topology["vm_ports"]
     uplinks = {uplink["port"] for uplink in topology["uplinks"]}
     taps = {row["port"]: row["interface"] for row in topology["bindings"] if row["host_id"] == host_id and row["port"] not in uplinks}
@@ -123,7 +123,10 @@ def chains(topology, host_id):
 
 
 def script(topology, host_id):
-    """Input for `nft -f` that replaces a host's rules. Flows are counted between the two prerouting hooks, at priority 0."""
+    """Return the input for `nft -f` that replaces a host's rules.
+
+    Flows are counted between the two prerouting hooks, at priority 0.
+    """
     hooks = {"entrance": "prerouting priority -10", "verdict": "prerouting priority 10", "leaving": "postrouting priority 0"}
     lines = ["add table bridge midonet"]
     for name, rules in chains(topology, host_id).items():
@@ -134,11 +137,11 @@ def script(topology, host_id):
 
 
 def behind_source_nat(topology):
-    """Addresses of the VMs whose floating address was removed."""
+    """Return the addresses of the VMs whose floating IP was removed."""
     return [vm["address"] for vm in topology["vm_ports"] if vm.get("floating") == "none"]
 
 
 def nat_script(topology):
-    """Input for `nft -f` in a gateway's routing namespace: fills the set that the rules of `service outside` look up."""
+    """Return the input for `nft -f` in a gateway's routing namespace that fills the SNAT address set of `service outside`."""
     lines = ["add table ip floating", "add set ip floating shared { type ipv4_addr; }", "flush set ip floating shared"]
     return "\n".join([*lines, *(f"add element ip floating shared {{ {address} }}" for address in behind_source_nat(topology))]) + "\n"

@@ -36,7 +36,7 @@ class Source:
         self.client, self.generation, self.path = client, lab["generation"], f"{lab['root_key']}/config/{name}"
 
     def read(self):
-        """From a flat copy in a child node, which spares the lab a parser."""
+        """Read the settings from a flat copy in a child node, so that the lab needs no HOCON parser."""
         try:
             return json.loads(self.client.get(f"{self.path}/lab")[0])
         except NoNodeError:
@@ -49,5 +49,5 @@ class Source:
 
 
 def deploy_schema(client, lab):
-    """As the API does when it starts."""
+    """Write the default settings to ZooKeeper, as the API does when it starts."""
     Source(client, lab, SCHEMA).write(defaults(lab))

@@ -1,4 +1,7 @@
-"""What the created objects (api_objects.py) do with a frame. As in MidoNet, the host where it enters decides its whole way."""
+"""Simulate a frame's path through the objects that were created through the API (api_objects.py).
+
+As in MidoNet, the ingress host decides the whole path.
+"""
 
 import ipaddress
 
@@ -7,7 +10,7 @@ from standin.api_objects import find, select
 
 
 def answer(objects, port, frame, read_mtu):
-    """The agent's own answer to ARP or DHCP, or None."""
+    """Return the agent's own reply to an ARP or DHCP request, or None."""
     bridge = port["deviceId"]
     if frames.is_arp_request(frame):
         mac = _resolve(objects, bridge, frames.arp_target(frame))
@@ -22,7 +25,7 @@ def answer(objects, port, frame, read_mtu):
 
 
 def forward(objects, port, frame, is_reply):
-    """The bound port at which an IPv4 frame leaves, and the frame as it does; None if it is dropped."""
+    """Return the bound port at which an IPv4 frame leaves and the rewritten frame, or None if it is dropped."""
     flow, bridge = frames.flow(frame), port["deviceId"]
     if gateway := _router_port(objects, bridge, portMac=frames.destination(frame)):
         egress_port = _route(objects, gateway["deviceId"], flow.destination)
@@ -40,7 +43,7 @@ def forward(objects, port, frame, is_reply):
 
 
 def _router_port(objects, bridge, **fields):
-    """The router's port with these fields that is linked to the bridge; empty if there is none."""
+    """Find the router port that has these fields and is linked to the bridge, or return {}."""
     for port in select(objects, "ports", **fields):
         if find(objects, "ports", id=port.get("peerId"), deviceId=bridge):
             return port
@@ -53,7 +56,7 @@ def _resolve(objects, bridge, address):
 
 
 def _route(objects, router, address):
-    """The port of the longest route to an address; empty if there is none."""
+    """Return the next-hop port of the most specific route to an address, or {}."""
     for route in sorted(select(objects, "routes", routerId=router), key=lambda route: -route["dstNetworkLength"]):
         network = ipaddress.ip_network((route["dstNetworkAddr"], route["dstNetworkLength"]), strict=False)
         if ipaddress.ip_address(address) in network:

@@ -1,6 +1,6 @@
-"""What the agents' sessions hold in ZooKeeper: as one agent knows it, and as the others read it from the nodes of each generation.
+"""The ephemeral state that agents keep in ZooKeeper.
 
-The three classes answer the same questions, those of things.py.
+AgentState is an agent's own view; V5 and Legacy read the nodes of each generation. All three have the interface that nsdb_objects.py uses.
 """
 
 import base64
@@ -38,15 +38,15 @@ class AgentState:
         return self.links if host_id == self.host_id else []
 
     def mac_table(self, _bridge):
-        """The ports whose VMs are in the MAC table."""
+        """Return the ports whose VMs are in the MAC table."""
         return self.heard_ports
 
     def bgp_status(self, host_id, _owner):
-        """It belongs to a port in 5.x, and to a BGP peer before."""
+        """Return the BGP status, which belongs to a port in 5.x and to a BGP peer in earlier versions."""
         return self.bgp if host_id == self.host_id else None
 
     def learned(self, host_id, _port):
-        """[prefix, gateway] of each route that the gateway has learnt at a port."""
+        """Return [prefix, next hop] for each route that the gateway has learnt at a port."""
         return self.routes if host_id == self.host_id else []
 
 

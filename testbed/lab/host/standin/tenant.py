@@ -15,7 +15,7 @@ _GATEWAY_MAC, EDGE_MAC = "fa:16:3e:ff:ff:fe", "fa:16:3e:ff:ff:01"
 
 
 class Link:
-    """A router's port and the port of a bridge at its other end, which has the ID of Neutron's."""
+    """A router port and its peer on a bridge. The bridge port has the ID of the Neutron port."""
 
     def __init__(self, router, bridge, address, prefix, mac, owner):
         self.router, self.bridge, self.address, self.mac, self.owner = router, bridge, address, mac, owner
@@ -61,7 +61,7 @@ class Tenant:
         self.is_up = topology.get("network_state") != "down"
 
     def neutron(self):
-        """MidoNet's copy of Neutron's objects: those of a real Neutron if the fleet has one."""
+        """Return MidoNet's copy of Neutron's objects, which come from a real Neutron if the fleet has one."""
         return self.topology.get("neutron") or {
             "networks": [
                 {"id": self.network, "name": "network", "admin_state_up": self.is_up},
@@ -102,12 +102,15 @@ class Tenant:
         ]  # fmt: skip
 
     def filtered_ports(self):
-        """The Neutron ports that have chains. Like a port that was made without Neutron, one without a security group has none."""
+        """Return the Neutron ports that have chains.
+
+        A port without a security group has no chains, like a port that was created without Neutron.
+        """
         own = {vm["port"] for vm in self.vms}
         return [port for port in self.neutron()["ports"] if port["id"] in own and port.get("security_groups")]
 
     def objects(self):
-        """What MidoNet makes of it all, apart from the VMs' own ports."""
+        """Return the tenant's MidoNet objects by kind, except for the VMs' ports."""
         translate = translation.legacy_router_chains if self.topology["generation"] == "legacy" else translation.router_chains
         chains = translate(self.router, self.gateway.router_port, self.gateway.address, self.floating_ips())
         groups, ports = self.neutron()["security_groups"], self.filtered_ports()

@@ -19,7 +19,7 @@ def chain_id(name):
 
 
 def listed(chains):
-    """The API's lists of chains and of rules."""
+    """Convert {chain name: rules} to the API's lists of chains and rules."""
     rules = []
     for name, own in chains.items():
         for position, rule in enumerate(own, start=1):
@@ -42,7 +42,7 @@ def _range(first, last):
 
 
 def port_chains(port):
-    """Without port security, the three chains are empty."""
+    """Return a port's inbound, outbound and anti-spoofing chains, which are empty without port security."""
     inbound, outbound, anti_spoof = (f"OS_PORT_{port['id']}_{role}" for role in ("INBOUND", "OUTBOUND", "ANTI_SPOOF"))
     if port.get("port_security_enabled") is False:
         return {inbound: [], outbound: [], anti_spoof: []}
@@ -67,7 +67,10 @@ def group_chains(group):
 
 
 def _group_rules(rule):
-    """MidoNet's rule has the ID of Neutron's. One with ports has a twin for later fragments."""
+    """Translate a security group rule, keeping its ID.
+
+    A rule that matches ports gets a second rule for later fragments, which carry no ports.
+    """
     side = "Src" if rule["direction"] == "ingress" else "Dst"
     accept = {"type": "accept", "dlType": IPV6 if rule["ethertype"].lower() == "ipv6" else IPV4, "nwProto": PROTOCOLS.get(rule["protocol"])}
     if rule["remote_ip_prefix"]:
@@ -77,13 +80,13 @@ def _group_rules(rule):
     first, last = rule["port_range_min"], rule["port_range_max"]
     if first is None:
         return [{**accept, "id": rule["id"]}]
-    # Of ICMP, the two numbers are the type and the code.
+    # For ICMP, the two numbers are the type and the code.
     ports = {"tpSrc": _range(first, first), "tpDst": _range(last, last)} if rule["protocol"] == "icmp" else {"tpDst": _range(first, last)}
     return [{**accept, **ports, "id": rule["id"], "fragmentPolicy": "header"}, {**accept, "fragmentPolicy": "nonheader"}]
 
 
 def group_addresses(ports):
-    """The members of the address groups, which have the IDs of the security groups."""
+    """Return the members of the IP address groups, which have the IDs of the security groups."""
     return [
         {"ipAddrGroupId": group, "addr": address["ip_address"]}
         for port in ports
@@ -98,7 +101,7 @@ def _nat(kind, address, dynamic=False, **condition):
 
 
 def router_chains(router, gateway_port, gateway_address, floating_ips):
-    """A router with SNAT. Left out are the rules for packets that leave by the interface at which they came."""
+    """Return the chains of a router with SNAT, without the hairpin rules."""
     out, own = {"outPorts": [gateway_port]}, _network("Dst", gateway_address)
     foreign = {**_network("Src", gateway_address), "invNwSrc": True, **out}
     pairs = [(floating["floating_ip_address"], floating["fixed_ip_address"]) for floating in floating_ips]
@@ -129,7 +132,10 @@ def router_chains(router, gateway_port, gateway_address, floating_ips):
 
 
 def legacy_router_chains(router, gateway_port, gateway_address, floating_ips):
-    """The same up to 2015.06, whose rules all name the gateway port. No recording covers these."""
+    """Return the chains of a router with SNAT up to 2015.06, where every rule names the gateway port.
+
+    These have not been compared with a recording.
+    """
     inward, out = {"inPorts": [gateway_port]}, {"outPorts": [gateway_port]}
     pairs = [(floating["floating_ip_address"], floating["fixed_ip_address"]) for floating in floating_ips]
     return {
