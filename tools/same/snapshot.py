@@ -172,6 +172,8 @@ def offline_result(record: Path, options: Mapping[str, str]) -> Any:
     except UserError as error:
         return str(error)
     _page, ports, answer, *_notes = screen.call_args.args
+    if is_locate:
+        ports = [{**port, "stages": _with_snapshot_keys(port["stages"])} for port in ports]
     outcome = run.outcome
     return {
         "record": outcome.record,
@@ -180,7 +182,7 @@ def offline_result(record: Path, options: Mapping[str, str]) -> Any:
         "summary": outcome.message,
         "last_line": outcome.summary,
         "tool_errors": outcome.tool_errors,
-        **(_with_snapshot_keys({"ports": ports, "answer": answer}) if is_locate else {"path": answer}),
+        **({"ports": ports, "answer": _with_snapshot_keys(answer)} if is_locate else {"path": answer}),
     }
 
 

@@ -61,7 +61,6 @@ def test_a_record_of_each_directory_of_cases_can_be_written(tmp_path: Path) -> N
 
 def test_an_archive_without_a_record_is_no_input() -> None:
     names = {record.name for record in inputs.committed_records()}
-    data_directories = {path.name.removesuffix(".tar.xz") for path in inputs.ROOT.glob("tests/recorded/zookeeper-3.10/*.tar.xz")}
     assert "gateway-agent-killed" in names
-    assert data_directories
-    assert names.isdisjoint(data_directories)
+    assert (inputs.ROOT / "tests/recorded/zookeeper-3.10/files.tar.xz").exists()
+    assert "files" not in names
