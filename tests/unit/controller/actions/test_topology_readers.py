@@ -191,7 +191,7 @@ def test_a_run_that_waits_reads_again_before_it_ends_as_healthy(run, monkeypatch
     diagnoses = iter([failing, *[{"verdict": {"outcome": "healthy"}}] * 2])
     monkeypatch.setattr(waiting, "_diagnosis_so_far", lambda _record: next(diagnoses))
     monkeypatch.setattr(waiting, "hosts_to_collect", lambda _record, diagnosis: ["a1"] if diagnosis is failing else [])
-    monkeypatch.setattr(waiting, "times_up", lambda *_arguments: {})
+    monkeypatch.setattr(waiting, "seconds_until_healthy", lambda *_arguments: {})
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     steps = waiting.wait_until_healthy(state_of(run.record, "smoke", midonet_wait=7200))
     assert [(list(step.jobs), bool(step.then)) for step in steps] == [(["a1"], False), (["a1"], True)]
