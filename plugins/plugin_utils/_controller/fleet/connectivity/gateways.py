@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Follow the test's connections to the outside: which uplink carried each request and each reply, and which replies arrived."""
+"""Match the connectivity test's external connections with the uplinks that carried their requests and replies."""
 
 from __future__ import annotations
 
@@ -19,7 +19,16 @@ NO_EXTERNAL_TEST = "needs a connectivity test with midonet_external_address"
 
 
 class Connections(Struct, frozen=True):
-    """The connections that `host` opened, as sets of their ports. Requests are by gateway and uplink, replies by gateway."""
+    """The connections that a test endpoint opened to the external address, each identified by its port number.
+
+    Attributes:
+        host: The inventory name of the endpoint's host.
+        answered: The connections whose reply reached the endpoint.
+        lost: The connections for which the endpoint got no reply.
+        requests: The connections whose request was seen on each uplink, keyed by (gateway, interface).
+        replies: The connections whose reply was seen on an uplink of each gateway, keyed by gateway.
+        is_erratic: Whether many connections had the opposite result when they were repeated.
+    """
 
     host: str
     answered: set[int]
@@ -30,6 +39,8 @@ class Connections(Struct, frozen=True):
 
 
 class ProbedUplink(HostEntry, kw_only=True):
+    """The connectivity test's results for one uplink."""
+
     interface: Annotated[str, "The uplink; empty in the entry for those that could not be observed."]
     requests: Annotated[int | None, "Test connections that left by it (count); 0 only if all are known to have taken others."] = None
     replies: Annotated[int | None, "Those whose reply came in by any uplink (count)."] = None
@@ -37,6 +48,8 @@ class ProbedUplink(HostEntry, kw_only=True):
 
 
 class GatewayPair(PairEntry, kw_only=True):
+    """The test connections that left through one gateway (host) and returned through the same or another one (peer)."""
+
     replies: Annotated[int, "Test connections that left through host, and whose reply came in through peer (count)."]
     delivered: Annotated[int, "Those whose reply reached the endpoint (count)."]
     peer_delivers: Annotated[bool, "The reply to any test connection reached the endpoint through peer."]
@@ -44,8 +57,10 @@ class GatewayPair(PairEntry, kw_only=True):
 
 @intermediate("external_connections")
 def build_external_connections(fleet: Fleet) -> Connections | None:
-    """Join what the endpoint and the uplinks saw. Returns None if no host opened connections."""
-    tests = {host.name: test for host in fleet.agents if fleet.test_hosts and (test := host.facts["connectivity"])}
+    """Combine the test endpoint's results with the packets seen on the uplinks, or return None if no host opened connections."""
+    if not fleet.test_hosts:
+        return None
+    tests = {host.name: test for host in fleet.agents if (test := host.facts["connectivity"])}
     requests: dict[tuple[str, str], set[int]] = {}
     replies: dict[str, set[int]] = defaultdict(set)
     for host, test in tests.items():
@@ -53,59 +68,74 @@ def build_external_connections(fleet: Fleet) -> Connections | None:
             requests[host, uplink["interface"]] = set(uplink["requests"])
             replies[host].update(uplink["replies"])
     for host, test in tests.items():
-        if (outside := test["outside"]) and (outside["answered"] or outside["lost"]):
+        outside = test["outside"]
+        if outside and (outside["answered"] or outside["lost"]):
             return Connections(host, set(outside["answered"]), set(outside["lost"]), requests, replies, outside["is_erratic"])
     return None
 
 
 @fleet_fact("probed_uplinks")
 def build_probed_uplinks(external_connections: Connections | None) -> Built[list[ProbedUplink] | None]:
-    """The connectivity test's connections through each uplink; null without midonet_external_address."""
+    """Count the connectivity test's connections through each uplink; null without midonet_external_address."""
     if external_connections is None:
         return None, about("not_applicable", NO_EXTERNAL_TEST)
-    return list(_uplinks(external_connections)), about(evidence=[STOP])
+    return list(_uplink_entries(external_connections)), about(evidence=[STOP])
 
 
-def _uplinks(seen: Connections) -> Iterator[ProbedUplink]:
-    opened = seen.answered | seen.lost
-    left = opened & set().union(*seen.requests.values())
-    returned = opened & set().union(*seen.replies.values())
-    replied = returned | seen.answered
-    unobserved = seen.answered - (left & returned)
-    for (host, interface), ports in seen.requests.items():
+def _uplink_entries(connections: Connections) -> Iterator[ProbedUplink]:
+    """Yield the number of test requests and replies for each uplink, or the reason why they are unknown.
+
+    Zero replies would blame the uplink, so that count is reported only if the losses were repeatable and every answered connection was seen
+    both leaving and returning. If one was not, it used an uplink that nobody observed, and a final entry reports that.
+    """
+    opened = connections.answered | connections.lost
+    sent_out = opened & set().union(*connections.requests.values())
+    returned = opened & set().union(*connections.replies.values())
+    replied = returned | connections.answered
+    unobserved = connections.answered - (sent_out & returned)
+    are_losses_reliable = not unobserved and not connections.is_erratic
+    for (host, interface), ports in connections.requests.items():
         uplink = ProbedUplink(host=host, interface=interface, all_replies=len(replied))
-        own = opened & _only_through((host, interface), seen)
-        is_unused = left == opened and not ports
-        if is_unused or own & replied or (own and not unobserved and not seen.is_erratic):
-            uplink.requests, uplink.replies = len(own), len(own & replied)
+        sent_here = opened & _only_through((host, interface), connections)
+        is_unused = sent_out == opened and not ports
+        replied_here = sent_here & replied
+        if is_unused or replied_here or (sent_here and are_losses_reliable):
+            uplink.requests = len(sent_here)
+            uplink.replies = len(replied_here)
         else:
             uplink.reason = "no test connection could be followed through this uplink"
         yield uplink
     if unobserved:
         reason = "test connections passed an uplink that could not be observed"
-        yield ProbedUplink(host=seen.host, interface="", all_replies=len(replied), reason=reason)
+        yield ProbedUplink(host=connections.host, interface="", all_replies=len(replied), reason=reason)
 
 
-def _only_through(uplink: tuple[str, str], seen: Connections) -> set[int]:
-    """Return the connections that left by no other uplink. A repeated request can take another route, and then shows nothing."""
-    return seen.requests[uplink].difference(*(ports for other, ports in seen.requests.items() if other != uplink))
+def _only_through(uplink: tuple[str, str], connections: Connections) -> set[int]:
+    """Return the port numbers of the connections whose requests left only through this (gateway, interface).
+
+    A retransmitted request can take another route, and then the result cannot be attributed to either uplink.
+    """
+    return connections.requests[uplink].difference(*(ports for other, ports in connections.requests.items() if other != uplink))
 
 
 @fleet_fact("gateway_pairs")
 def build_gateway_pairs(external_connections: Connections | None) -> Built[list[GatewayPair] | None]:
-    """The combinations of a request's and its reply's gateway that the connectivity test saw; null without midonet_external_address."""
-    if (seen := external_connections) is None:
+    """Count the connectivity test's replies for each pair of outgoing and incoming gateway; null without midonet_external_address."""
+    connections = external_connections
+    if connections is None:
         return None, about("not_applicable", NO_EXTERNAL_TEST)
     requests: dict[str, set[int]] = defaultdict(set)
-    for host, interface in seen.requests:
-        requests[host] |= _only_through((host, interface), seen)
+    for host, interface in connections.requests:
+        requests[host] |= _only_through((host, interface), connections)
     pairs = []
-    for peer, returned in seen.replies.items():
-        delivered = (returned & seen.answered).difference(*(ports for other, ports in seen.replies.items() if other != peer))
-        for host, left in requests.items():
-            if replies := len(left & returned & (delivered | seen.lost)):
-                count = len(left & delivered)
+    for peer, returned in connections.replies.items():
+        # If replies came in through several gateways, there is no telling which of them reached the endpoint.
+        returned_elsewhere = [ports for other, ports in connections.replies.items() if other != peer]
+        delivered = (returned & connections.answered).difference(*returned_elsewhere)
+        for host, sent_out in requests.items():
+            if replies := len(sent_out & returned & (delivered | connections.lost)):
+                count = len(sent_out & delivered)
                 pairs.append(GatewayPair(host=host, peer=peer, replies=replies, delivered=count, peer_delivers=bool(delivered)))
-    if seen.answered and not pairs:
+    if connections.answered and not pairs:
         return None, about("unknown", "no test connection could be followed out and back")
     return pairs, about(evidence=[PROBE, STOP])

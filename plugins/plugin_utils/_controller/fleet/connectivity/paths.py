@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare the test packets that each host sent with those that its peer received.
+"""Compare the test packets that each host sent with the packets that its peer received.
 
-The receiver's own list decides, so a loss has a direction, and a slow agent is not taken for one that loses packets.
+Losses are counted at the receiver. That shows their direction, and keeps a slow agent from being mistaken for one that loses packets.
 """
 
 from __future__ import annotations
@@ -23,6 +23,8 @@ Loss = Literal["none", "all", "first_packets", "whole_flows", "scattered"]
 
 
 class ProbedPath(PairEntry, kw_only=True):
+    """The connectivity test's results from one host to another."""
+
     from_address: Annotated[str | None, "Tunnel address of host."] = None
     to_address: Annotated[str | None, "Tunnel address of peer."] = None
     sent: Annotated[int | None, "Numbered datagrams sent (count)."] = None
@@ -33,7 +35,7 @@ class ProbedPath(PairEntry, kw_only=True):
     loss: Annotated[Loss | None, "The pattern of the loss. A single lost datagram is none."] = None
     other_path_answered: Annotated[bool | None, "Some flows were lost and the others arrived, as when one of several paths is bad."] = None
     never_left: Annotated[bool | None, "The tunnel ports of host counted no packet at all during the test."] = None
-    never_came: Annotated[bool | None, "Those of peer received no packet at all."] = None
+    never_came: Annotated[bool | None, "The tunnel ports of peer received no packet at all."] = None
     works_both_ways: Annotated[bool | None, "Neither direction has a loss, so that an unanswered probe points at its kind."] = None
     unanswered: Annotated[list[str] | None, "The kinds of small probes that got no answer, such as routed TCP."] = None
     mtu: Annotated[int | None, "The size of the full-size datagram, in bytes; 0 if DHCP gave either end no MTU."] = None
@@ -46,8 +48,16 @@ class ProbedPath(PairEntry, kw_only=True):
     times: RoundTrips | None = None
 
 
-class _End(Struct, frozen=True):
-    """One host's part in the test. The keys are the addresses of its peers' endpoints."""
+class _TestEndpoint(Struct, frozen=True):
+    """One host's endpoint in the connectivity test, and its results.
+
+    Attributes:
+        address: The endpoint's address in the virtual test network.
+        mtu: The MTU that DHCP gave the endpoint, in bytes; 0 if it gave none.
+        probes: The probes that it sent, keyed by the receiving endpoint's address.
+        batches: The datagrams that it received, keyed by (sender's address, number of flows); None if it did not report them.
+        forbidden_from: The addresses of the endpoints from which it received a datagram that should have been filtered.
+    """
 
     host: Host
     address: str
@@ -67,26 +77,29 @@ _SMALL_PROBES = {
     "routed_ping_ms": "routed pings",
     "routed_tcp_ms": "routed TCP",
 }
-_TOLERATED_LOSSES = 1
+_TOLERATED_LOSSES = 1  # datagrams per batch
 
 
 @fleet_fact("probed_paths")
 def build_probed_paths(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Built[Iterable[ProbedPath] | None]:
-    """What became of the connectivity test's packets from one host to another; null without a test."""
+    """List the connectivity test's results for each sending and receiving host; null without a test."""
     if not fleet.test_hosts:
         return None, about("not_applicable", NOT_RUN)
-    ends = {end.address: end for end in _ends(fleet, endpoint_by_host)}
-    paths = [_path(sender, ends[address]) for sender in ends.values() for address in sender.probes if address in ends]
+    ends = {end.address: end for end in _test_endpoints(fleet, endpoint_by_host)}
+    paths = []
+    for sender in ends.values():
+        paths += [_path_entry(sender, ends[address]) for address in sender.probes if address in ends]
     return paths, about(evidence=[PROBE, STOP])
 
 
-def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_End]:
+def _test_endpoints(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_TestEndpoint]:
+    """Yield the test endpoint of each agent host that has results from the connectivity test."""
     for host in fleet.agents:
         test = host.facts["connectivity"]
         if test is None:
             continue
         batches = {(batch["address"], batch["flows"]): batch for batch in test["batches"] or ()}
-        yield _End(
+        yield _TestEndpoint(
             host=host,
             address=test["endpoints"][0]["address"],
             tunnel_address=endpoint_by_host[host.name].address if host.name in endpoint_by_host else None,
@@ -97,11 +110,15 @@ def _ends(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> Iterator[_E
         )
 
 
-def _path(sender: _End, receiver: _End) -> ProbedPath:
-    batch = _delivered(sender, receiver)
+def _path_entry(sender: _TestEndpoint, receiver: _TestEndpoint) -> ProbedPath:
+    """Summarise the losses and round-trip times of the probes that one test endpoint sent to another.
+
+    If the receiver did not report the datagrams that it got, the entry has only a reason.
+    """
+    batch = _received_batch(sender, receiver)
     if batch is None:
         return ProbedPath(host=sender.host.name, peer=receiver.host.name, reason=why_unfinished(receiver.host))
-    way_back = _delivered(sender=receiver, receiver=sender)
+    reverse_batch = _received_batch(sender=receiver, receiver=sender)
     probe = sender.probes[receiver.address]
     times = probe["times"]
     sent = batch["flows"] * DATAGRAMS_PER_FLOW
@@ -120,7 +137,7 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
         other_path_answered=loss == "whole_flows",
         never_left=sender.host.tunnels_are_idle("tx_packets"),
         never_came=receiver.host.tunnels_are_idle("rx_packets"),
-        works_both_ways=loss == "none" and way_back is not None and pattern_of_loss(way_back) == "none",
+        works_both_ways=loss == "none" and reverse_batch is not None and pattern_of_loss(reverse_batch) == "none",
         unanswered=[label for key, label in _SMALL_PROBES.items() if times.get(key) is None],
         mtu=sender.mtu if receiver.mtu else 0,
         carries_full_size=times["full_size_ms"] is not None,
@@ -133,17 +150,25 @@ def _path(sender: _End, receiver: _End) -> ProbedPath:
     )
 
 
-def _delivered(sender: _End, receiver: _End) -> Batch | None:
-    """What arrived of the sender's last batch; None if either end did not report."""
+def _received_batch(sender: _TestEndpoint, receiver: _TestEndpoint) -> Batch | None:
+    """Return the receiver's counts for the sender's last batch of datagrams, or None if either end did not report.
+
+    A receiver lists only the batches that it saw, so a batch that is absent from its list was lost completely.
+    """
     probe = sender.probes.get(receiver.address)
     if probe is None or receiver.batches is None:
         return None
-    nothing = Batch(address=sender.address, flows=probe["flows"], flows_seen=0, first_packets=0, packets=0)
-    return receiver.batches.get((sender.address, probe["flows"]), nothing)
+    empty_batch = Batch(address=sender.address, flows=probe["flows"], flows_seen=0, first_packets=0, packets=0)
+    return receiver.batches.get((sender.address, probe["flows"]), empty_batch)
 
 
 def pattern_of_loss(batch: Batch) -> Loss:
-    """Classify a batch's losses. whole_flows: each flow arrived fully or not at all; first_packets: only first datagrams were lost."""
+    """Classify the losses in a batch of test datagrams.
+
+    Returns:
+        "none" if at most one datagram was lost, and "all" if none arrived. "whole_flows" if each flow arrived fully or not at all.
+        "first_packets" if only the first datagrams of flows were lost, in at least half of the flows. Otherwise "scattered".
+    """
     lost = batch["flows"] * DATAGRAMS_PER_FLOW - batch["packets"]
     if lost <= _TOLERATED_LOSSES:
         return "none"
@@ -158,4 +183,5 @@ def pattern_of_loss(batch: Batch) -> Loss:
 
 
 def why_unfinished(host: Host) -> str:
+    """Return the reason why a host's results from the connectivity test are missing or incomplete."""
     return host.reason("connectivity") or "a test endpoint ended before the test did"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether agents and API servers can connect to each ZooKeeper and Cassandra server."""
+"""Determine whether agents and API servers can connect to each ZooKeeper and Cassandra server."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ _Result = Literal["open", "refused", "timeout", "unreachable", "unresolved"]
 
 
 class ServerConnection(PairEntry, kw_only=True):
+    """One client's attempt to connect to one ZooKeeper or Cassandra server."""
+
     key: Annotated[str, "The server as configured."]
     service: Annotated[str, "zookeeper or cassandra."]
     server: Annotated[str | None, "The server as configured; null when the client's servers are not known."] = None
@@ -42,28 +44,29 @@ _CLIENT_GROUPS = {
 
 @fleet_fact("zookeeper_clients")
 def build_zookeeper_clients(fleet: Fleet) -> Built[list[ServerConnection] | None]:
-    """Every client of ZooKeeper and every server that it should reach; null when no second round was made."""
-    return _clients_of(fleet, "zookeeper")
+    """List each ZooKeeper client's connection to each server that it should reach; null without a second collection round."""
+    return _build_connections(fleet, "zookeeper")
 
 
 @fleet_fact("cassandra_clients")
 def build_cassandra_clients(fleet: Fleet) -> Built[list[ServerConnection] | None]:
-    """Every client of Cassandra and every server that it should reach; null when no second round was made."""
-    return _clients_of(fleet, "cassandra")
+    """List each Cassandra client's connection to each server that it should reach; null without a second collection round."""
+    return _build_connections(fleet, "cassandra")
 
 
-def _clients_of(fleet: Fleet, service: _Service) -> Built[list[ServerConnection] | None]:
+def _build_connections(fleet: Fleet, service: _Service) -> Built[list[ServerConnection] | None]:
+    """Return (the connections of all clients to a service's servers, their provenance), with None if no host tried to connect."""
     evidence = (f"nsdb.{service}_connect",)
     if all(host.nsdb[service] is None for host in fleet.hosts):
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
     clients = [host for host in fleet.hosts if host.is_in(*_CLIENT_GROUPS[service])]
-    connections = [connection for host in clients for connection in _connections_of(fleet, host, service)]
+    connections = [connection for host in clients for connection in _client_connections(fleet, host, service)]
     _compare_clients(connections)
     return connections, about(evidence=evidence)
 
 
-def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
-    """One entry for each server that a client should reach."""
+def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[ServerConnection]:
+    """Return an entry for each server that a client host is configured for or has probed, with the result of connecting to it."""
     attempts = [attempt for attempt in host.nsdb[service] or () if _may_use(fleet, host, service, attempt["server"])]
     results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in attempts}
     servers = list(dict.fromkeys([*host.servers(service), *results]))
@@ -71,7 +74,7 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
         # Without the agent's server list, we don't know which Cassandra servers it should have reached.
         if service == "cassandra":
             return []
-        servers = [""]
+        servers = [""]  # every client needs ZooKeeper, so report its servers as unknown
     tried_count = len(results) or None
     open_count = list(results.values()).count("open") if results else None
     reason = _why_not_tried(host, service)
@@ -99,12 +102,17 @@ def _connections_of(fleet: Fleet, host: Host, service: _Service) -> list[ServerC
 
 
 def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:
-    """Whether the client may really use a server that it probed. In older records, it also probed those of other hosts' settings."""
+    """Return whether a server that the client host probed is one that it may really use.
+
+    In older records, a client also probed the servers in other hosts' configurations. Such a server counts only if it is an inventory host,
+    or if the client's own server list is unknown.
+    """
     configured = host.servers(service)
     return not configured or server in configured or bool(fleet.named(host_of(server)))
 
 
 def _why_not_tried(host: Host, service: _Service) -> str | None:
+    """Return the reason why a host has no connection attempts for the service, or None if it has them."""
     if host.nsdb[service] is not None:
         return None
     if host.facts["nsdb"] is None:
@@ -113,7 +121,7 @@ def _why_not_tried(host: Host, service: _Service) -> str | None:
 
 
 def _add_server_side(connection: ServerConnection, server: Host, service: _Service) -> None:
-    """Add what the server's own host shows."""
+    """Add facts from the server's own host to a connection: whether it is serving, and why it may have turned the client away."""
     if service == "zookeeper":
         connection.serves_itself = bool(server.zookeeper["serving"])
         connection.tls_only = bool(server.zookeeper["tls_only"])
@@ -124,7 +132,7 @@ def _add_server_side(connection: ServerConnection, server: Host, service: _Servi
 
 
 def _compare_clients(connections: list[ServerConnection]) -> None:
-    """Add to each connection what other clients saw of the same server."""
+    """Set accepts_others and cut_off on each connection, from the other clients' results for the same server."""
     reached = {connection.key for connection in connections if connection.result == "open"}
     cut_off = _cut_off_servers(connections)
     for connection in connections:
@@ -133,7 +141,7 @@ def _compare_clients(connections: list[ServerConnection]) -> None:
 
 
 def _cut_off_servers(connections: Iterable[ServerConnection]) -> set[str]:
-    """Servers that answer on their own host, while several remote clients try and none connects."""
+    """Return the inventory names of the servers that respond locally, but that several remote clients tried and none reached."""
     reached = set()
     failures: Counter[str] = Counter()
     for connection in connections:
