@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The MTU that DHCP gives VMs, compared with the room in their hosts' tunnels.
+"""Compare the MTU that DHCP gives VMs with the largest packet that fits their host's tunnels.
 
-It is the subnet's MTU, or else the agent's setting minus the tunnel overhead. Since 5.0, the agent caps it to fit its tunnel interface.
+DHCP offers the subnet's MTU, or else the agent's setting minus the tunnel overhead. Since MidoNet 5.0, the agent caps the offer to fit its
+tunnel interface.
 """
 
 from __future__ import annotations
@@ -19,6 +20,8 @@ from .tunnels import Endpoint
 
 
 class AnnouncedMtu(HostEntry, kw_only=True):
+    """The DHCP MTU and the overlay MTU of one compute host."""
+
     told: Annotated[int | None, "The largest MTU given to its VMs, in bytes."] = None
     room: Annotated[int | None, "The largest VM packet that fits its tunnels, in bytes."] = None
     link: Annotated[str | None, "The tunnel interface."] = None
@@ -33,7 +36,7 @@ _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host;
 
 @fleet_fact("announced_mtus")
 def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[AnnouncedMtu]]:
-    """The DHCP MTU and the tunnel capacity of each compute host."""
+    """List, for each compute host, the MTU that DHCP gives its VMs and the largest packet that fits its tunnels."""
     shared = [*fleet.shared(_SUBNETS), *fleet.shared("topology.rest")]
     source = about(evidence=["agent.settings", "underlay.ip_link"], shared=shared)
     endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
@@ -62,14 +65,21 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
 
 
 def _overlay_mtu(endpoint: Endpoint) -> int | None:
-    """The largest VM packet that fits into the host's tunnels."""
+    """Return the size in bytes of the largest VM packet that fits the host's tunnels, or None if it is unknown."""
     if endpoint.mtu is None or endpoint.overhead is None:
         return None
     return endpoint.mtu - endpoint.overhead
 
 
 def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> int | None:
-    """The largest MTU that the host's VMs get; None if it is unknown."""
+    """Return the largest MTU that DHCP gives any VM on the host, or None if it is unknown.
+
+    A 5.x agent caps the MTU to fit its tunnel interface. A legacy agent does not, so its maximum is only certain if all offers are known.
+
+    Args:
+        offers: The uncapped MTU for each bridge on the host, with None where it is unknown. None if ports or subnets were not read.
+        has_all_subnets: Whether the DHCP subnets of every bridge were read.
+    """
     generation = host.info["generation"]
     known_offers = [mtu for mtu in offers or () if mtu is not None]
     if generation == "v5" and endpoint.mtu is not None:
@@ -88,7 +98,10 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
 
 
 def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
-    """The MTU that the agent calculates for a subnet that sets none."""
+    """Return the MTU that the agent offers on a subnet that sets none, or None if it is unknown.
+
+    The agent subtracts the tunnel overhead from its dhcp_mtu setting only if the host has its tunnel address on an interface.
+    """
     mtu = setting(host, "dhcp_mtu_bytes") or host.agent_config["dhcp_mtu_bytes"]
     if mtu is None or endpoint.address_on_host is None:
         return None
@@ -98,7 +111,7 @@ def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
 
 
 def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:
-    """The bridges with ports on each host."""
+    """Map each inventory host to the IDs of the virtual bridges with a port bound to it, or return None if ports were not read."""
     ports = fleet.topology.ports
     if not ports.was_read:
         return None
@@ -111,10 +124,11 @@ def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:
 
 
 def _subnet_mtus(fleet: Fleet) -> dict[str, int] | None:
-    """By bridge, the largest MTU set on its subnets; None if they were not collected."""
+    """Map each bridge ID to the largest MTU set on its enabled DHCP subnets, or return None if the subnets are unknown."""
     subnets = fleet.topology.subnets
     if not subnets.was_read:
-        return {} if fleet.topology.bridges.was_read and not fleet.topology.bridges else None
+        has_no_bridges = fleet.topology.bridges.was_read and not fleet.topology.bridges
+        return {} if has_no_bridges else None
     mtus: dict[str, int] = {}
     for subnet in subnets.known:
         if subnet.mtu and subnet.enabled is not False:
@@ -124,12 +138,16 @@ def _subnet_mtus(fleet: Fleet) -> dict[str, int] | None:
 
 
 def _has_all_subnets(fleet: Fleet) -> bool:
+    """Return whether all virtual bridges and all of their DHCP subnets were read."""
     bridges = fleet.topology.bridges
     return bridges.was_read and fleet.is_complete("topology.rest") and all(bridge.subnets.is_whole for bridge in bridges.values())
 
 
 def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> str | None:
-    """Why data about the host, its zone or the virtual network is missing."""
+    """Describe the first missing input for comparing a host's DHCP MTU with its tunnels, or return None if none is missing.
+
+    The arguments are those of _largest_vm_mtu().
+    """
     if endpoint.mtu is None:
         return endpoint.reason or "the host is not in a known tunnel zone"
     if host.info["generation"] is None:

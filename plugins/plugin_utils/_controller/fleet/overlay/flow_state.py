@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell whether flow state reaches the hosts at which replies enter (docs/internals/replies.md)."""
+"""Check that flow state reaches the hosts at which replies enter the overlay.
+
+Flow state is the connection tracking and NAT state that one agent sends to others. See docs/internals/replies.md.
+"""
 
 from __future__ import annotations
 
@@ -25,6 +28,8 @@ from .tunnel_traffic import TunnelTraffic
 
 
 class FlowStateDelivery(HostEntry, kw_only=True):
+    """Evidence of whether one host's flow state reaches a peer."""
+
     peer: Annotated[str, "Inventory name of the host at which the replies to its requests enter."]
     accepted: Annotated[int, "Connections whose replies need flow state, and that the peer forwards (count)."]
     dropped: Annotated[int, "Those whose replies it drops (count)."]
@@ -42,38 +47,48 @@ class FlowStateDelivery(HostEntry, kw_only=True):
 def build_flow_state(
     fleet: Fleet, conversations: list[Conversation], tunnel_traffic: Iterable[TunnelTraffic] | None
 ) -> Built[Iterable[FlowStateDelivery] | None]:
-    """What each host does with the replies to the requests that another host has forwarded."""
+    """Count, for each pair of hosts, the replies to one host's requests that the other host forwards or drops."""
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
-    # These gateways drop replies because nobody sends them the state, which topology.promises reports.
+    # These gateways drop replies because nobody sends them the state, which intent verification already reports.
     uninformed = {fleet.member(host_id or "") for host_id in FlowState(fleet.topology).uninformed}
     entries = []
-    for host, own in group_by(requests, lambda request: request.host).items():
+    for host, host_requests in group_by(requests, lambda request: request.host).items():
         by_peer = defaultdict(list)
-        for request in own:
-            for peer in {request.egress, *(reply.host.name for reply in request.replies)} - {host, "", *uninformed}:
+        for request in host_requests:
+            reply_hosts = {request.egress, *(reply.host.name for reply in request.replies)}
+            for peer in reply_hosts - {host, "", *uninformed}:
                 by_peer[peer].append(request)
-        gets_no_replies = _gets_no_replies([request for request in own if request.egress != host])
-        ports = [binding.port for binding in bindings[host]]
-        entries += [_delivery(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, ports) for peer in sorted(by_peer)]
+        gets_no_replies = _gets_no_replies([request for request in host_requests if request.egress != host])
+        sender_ports = [binding.port for binding in bindings[host]]
+        entries += [_delivery_entry(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, sender_ports) for peer in sorted(by_peer)]
     _mark_working_tunnels(entries, tunnel_traffic or ())
     return with_sample_provenance(fleet, entries)
 
 
 def _mark_working_tunnels(entries: Iterable[FlowStateDelivery], tunnels: Iterable[TunnelTraffic]) -> None:
+    """Set tunnel_works on each entry whose peer was seen to receive tunnel packets from the entry's host."""
     working = {(tunnel.host, tunnel.peer) for tunnel in tunnels if tunnel.arrived}
     for entry in entries:
         entry.tunnel_works = (entry.host, entry.peer) in working
 
 
 def _gets_no_replies(requests: Sequence[Conversation]) -> bool:
-    """Tell whether several ports of a host try to open connections, and none succeeds."""
-    return len({request.port_id for request in requests if request.failed}) > 1 and not any(request.completed for request in requests)
+    """Return whether connection attempts failed on several virtual ports, and none succeeded on any."""
+    failing_ports = {request.port_id for request in requests if request.failed}
+    return len(failing_ports) > 1 and not any(request.completed for request in requests)
 
 
-def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_no_replies: bool, ports: Sequence[str]) -> FlowStateDelivery:
+def _delivery_entry(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_no_replies: bool, sender_ports: Sequence[str]) -> FlowStateDelivery:
+    """Summarise whether a peer forwards or drops the replies to one host's requests, which shows whether it got their flow state.
+
+    Args:
+        requests: The sampled requests, all from one sending host, whose replies enter the overlay at the peer. Must not be empty.
+        gets_no_replies: Whether the sender's connections through other hosts fail on several ports and succeed on none.
+        sender_ports: The UUIDs of the virtual ports bound to the sender.
+    """
     accepted, dropped = _stateful_replies(fleet.topology, peer, requests)
-    ends = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
+    involved_ports = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
     metrics = current_metrics(peer)
     gets_no_state = metrics is not None and metrics["flow_state"] == 0
     is_partial = not has_conclusive_sample(fleet, peer)
@@ -83,24 +98,28 @@ def _delivery(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_n
     return FlowStateDelivery(
         host=requests[0].host,
         peer=peer.name,
-        accepted=max(completed, sum(map(_connections, accepted))),
-        dropped=sum(map(_connections, dropped)),
+        accepted=max(completed, sum(map(_count_connections, accepted))),
+        dropped=sum(map(_count_connections, dropped)),
         example=names.headers(dropped[0].flow.received) if dropped else "",
-        at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in ends),
+        at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in involved_ports),
         gets_no_state=gets_no_state,
         may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and is_partial,
-        vm_ports=sorted(ends.union(ports)),
+        vm_ports=sorted(involved_ports.union(sender_ports)),
         sample_hosts=[requests[0].host, peer.name],
         sample_addresses=addresses_of(sorted(requests, key=lambda request: request.completed)),
     )
 
 
 def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[FlowReplay], list[FlowReplay]]:
-    """Return the peer's flows for replies that pass only with flow state: those that forward, and those that drop."""
+    """Return the peer's reply flows that need flow state to pass, as (flows that forward, flows that drop).
+
+    A reply needs flow state if simulating it without any (reply.outcome) drops it. The real datapath flow (reply.flow) shows what the agent
+    did. A real drop counts only if a connection failed, and if the request's state would have let the reply pass.
+    """
     accepted, dropped = {}, {}
     for request in requests:
         replies = [reply for reply in request.replies if reply.host is peer and reply.outcome.disposition is Disposition.DROPPED]
-        # An agent forgets an idle connection, and then drops its packets by right. So only the replies to a SYN count.
+        # An agent forgets an idle connection, and then rightly drops its packets. So for TCP, only the replies to a SYN count.
         if request.replay.handshakes:
             replies = [reply for reply in replies if reply.handshakes]
             has_lost_any = request.failed > 0
@@ -115,11 +134,18 @@ def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Convers
 
 
 def _passes_with_state(topology: Topology, request: FlowReplay, reply: FlowReplay) -> bool:
-    simulated_port = request.outcome.deliveries[0].packet.source_port  # SNAT has picked another one
+    """Return whether the simulation delivers a reply when it is given the flow state that the request created.
+
+    SNAT picks a different source port in the simulation than it did in reality, so the reply is readdressed to the simulated port.
+    """
+    simulated_port = request.outcome.deliveries[0].packet.source_port
     packet = replace(reply.flow.received, destination_port=simulated_port)
     outcomes = simulate(topology, reply.flow.port_id, packet, request.outcome.state)
     return all(outcome.disposition is Disposition.DELIVERED for outcome in outcomes)
 
 
-def _connections(reply: FlowReplay) -> int:
-    return max(1, reply.handshakes["completed"] + reply.handshakes["failed"]) if reply.handshakes else 1
+def _count_connections(reply: FlowReplay) -> int:
+    """Return the number of connections in a reply flow: its completed and failed TCP handshakes, but at least one."""
+    if not reply.handshakes:
+        return 1
+    return max(1, reply.handshakes["completed"] + reply.handshakes["failed"])

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Pings between tunnel endpoints: which are sent, and their results."""
+"""Choose the tunnel endpoints that each host pings, and evaluate the results."""
 
 from __future__ import annotations
 
@@ -25,6 +25,8 @@ from .zones import overlay_zones
 
 
 class TunnelPair(PairEntry, kw_only=True):
+    """The results of pinging one host's tunnel address from another host."""
+
     from_address: Annotated[str, "Tunnel address of host."]
     to_address: Annotated[str, "Tunnel address of peer."]
     link: Annotated[str | None, "Interface with the tunnel address of host."] = None
@@ -48,26 +50,26 @@ class TunnelPair(PairEntry, kw_only=True):
     measured: Annotated[Measured, "Whether tunnel packets get through where pings do not."]
 
 
-FULL_MESH = 30  # up to this size, every host probes all others
+FULL_MESH = 30  # up to this many hosts, every host probes all others
 
 
 # --- the plan
 
 
 def offsets(count: int) -> list[int]:
-    """The offsets of the peers that each host probes, in a ring of `count` hosts.
+    """Return how many positions ahead each host's probe targets are, in a ring of `count` hosts.
 
-    Up to FULL_MESH hosts all others; beyond that 1, 2, 4, …, max(3, log2 count) of them: every host is probed as often as
-    it probes, and any two hosts are within that many steps of each other.
+    With up to FULL_MESH hosts, each host probes all others. In a larger ring it probes max(3, log2 count) peers, at offsets 1, 2, 4 and so
+    on. Every host is then probed as often as it probes, and any two hosts are within that many steps of each other.
     """
     if count <= FULL_MESH:
         return list(range(1, count))
-    peers = max(3, math.ceil(math.log2(count)))
-    return [2**power for power in range(peers)]
+    peer_count = max(3, math.ceil(math.log2(count)))
+    return [2**power for power in range(peer_count)]
 
 
 def sample(names: Sequence[str]) -> dict[str, list[str]]:
-    """The peers that each host probes."""
+    """Map each host to the peers that it should probe, treating `names` as a ring (see offsets())."""
     steps = offsets(len(names))
     peers = {}
     for position, name in enumerate(names):
@@ -77,7 +79,7 @@ def sample(names: Sequence[str]) -> dict[str, list[str]]:
 
 @intermediate("probed_peers")
 def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]]:
-    """The tunnel peers of each host that has an endpoint, sampled within each zone."""
+    """Map each host that has a tunnel endpoint to the inventory names of the peers that it should ping in its tunnel zone."""
     zones = group_by(endpoint_by_host, lambda name: endpoint_by_host[name].zone)
     plan: dict[str, list[str]] = {}
     for members in zones.values():
@@ -86,10 +88,10 @@ def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]
 
 
 def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
-    """The tunnel addresses that each host pings when the fleet is collected in slices.
+    """Map each host to the tunnel addresses that it should ping when the fleet is collected in slices (several partial runs).
 
-    The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan
-    whichever hosts it has.
+    The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan whichever
+    hosts it has.
     """
     names = {host.id: host.name for host in fleet.topology.hosts.values()}
     plan = {}
@@ -104,7 +106,7 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
 
 
 def payload(endpoint: Endpoint) -> int | None:
-    """The ping payload, in bytes, that fills the zone's most common MTU."""
+    """Return the ping payload in bytes that fills the zone's most common MTU, or else the endpoint's; None without a usable MTU."""
     mtu = endpoint.common_mtu or endpoint.mtu
     if mtu is None or mtu <= PING_HEADERS:
         return None
@@ -115,7 +117,7 @@ def payload(endpoint: Endpoint) -> int | None:
 
 
 class _ProbeResults(Struct, frozen=True):
-    """One host's probes, by the address that was probed."""
+    """One host's ping, path trace and ARP results, keyed by the probed address."""
 
     small: dict[str | None, Ping]
     full_size: dict[str | None, PingRun]
@@ -125,18 +127,25 @@ class _ProbeResults(Struct, frozen=True):
 
 @intermediate("pinged_pairs")
 def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: dict[str, list[str]]) -> list[TunnelPair] | None:
-    """The tunnel pairs as far as their own pings show; None without a second round."""
+    """Return the ping results for each probed pair of tunnel endpoints, or None without a second collection round.
+
+    The field `measured` is left at UNMEASURED, because real tunnel traffic is not considered here.
+    """
     had_second_round = any(host.facts["probes"] or (probed_peers and host.facts["server_pings"]) for host in fleet.agents)
     if not had_second_round:
         return None
-    pairs = list(_pairs(fleet, endpoint_by_host, probed_peers))
+    pairs = list(_pair_entries(fleet, endpoint_by_host, probed_peers))
     _pool_losses(pairs)
     _add_usual_round_trip(pairs)
     return pairs
 
 
-def _pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
-    """One entry for each probe that was planned or made."""
+def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[str, list[str]]) -> Iterator[TunnelPair]:
+    """Yield an entry for each tunnel address that an agent host pinged or should have pinged.
+
+    Args:
+        plan: Each host's peers, from plan_probes(). A host that was collected in a slice followed plan_fleet_probes() instead.
+    """
     owners = {endpoint.address: name for name, endpoint in endpoint_by_host.items()}
     slice_plan = plan_fleet_probes(fleet)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
@@ -153,10 +162,11 @@ def _pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: dict[st
         for address in dict.fromkeys([*planned, *results.small, *results.full_size]):
             if address not in outsiders:
                 peer = planned.get(address) or fleet.named(str(address))
-                yield _pair(fleet, host, endpoint, peer, address, results)
+                yield _pair_entry(fleet, host, endpoint, peer, address, results)
 
 
 def _probe_results(host: Host) -> _ProbeResults:
+    """Index a host's probe results by target address, leaving out path traces and ARP requests that failed."""
     probes = host.probes
     return _ProbeResults(
         small={ping["peer"]: ping for ping in probes["ping"] or ()},
@@ -167,13 +177,25 @@ def _probe_results(host: Host) -> _ProbeResults:
 
 
 def _followed_slice_plan(pinged: set[str | None], planned: Iterable[str | None], slice_addresses: list[str]) -> bool:
-    """Whether a host pinged the peers of plan_fleet_probes() instead of those of plan_probes()."""
+    """Return whether a host pinged the targets planned for collecting in slices, rather than those planned for a single run.
+
+    Args:
+        pinged: The addresses that the host really pinged.
+        planned: The addresses of its peers in plan_probes().
+        slice_addresses: Its targets in plan_fleet_probes().
+    """
     if not pinged or pinged.issuperset(planned):
         return False
     return pinged.issubset(slice_addresses)
 
 
-def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str | None, results: _ProbeResults) -> TunnelPair:
+def _pair_entry(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str | None, results: _ProbeResults) -> TunnelPair:
+    """Combine a host's small and full-size pings to one tunnel address, and look for a firewall rule that explains any loss.
+
+    Args:
+        endpoint: The pinging host's own tunnel endpoint.
+        peer: The inventory name of the host that has `address`; empty if it is unknown.
+    """
     small = results.small.get(address)
     full_size = results.full_size.get(address)
     payload_bytes = full_size["payload_bytes"] if full_size else None
@@ -204,18 +226,20 @@ def _pair(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address: str 
 
 
 def _trace_carried(trace: Path | None, packet_bytes: int | None) -> bool:
-    """Whether a trace reached the peer with packets of this size."""
+    """Return whether a successful path trace found a path MTU of at least `packet_bytes`; False if either is missing."""
     if trace is None or packet_bytes is None:
         return False
     return (trace["path_mtu_bytes"] or 0) >= packet_bytes
 
 
 def _why_not_probed(host: Host, address: str | None, results: _ProbeResults) -> str | None:
-    was_pinged = (address in results.small, address in results.full_size)
-    if all(was_pinged):
+    """Return the reason why the host's small or full-size ping to an address is missing, or None if it has both."""
+    has_small = address in results.small
+    has_full_size = address in results.full_size
+    if has_small and has_full_size:
         return None
-    probed_only_others = not any(was_pinged) and results.small and host.state("probes") == "known"
-    if probed_only_others:
+    pinged_only_others = bool(results.small) and not has_small and not has_full_size
+    if pinged_only_others and host.state("probes") == "known":
         return "hosts from different runs did not probe each other"
     return host.why("probes")
 
@@ -225,7 +249,7 @@ def _lost_packets(ping: Ping | PingRun | None) -> bool:
 
 
 def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
-    """Which pings the peer's firewall drops, or which replies the host's firewall drops."""
+    """Return whether firewalls drop "all", "some" or "none" of the pings, as requests on the peer or as replies on the host."""
     requests = stopped_pings(peer, pair.from_address, pair.to_address)
     replies = stopped_pings(host, pair.to_address, pair.from_address, "ESTABLISHED")
     if "all" in (requests, replies):
@@ -236,10 +260,10 @@ def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
 
 
 def _pool_losses(pairs: list[TunnelPair]) -> None:
-    """Add up the packet loss between two hosts over the directions that got any reply.
+    """Set the both_ways_* fields of each pair by adding up the pings that its two hosts sent to each other.
 
-    Every ping crosses the path in both directions, so both hosts' results can be pooled to detect low loss rates. Total loss is a
-    different fault, and filtered pings are ignored.
+    Every ping crosses the path in both directions, so both hosts' results can be pooled to detect low loss rates. A direction without any
+    reply is left out, because total loss is a different fault. So are pings that a firewall filters.
     """
     sent: Counter[frozenset[str]] = Counter()
     lost: Counter[frozenset[str]] = Counter()
@@ -255,6 +279,7 @@ def _pool_losses(pairs: list[TunnelPair]) -> None:
 
 
 def _add_usual_round_trip(pairs: list[TunnelPair]) -> None:
+    """Set usual_rtt_ms on every pair to the median of all pairs' average round-trip times."""
     round_trips_ms = [pair.ping["rtt_avg_ms"] for pair in pairs if pair.ping and pair.ping["rtt_avg_ms"] is not None]
     median_ms = statistics.median(round_trips_ms) if round_trips_ms else None
     for pair in pairs:

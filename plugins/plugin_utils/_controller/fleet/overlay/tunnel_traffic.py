@@ -32,6 +32,8 @@ from .tunnels import Endpoint
 
 
 class TunnelTraffic(Struct, kw_only=True):
+    """The tunnel packets that one host sent to another between the two samples, and how many arrived."""
+
     host: Annotated[str, "Inventory name of the host that sends."]
     peer: Annotated[str, "Inventory name of the host that should receive; empty when no member of a tunnel zone has the address."]
     from_address: Annotated[str | None, "Tunnel address of host."] = None
@@ -45,8 +47,8 @@ class TunnelTraffic(Struct, kw_only=True):
     received: Annotated[int | None, "Packets that the far end counted (count), at least."] = None
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."] = None
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."] = None
-    dropped: Annotated[int | None, "Packets of this host that the far end dropped, because none of its ports is meant (count)."] = None
-    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a VM that is stopped there; no tunnel key tells."] = None
+    dropped: Annotated[int | None, "Packets of this host that the far end dropped, because they match none of its ports (count)."] = None
+    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a VM that is stopped there; tunnel keys cannot confirm it."] = None
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",
@@ -64,7 +66,9 @@ class TunnelTraffic(Struct, kw_only=True):
 
 
 class TunnelCoverage(Struct, kw_only=True):
-    host: Annotated[str, "Always empty: it is about the fleet."]
+    """The number of host pairs whose tunnel was tested by traffic."""
+
+    host: Annotated[str, "Always empty, because the entry covers the whole fleet."]
     pairs: Annotated[int | None, "Pairs of hosts that are in one tunnel zone (count)."] = None
     tested: Annotated[int, "Pairs with traffic in at least one direction (count)."]
     untested: Annotated[int | None, "Pairs without traffic, or whose flows are not known (count)."] = None
@@ -78,13 +82,20 @@ _EVIDENCE = ("overlay.datapath",)
 # Entries to keep per host in addition to its sampled peers (pings.plan_probes), so that findings don't grow quadratically.
 _MAX_EXTRA_PEERS = 32
 _BUSY_PACKETS = 100  # with fewer, a few packets at the edges of the periods distort the share that arrived
-_MIN_TUNNELS = 3  # of one host, which rarely all have a burst at the same moment
+_MIN_TUNNELS = 3  # needed to call a host lossy: this many of its tunnels rarely have a burst at the same moment
 _LOSSLESS_RATIO = 0.9
 _NO_DELTA = Delta(active=None, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=False, idle_before_s=None)
 
 
 class _Received(Struct, frozen=True):
-    """What a host received from one sender between the samples. active is None if the flows ended in between."""
+    """The tunnel traffic that a host received from one sender between its two counter samples.
+
+    Attributes:
+        active: Whether any packet arrived; None if that is unknown because the flows ended between the samples.
+        largest_bytes: The largest mean packet size of any flow.
+        lifetime_bytes: The bytes that the current flows have counted since they were created.
+        idle_before_s: How long the flows had been unused at the first sample; infinite if they were never used.
+    """
 
     active: bool | None = False
     packets: int = 0
@@ -96,6 +107,7 @@ class _Received(Struct, frozen=True):
     idle_before_s: float = math.inf
 
     def plus(self, flows: Peer) -> _Received:
+        """Return a copy of these totals that also includes the flows from one more tunnel source address."""
         delta = flows["delta"] or _NO_DELTA
         return _Received(
             active=any_of((self.active, delta["active"])),
@@ -121,13 +133,20 @@ class _TrafficIndex(Struct, frozen=True):
     received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
     periods: Mapping[str, Period | None]  # by host
     unassigned_bytes: Mapping[str, int]  # by receiver; see _unassigned_bytes()
-    stopped_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_keys()
-    unanswered: Mapping[tuple[str, str], list[Conversation]]  # by sender and receiver; see _unanswered()
+    stopped_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_vm_keys()
+    unanswered: Mapping[tuple[str, str], list[Conversation]]  # by sender and receiver; see _unanswered_attempts()
 
     def is_outside_all_zones(self, address: str) -> bool:
+        """Return whether it is certain that no tunnel zone member has this address."""
         return self.zone_addresses is not None and address not in self.zone_addresses
 
     def timing(self, sender: str, receiver: str, sent: Peer, received: _Received) -> Timing | None:
+        """Return the sampling periods and idle times at both ends of a tunnel, or None unless both hosts were sampled twice.
+
+        Args:
+            sent: The totals of the sender's flows towards the receiver.
+            received: The totals of the receiver's flows from the sender.
+        """
         sending = self.periods[sender]
         receiving = self.periods[receiver]
         if sending is None or receiving is None:
@@ -136,20 +155,25 @@ class _TrafficIndex(Struct, frozen=True):
             sender=sending,
             receiver=receiving,
             sender_idle_at_start_s=_idle_before_s(sent["delta"] or _NO_DELTA),
-            # Flows without a time may have been used just now.
+            # Flows without a last-used time may have been used just now.
             sender_idle_at_end_s=sent["idle_s"] or 0.0,
             receiver_idle_at_start_s=received.idle_before_s,
         )
 
 
-class _Ratios:
-    """The best delivered_ratio from and to each host. A burst at a period's edge looks like loss, but not in all tunnels at once."""
+class _DeliveryRatios:
+    """The best delivered_ratio among the tunnels from each host, and among the tunnels to it.
+
+    A burst at the edge of a sampling period looks like loss, but rarely in all tunnels at once. If even the best one is lossy, the host is
+    losing packets.
+    """
 
     def __init__(self) -> None:
         self._best: dict[tuple[str, str], float] = {}  # by direction and host
         self._tunnels: Counter[tuple[str, str]] = Counter()
 
     def add(self, traffic: Iterable[TunnelTraffic]) -> None:
+        """Record each known delivered_ratio under both the sending and the receiving host."""
         for entry in traffic:
             ratio = entry.delivered_ratio
             if ratio is None:
@@ -159,15 +183,20 @@ class _Ratios:
                 self._tunnels[end] += 1
 
     def has_lossy_host(self) -> bool:
+        """Return whether some host has enough measured tunnels in one direction, and even the best of them loses traffic."""
         return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _MIN_TUNNELS for end, ratio in self._best.items())
 
     def best(self, entry: TunnelTraffic) -> float | None:
+        """Return the lower of the sender's best outgoing ratio and the receiver's best incoming ratio.
+
+        A host with too few measured tunnels is ignored. If both are, the result is None.
+        """
         ends = (("from", entry.host), ("to", entry.peer))
         return min((self._best[end] for end in ends if self._tunnels[end] >= _MIN_TUNNELS), default=None)
 
 
 class TunnelCounts(Struct, frozen=True):
-    """Two facts that are made in one pass over the hosts, and where they came from."""
+    """The facts tunnel_traffic and tunnel_coverage, which are built in one pass over the hosts, and their provenance."""
 
     traffic: Iterable[TunnelTraffic] | None
     coverage: list[TunnelCoverage] | None
@@ -176,15 +205,16 @@ class TunnelCounts(Struct, frozen=True):
 
 @fleet_fact("tunnel_traffic")
 def build_tunnel_traffic(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelTraffic] | None]:
-    """What a host sent to another one through the tunnels between the two samples, and what of it arrived; pairs without traffic are left
-    out, and in large fleets some of the others. Null without a second sample.
+    """List the tunnel traffic that each host sent to each peer between the two samples, and how much of it arrived.
+
+    Pairs without traffic are left out, and in large fleets so are some others. Null without a second sample.
     """
     return tunnel_counts.traffic, tunnel_counts.source
 
 
 @fleet_fact("tunnel_coverage")
 def build_tunnel_coverage(tunnel_counts: TunnelCounts) -> Built[Iterable[TunnelCoverage] | None]:
-    """How many pairs of hosts exchanged tunnel packets between the two samples: one entry. Null without a second sample."""
+    """Count, in a single entry, the pairs of hosts that exchanged tunnel packets between the two samples; null without a second sample."""
     return tunnel_counts.coverage, tunnel_counts.source
 
 
@@ -196,6 +226,13 @@ def count_tunnel_packets(
     probed_paths: Iterable[ProbedPath] | None,
     conversations: list[Conversation],
 ) -> TunnelCounts:
+    """Compare the flow counters at both ends of every tunnel in use, and count the host pairs that this tests.
+
+    Args:
+        probed_peers: The peers that each host pings. Their entries are kept when a host has too many to keep all.
+        probed_paths: The results of the connectivity test, whose pairs also count as tested; None without a test.
+        conversations: The sampled flows with their replies, which show whether connections through a tunnel succeed.
+    """
     hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
@@ -203,7 +240,7 @@ def count_tunnel_packets(
     index = _index_traffic(fleet, endpoints, hosts_with_flows, conversations)
     entries = []
     tested = _tested_pairs(probed_paths or ())
-    ratios = _Ratios()
+    ratios = _DeliveryRatios()
     for host in hosts_with_flows:
         traffic = _traffic_from(fleet, host, index)
         ratios.add(traffic)
@@ -217,7 +254,10 @@ def count_tunnel_packets(
 
 
 def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
-    """Why no pair can be evaluated, or ""."""
+    """Return the reason why comparing tunnel counters does not apply to this run, or "" if it does.
+
+    It also applies if reading the flows failed on every host, so that the failure is reported rather than skipped.
+    """
     if hosts_with_flows:
         has_second_sample = any(host.tunnels["seconds"] is not None for host in hosts_with_flows)
         return "" if has_second_sample else NO_SECOND_ROUND
@@ -231,36 +271,44 @@ def _hosts_with_unknown_flows(fleet: Fleet) -> list[Host]:
 
 
 def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host], conversations: list[Conversation]) -> _TrafficIndex:
+    """Build the lookup tables for matching each sender's tunnel counters with the receiver's.
+
+    Args:
+        receivers: The hosts whose flow totals were collected.
+    """
     # NSDB may have one address for two hosts: then either may have sent.
-    holders: dict[str, list[str]] = {}
+    hosts_by_address: dict[str, list[str]] = {}
     for endpoint in endpoints:
         if endpoint.address:
-            holders.setdefault(endpoint.address, []).append(endpoint.host)
-    owners = {address: names[-1] for address, names in holders.items()}
+            hosts_by_address.setdefault(endpoint.address, []).append(endpoint.host)
+    owners = {address: names[-1] for address, names in hosts_by_address.items()}
     return _TrafficIndex(
         owner_by_address=owners,
         address_by_host={name: address for address, name in owners.items()},
         zone_addresses=_zone_addresses(fleet),
-        received={host.name: _received_by_sender(fleet, host, holders) for host in receivers},
+        received={host.name: _received_by_sender(fleet, host, hosts_by_address) for host in receivers},
         periods={host.name: period_of(host) for host in fleet.hosts},
         unassigned_bytes={host.name: _unassigned_bytes(host) for host in receivers},
-        stopped_keys=_stopped_keys(fleet, receivers),
-        unanswered=_unanswered(conversations),
+        stopped_keys=_stopped_vm_keys(fleet, receivers),
+        unanswered=_unanswered_attempts(conversations),
     )
 
 
-def _unanswered(conversations: Iterable[Conversation]) -> dict[tuple[str, str], list[Conversation]]:
-    """Return the sampled attempts to connect through each tunnel in which none is known to have succeeded."""
+def _unanswered_attempts(conversations: Iterable[Conversation]) -> dict[tuple[str, str], list[Conversation]]:
+    """Group the sampled connection attempts by (sending host, receiving host), keeping only tunnels with no known success."""
 
     def is_attempt(conversation: Conversation) -> bool:
-        return bool(conversation.completed or conversation.failed) if conversation.replay.handshakes else conversation.is_request
+        """Return whether a flow tried to open a connection, going by its TCP handshakes if they were counted."""
+        if conversation.replay.handshakes:
+            return bool(conversation.completed or conversation.failed)
+        return conversation.is_request
 
     by_tunnel = group_by(filter(is_attempt, conversations), attrgetter("host", "egress"))
     return {tunnel: attempts for tunnel, attempts in by_tunnel.items() if not any(attempt.completed for attempt in attempts)}
 
 
-def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]:
-    """The tunnel keys of the ports of each host's stopped guests. None stands for one that is not known."""
+def _stopped_vm_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]:
+    """Map each host to the tunnel keys of its stopped VMs' ports. A set contains None if a port's key is unknown."""
     keys: dict[str, dict[str, int | None]] = {host.name: dict.fromkeys(stopped_taps(host)) for host in hosts}
     for binding in fleet.bindings:
         if binding.interface in keys.get(binding.host, ()):
@@ -270,27 +318,37 @@ def _stopped_keys(fleet: Fleet, hosts: list[Host]) -> dict[str, set[int | None]]
 
 
 def _unassigned_bytes(host: Host) -> int:
-    """Bytes that the tunnel ports received but no current flow counted. Expired flows of any sender may have counted them."""
+    """Return the bytes that the host's tunnel ports received between the samples, but that no current flow counted.
+
+    Flows that have expired may have counted them, so they could be from any sender.
+    """
     at_ports = sum(port["delta"]["rx_bytes"] or 0 for port in host.tunnel_ports.values() if port["delta"])
     in_flows = sum(flows["delta"]["bytes"] for flows in host.tunnel_flows("from") if flows["delta"])
     return max(0, at_ports - in_flows)
 
 
 def _idle_before_s(delta: Delta) -> float:
+    """Return how many seconds the flows had been unused at the first sample, or infinity if no use was recorded."""
     return math.inf if delta["idle_before_s"] is None else delta["idle_before_s"]
 
 
 def _zone_addresses(fleet: Fleet) -> frozenset[str] | None:
+    """Return the tunnel addresses of all zone members in NSDB, or None unless all members were read."""
     members = fleet.topology.zone_members
     if not members.was_read or not fleet.knows_zones("topology.rest"):
         return None
     return frozenset(str(member.address) for member in members.known)
 
 
-def _received_by_sender(fleet: Fleet, host: Host, holders: Mapping[str, list[str]]) -> dict[str, _Received]:
+def _received_by_sender(fleet: Fleet, host: Host, hosts_by_address: Mapping[str, list[str]]) -> dict[str, _Received]:
+    """Sum a host's incoming tunnel flows by the sender's inventory name, which is "" for an unknown sender.
+
+    Args:
+        hosts_by_address: The hosts that NSDB lists for each tunnel address. Traffic from a shared address is credited to each of them.
+    """
     received: dict[str, _Received] = {}
     for flows in host.tunnel_flows("from"):
-        senders = holders.get(flows["address"]) or [fleet.named(flows["address"])]
+        senders = hosts_by_address.get(flows["address"]) or [fleet.named(flows["address"])]
         for sender in senders:
             received[sender] = received.get(sender, _NOTHING_RECEIVED).plus(flows)
     return received
@@ -301,22 +359,33 @@ def _mean_size(total_bytes: int, packets: int) -> int:
 
 
 def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[TunnelTraffic]:
-    """Return an entry for each peer to which the host sent something between the samples, or has lost requests just before."""
+    """Return an entry for each tunnel on which the host sent packets between the samples, or lost requests just before them."""
     entries = []
     for flows in host.tunnel_flows("to"):
         delta = flows["delta"] or _NO_DELTA
         address = flows["address"]
         peer = index.owner_by_address.get(address) or fleet.named(address)
         has_failures = any(attempt.failed for attempt in index.unanswered.get((host.name, peer), ()))
-        if (delta["active"] or has_failures) and (peer or index.is_outside_all_zones(address)):
-            entry = _traffic(fleet, host, peer, flows, delta, index)
-            if delta["active"] or entry.loses_requests:
-                entries.append(entry)
+        if not delta["active"] and not has_failures:
+            continue
+        if not peer and not index.is_outside_all_zones(address):
+            continue  # the receiver may be a zone member that the run did not collect
+        entry = _traffic_entry(fleet, host, peer, flows, delta, index)
+        if delta["active"] or entry.loses_requests:
+            entries.append(entry)
     return entries
 
 
-def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delta, index: _TrafficIndex) -> TunnelTraffic:
-    """What the host sent to one peer, and how much of it arrived."""
+def _traffic_entry(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delta, index: _TrafficIndex) -> TunnelTraffic:
+    """Compare the tunnel traffic that a host sent to one address with the traffic that the receiver counted.
+
+    If it is unknown whether anything arrived, the receiver's counts stay None and the entry has a reason.
+
+    Args:
+        peer: The receiver's inventory name. It is empty if no zone member has the address, and then the traffic counts as lost.
+        flows: The totals of the host's flows towards the address.
+        delta: The increase of those totals between the two samples.
+    """
     entry = TunnelTraffic(
         host=host.name,
         peer=peer,
@@ -352,10 +421,16 @@ def _traffic(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delta, ind
 
 
 def _add_lost_requests(entry: TunnelTraffic, received: _Received, timing: Timing | None, index: _TrafficIndex) -> None:
-    """Let the sampled flows support the counters. Few packets enter a dead tunnel, because no connection gets beyond its SYN."""
+    """Set loses_requests on an entry if no sampled connection through the tunnel succeeded, and the receiver is missing a packet.
+
+    Counters alone are weak evidence for a dead tunnel: few packets enter it, because no connection gets beyond its SYN. If packets keep
+    going missing and none of the receiver's flow totals fell, `arrived` is also set to False.
+    """
     attempts = index.unanswered.get((entry.host, entry.peer))
-    is_silent = entry.peer in index.received and not received.active
-    if not (attempts and is_silent and timing and timing.misses_a_packet):
+    received_nothing = entry.peer in index.received and not received.active
+    if not attempts or not received_nothing:
+        return
+    if timing is None or not timing.misses_a_packet:
         return
     entry.loses_requests = True
     entry.sample_hosts = [entry.host, entry.peer]
@@ -384,7 +459,15 @@ def _discount_stopped_vms(entry: TunnelTraffic, receiver: Host, index: _TrafficI
 
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
-    """Set proven_ratio and delivered_ratio, each only if the two hosts' sampling periods match well enough for it."""
+    """Set the entry's two measures of how much traffic arrived, each only if the hosts' sampling periods match well enough.
+
+    proven_ratio is an upper bound on the share of bytes that arrived. delivered_ratio is an estimate from the byte rates at both ends. It
+    needs a busy tunnel, and sender's totals that are "intact": none fell between the samples, as happens when flows expire.
+
+    Args:
+        sent: The totals of the sender's flows. Their byte count must have grown between the samples.
+        unassigned_bytes: The bytes at the receiver's tunnel ports that no flow counted, which may be from this sender.
+    """
     delta = sent["delta"] or _NO_DELTA
     if timing.covers_all_packets:
         entry.proven_ratio = (received.bytes + unassigned_bytes) / delta["bytes"]
@@ -394,12 +477,12 @@ def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: T
         entry.delivered_ratio = (received.bytes / timing.receiver.seconds) / (delta["bytes"] / timing.sender.seconds)
     earlier_bytes = sent["bytes"] - delta["bytes"]
     if entry.proven_ratio is None and timing.covers_steady_stream and earlier_bytes > 0:
-        # The clocks leave room for a burst at the edge, but that would not explain why older bytes are missing too.
+        # Clock error could hide a burst at the edge of the period, but that would not explain why older bytes are missing too.
         entry.proven_ratio = max(received.bytes / delta["bytes"], received.lifetime_bytes / earlier_bytes)
 
 
 def _has_arrived(receiver: Host, sent: Delta, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
-    """True if the receiver got anything from the sender between its samples, False if it should have and did not, else None."""
+    """Return True if the receiver counted any packet from the sender, False if it should have but did not, and None if unsure."""
     if received.active:
         return True
     if timing is None:
@@ -408,13 +491,18 @@ def _has_arrived(receiver: Host, sent: Delta, received: _Received, timing: Timin
 
 
 def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timing: Timing, index: _TrafficIndex) -> bool:
-    """Whether a receiver that counted nothing from the sender would have counted the packets, had they arrived."""
+    """Return whether a receiver that counted nothing from the sender would have counted the packets, had they arrived.
+
+    There are two harmless explanations to rule out: the packets arrived outside the receiver's sampling period, or the flow that counted
+    them expired before the second sample. The latter is possible if a flow total fell (not `intact`), or if the tunnel ports received more
+    than half of the sent volume without any flow accounting for it. See docs/decisions/idle-tunnels.md.
+    """
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
     if receiver.tunnels_are_idle("rx_packets"):
-        # Unlike a flow, a port forgets nothing. This also holds where there are too many flows to sum.
+        # The tunnel ports received nothing at all. Their counters never expire, and exist even if there are too many flows to sum.
         return was_counting or timing.was_already_losing
     if receiver.name not in index.received:
-        return False
+        return False  # its flows are unknown
     # A flow that has ended may have counted the packets, but it would not explain a lasting silence.
     is_lasting = timing.was_already_losing and timing.is_one_sided_throughout
     if not received.intact:
@@ -426,6 +514,7 @@ def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timin
 
 
 def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | None, index: _TrafficIndex) -> str:
+    """Return the reason why the receiver's counters prove neither arrival nor loss of a sender's tunnel packets."""
     if receiver.name not in index.received:
         return receiver.why("tunnels")
     if timing is None or not timing.overlaps:
@@ -436,7 +525,10 @@ def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | N
 
 
 def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> list[TunnelTraffic]:
-    """Keep one host's entries for its sampled peers, plus a few others."""
+    """Trim one host's entries to the peers that it pings plus _MAX_EXTRA_PEERS others, preferring tunnels that lose traffic.
+
+    This keeps the number of findings from growing quadratically with the fleet.
+    """
     if len(entries) > _MAX_EXTRA_PEERS:
         entries = sorted(entries, key=_lost_traffic_first)
         sampled = [entry for entry in entries if entry.peer in sampled_peers]
@@ -446,19 +538,24 @@ def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> li
 
 
 def _lost_traffic_first(entry: TunnelTraffic) -> tuple[bool, str]:
+    """Return a sort key that puts tunnels with any sign of loss first, and then orders by peer."""
     is_lossy = entry.delivered_ratio is not None and entry.delivered_ratio < _LOSSLESS_RATIO
     is_lost = entry.arrived is False or entry.loses_requests or entry.dropped or is_lossy
     return not is_lost, entry.peer
 
 
 def _tested_pairs(traffic: Iterable[TunnelTraffic | ProbedPath]) -> set[tuple[str, str]]:
-    """The pairs of hosts, each in sorted order, whose traffic is known to have arrived or not."""
+    """Return the pairs of hosts, each in sorted order, for which it is known whether traffic arrived."""
     decided = [(entry.host, entry.peer) for entry in traffic if entry.peer and entry.arrived is not None]
     return {(min(ends), max(ends)) for ends in decided}
 
 
 def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: set[tuple[str, str]]) -> TunnelCoverage:
-    """The number of host pairs in a zone whose tunnel was tested by real traffic."""
+    """Count how many of the host pairs that share a tunnel zone were tested by traffic, and how many were not.
+
+    Args:
+        tested: The pairs of inventory names, each in sorted order, for which it is known whether traffic arrived.
+    """
     zones = _hosts_by_zone(endpoints).values()
     unread = _hosts_with_unknown_flows(fleet)
     coverage = TunnelCoverage(
@@ -489,6 +586,7 @@ def _hosts_by_zone(endpoints: list[Endpoint]) -> dict[str, set[str]]:
 
 
 def _first_untested_pair(zones: Iterable[set[str]], tested: set[tuple[str, str]]) -> list[str]:
+    """Return the first two hosts that share a zone and are not in `tested`, or an empty list. Each zone is a set of host names."""
     for members in zones:
         for first, second in combinations(sorted(members), 2):
             if (first, second) not in tested:

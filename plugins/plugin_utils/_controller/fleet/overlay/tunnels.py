@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The tunnel endpoints of each agent host, and the ports that carry the tunnels."""
+"""Find each agent host's tunnel endpoints, and the datapath ports that carry its tunnels."""
 
 from __future__ import annotations
 
@@ -29,6 +29,8 @@ from .zones import overlay_zones, tunnel_address_candidates
 
 
 class Endpoint(HostEntry, kw_only=True):
+    """A host's tunnel address and interface in one tunnel zone, compared with the other members."""
+
     zone: Annotated[str | None, "Id of the tunnel zone."] = None
     zone_name: Annotated[str | None, "Name of the tunnel zone."] = None
     zone_type: Annotated[Literal["gre", "vxlan"] | None, "Type of the tunnel zone."] = None
@@ -55,6 +57,8 @@ class Endpoint(HostEntry, kw_only=True):
 
 
 class TunnelPort(HostEntry, kw_only=True):
+    """A datapath port that an agent host needs for its tunnels."""
+
     name: Annotated[str, "Name of the port."]
     zone_type: Annotated[str, "Type of tunnels that it carries."]
     present: Annotated[bool | None, "Whether the datapath has it."] = None
@@ -62,23 +66,24 @@ class TunnelPort(HostEntry, kw_only=True):
     has_machines: Annotated[bool, "It is a compute host."]
 
 
-# Bytes that a tunnel adds to a packet of a virtual machine: outer IP, and UDP+VXLAN+Ethernet or GRE with key+Ethernet.
+# Bytes that a tunnel adds to a VM's packet: outer IP, and UDP+VXLAN+Ethernet or GRE with key+Ethernet.
 OVERHEAD = {"vxlan": 50, "gre": 46}
 PORT_OF_TYPE = {"gre": "tngre-overlay", "vxlan": "tnvxlan-overlay"}
 
 
 @fleet_fact("tunnel_endpoints")
 def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[Endpoint] | None]:
-    """The tunnel end of every agent host in every overlay zone; one entry for each agent host when no topology was read: with null
-    leaves, or with the interface towards the NSDB when its MTU is smaller than that of most in its network; null where no host runs
-    MidoNet.
+    """List the tunnel endpoint of every agent host in every overlay zone; null if no host runs MidoNet.
+
+    If no topology was read, each agent host has one entry. Its values are null, unless the host's interface towards NSDB has a smaller MTU
+    than most in its network: then the entry describes that interface.
     """
     return endpoints, fleet.about_list(fleet.topology.zone_members, "underlay.ip_addr", "underlay.ip_link")
 
 
 @fleet_fact("tunnel_ports")
 def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[TunnelPort]]:
-    """The datapath ports that carry tunnels: the one of the zone's type for each agent host, both when the type is not known."""
+    """List each agent host's datapath port for its zone's tunnel type, or both the GRE and the VXLAN port if the type is unknown."""
     types_by_host: dict[str, set[str]] = {}
     for endpoint in endpoints:
         if endpoint.zone_type:
@@ -92,7 +97,7 @@ def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterabl
 
 @intermediate("endpoint_by_host")
 def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
-    """The tunnel endpoint of each host that has a tunnel address."""
+    """Map each host that has a tunnel address to its endpoint. A host in several zones keeps only the last one."""
     return {endpoint.host: endpoint for endpoint in endpoints if endpoint.address}
 
 
@@ -100,7 +105,7 @@ def index_endpoints(endpoints: list[Endpoint]) -> dict[str, Endpoint]:
 
 
 class _Member(Struct, frozen=True):
-    """An endpoint, with what is needed to compare it with the others in its zone."""
+    """A tunnel endpoint with its subnet and the host's other addresses, for comparing it with the rest of its zone."""
 
     endpoint: Endpoint
     subnet: str  # empty if it is unknown
@@ -109,7 +114,11 @@ class _Member(Struct, frozen=True):
 
 @intermediate("endpoints")
 def endpoints_of(fleet: Fleet) -> list[Endpoint]:
-    """The tunnel endpoint of every host in every overlay zone."""
+    """Return the tunnel endpoint of every inventory host in every GRE or VXLAN zone, sorted by host and zone.
+
+    An endpoint whose address looks wrong gets a suggested replacement if there is a clear one. If the zones' members were not read, each
+    agent host gets one endpoint without a zone or an address.
+    """
     nsdb_members = fleet.topology.zone_members
     if not nsdb_members.was_read:
         return _endpoints_without_zones(fleet)
@@ -119,7 +128,7 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
         host = fleet.by_name.get(fleet.member(nsdb_member.host_id))
         zone = zones.get(nsdb_member.zone_id)
         if host is not None and zone is not None:
-            members_by_zone.setdefault(zone.id, []).append(_member(fleet, host, zone, nsdb_member))
+            members_by_zone.setdefault(zone.id, []).append(_build_member(fleet, host, zone, nsdb_member))
     endpoints: list[Endpoint] = []
     for members in members_by_zone.values():
         _compare_members(members)
@@ -131,13 +140,17 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
 
 
 def _likely_address(fleet: Fleet, host: Host, zone: Zone, endpoint: Endpoint) -> str | None:
-    """Return the only address that can replace the endpoint's. All members count, including those outside the run."""
+    """Suggest the host address that should replace a wrong tunnel address, or return None unless exactly one fits the zone.
+
+    All other members of the zone are considered, including those outside the run.
+    """
     others = (member.address for member in zone.members.known if member.host_id != endpoint.host_id)
     addresses = tunnel_address_candidates(fleet, host, others) - {endpoint.address}
     return addresses.pop() if len(addresses) == 1 else None
 
 
-def _member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _Member:
+def _build_member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _Member:
+    """Build a host's tunnel endpoint from its zone membership in NSDB and the interface, if any, that has its tunnel address."""
     tunnel_address = nsdb_member.address or ""
     addresses = host.addresses
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
@@ -167,6 +180,11 @@ def _member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember) -> _M
 
 
 def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
+    """Return the reason why the host's tunnel interface is unknown, or None if it is known.
+
+    Args:
+        assigned: The tunnel address's entry in the host's address list; None if it was not found there.
+    """
     if host.facts["addresses"] is None:
         return host.why("addresses")
     if host.links is None:
@@ -179,7 +197,10 @@ def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
 
 
 def _tunnel_interface(host: Host, address: Address) -> str | None:
-    """The interface that carries an address's tunnels. An address on lo or a dummy can be reached over any route."""
+    """Return the name of the interface that carries the traffic of a tunnel address.
+
+    An address on lo or a dummy interface can be reached over any route, so the interface towards ZooKeeper is taken instead.
+    """
     name = address["link"]
     link = host.link(name)
     is_dummy = link is not None and link["kind"] == "dummy"
@@ -189,7 +210,7 @@ def _tunnel_interface(host: Host, address: Address) -> str | None:
 
 
 def _interface_towards_zookeeper(host: Host) -> str | None:
-    """The first interface that leads to the agent's ZooKeeper servers."""
+    """Return the outgoing interface for the first of the agent's ZooKeeper servers that has an IPv4 address and a route, or None."""
     table = RouteTable.of(host)
     addresses = map(ip.host_of, host.servers("zookeeper"))
     for address in filter(ip.is_ipv4_address, addresses):
@@ -204,7 +225,7 @@ def _subnet(address: Address) -> str:
 
 
 def _compare_members(members: list[_Member]) -> None:
-    """Fill in how each endpoint compares with the others in its zone."""
+    """Fill in the fields that compare each endpoint with the rest of its zone: the usual MTU and subnet, and duplicate addresses."""
     mtus = [member.endpoint.mtu for member in members]
     common_mtu = most_common(mtu for mtu in mtus if mtu is not None)
     subnets = Counter(member.subnet for member in members if member.subnet)
@@ -223,10 +244,10 @@ def _compare_members(members: list[_Member]) -> None:
 
 
 def _is_in_expected_subnet(address: str, other_addresses: Sequence[str], shared_subnets: ip.Networks) -> bool:
-    """Whether the address lies in a subnet of several members, or the host has no address that does.
+    """Return whether a tunnel address is in a subnet that several zone members use, or the host has no better address.
 
-    A zone may span racks, and a rack may have only one agent. An address is only suspicious if the host shares a different network with
-    other members.
+    A zone may span racks, and a rack may have only one agent. An address outside `shared_subnets` is therefore only suspicious if one of
+    the host's `other_addresses` is inside.
     """
     if address in shared_subnets:
         return True
@@ -244,20 +265,21 @@ class _NetworkMtu(Struct, frozen=True):
 
 
 def _endpoints_without_zones(fleet: Fleet) -> list[Endpoint]:
-    """Find interfaces towards NSDB whose MTU is below the majority's in their network.
+    """Return a stand-in endpoint for each agent host, so that MTU mismatches are found even if the tunnel zones are unknown.
 
-    Hosts on one network must agree on the MTU, because no router can report an oversized packet. A matching MTU says nothing about
-    tunnels, so all other hosts stay unknown.
+    Hosts on one network must agree on the MTU, because no router can report an oversized packet. An endpoint is filled in only if the
+    interface towards NSDB has a smaller MTU than the majority. A matching MTU proves nothing about tunnels, so other hosts stay unknown.
     """
     expected = _expected_mtus(_mtus_by_network(fleet))
     return [_endpoint_without_zone(fleet, host, expected) for host in fleet.agents]
 
 
 def _mtus_by_network(fleet: Fleet) -> dict[str, list[int]]:
+    """Map each subnet, in CIDR notation, to the interface MTU of every host address in it."""
     mtus: dict[str, list[int]] = {}
     for host in fleet.hosts:
         for address in host.addresses:
-            mtu = _mtu(host, address)
+            mtu = _interface_mtu(host, address)
             network = _subnet(address)
             # Every interface has an address in fe80::/64, whatever network it is on.
             if mtu is not None and network and address["scope"] != "link":
@@ -266,13 +288,13 @@ def _mtus_by_network(fleet: Fleet) -> dict[str, list[int]]:
 
 
 def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _NetworkMtu]:
-    """By network, the MTU of more than half of its interfaces."""
+    """Map each subnet to the MTU that more than half of its interfaces have, omitting subnets without a clear result."""
     expected = {}
     for network, mtus in mtus_by_network.items():
         mtu, count = Counter(mtus).most_common(1)[0]
         if 2 * count > len(mtus):
             expected[network] = _NetworkMtu(mtu, len(mtus))
-    # Between just two interfaces, other networks break the tie.
+    # Two interfaces that disagree have no majority. Expect the larger MTU if it alone is the majority's in another network.
     usual_mtus = {majority.mtu for majority in expected.values()}
     for network, mtus in mtus_by_network.items():
         if len(mtus) == 2 and usual_mtus.intersection(mtus) == {max(mtus)}:
@@ -281,10 +303,10 @@ def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _Netwo
 
 
 def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str, _NetworkMtu]) -> Endpoint:
-    """The interface towards NSDB if its MTU is too small for its network, or else an endpoint without data."""
+    """Return an endpoint for the host's interface towards NSDB if its MTU is too small for its subnet, or else one without data."""
     unknown = Endpoint(host=host.name, reason=fleet.topology.origin.reason)
     for address in host.addresses:
-        mtu = _mtu(host, address)
+        mtu = _interface_mtu(host, address)
         network = _subnet(address)
         expected = expected_mtus.get(network)
         if mtu is None or expected is None:
@@ -301,7 +323,7 @@ def _endpoint_without_zone(fleet: Fleet, host: Host, expected_mtus: Mapping[str,
     return unknown
 
 
-def _mtu(host: Host, address: Address) -> int | None:
+def _interface_mtu(host: Host, address: Address) -> int | None:
     link = host.link(address["link"])
     return link["mtu"] if link else None
 
@@ -310,6 +332,7 @@ def _mtu(host: Host, address: Address) -> int | None:
 
 
 def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
+    """Describe the host's datapath port for "gre" or "vxlan" tunnels: whether it exists, and its counters."""
     name = PORT_OF_TYPE[tunnel_type]
     present = is_in_datapath(host, name)
     return TunnelPort(
@@ -324,35 +347,37 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
 
 
 def is_in_datapath(host: Host, name: str) -> bool | None:
-    """Whether the host's datapath has a port of this name; None if its list of ports is missing or truncated."""
+    """Return whether the host's datapath has a port of this name, or None if a missing or truncated port list leaves that open."""
     port_names = host.port_names
     if port_names is None:
         return None
     return certain(name in port_names, host.is_complete("datapath"))
 
 
-# --- what each host's tunnel ports sent, against what those of all other hosts received
+# --- each host's tunnel port counters, compared with the totals of all other hosts
 
 
 class TunnelBalance(HostEntry, kw_only=True):
+    """The packet counts of one host's tunnel ports, and the totals of all other hosts."""
+
     sent: Annotated[int, "Packets that its tunnel ports sent between the two samples (count)."]
     received: Annotated[int, "Packets that they received (count)."]
     others_sent: Annotated[int, "Packets that the tunnel ports of all other hosts sent (count)."]
-    others_received: Annotated[int, "Packets that those received (count)."]
+    others_received: Annotated[int, "Packets that the tunnel ports of all other hosts received (count)."]
 
 
 @fleet_fact("tunnel_balances")
 def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
-    """One entry for each agent; null unless all live agents were counted at the same time.
+    """Compare each agent's tunnel port counters with the totals of the others; null unless all live agents were sampled together.
 
     Pings through security groups or NAT leave no flow, so tunnel_traffic does not show them. Ports count them, but not by peer.
     """
-    deltas = {host.name: _deltas(host) for host in fleet.agents}
+    deltas = {host.name: _overlay_port_deltas(host) for host in fleet.agents}
     has_all_agents = all(agent.id in fleet.by_id for agent in fleet.topology.hosts.values() if agent.alive)
     if not has_all_agents or not all(deltas.values()) or not _were_counted_together(fleet.agents):
         return None, about("not_applicable", "needs two samples of the tunnel ports of all agents, taken at the same time")
-    sent = {name: sum(delta["tx_packets"] or 0 for delta in of_host) for name, of_host in deltas.items()}
-    received = {name: sum(delta["rx_packets"] or 0 for delta in of_host) for name, of_host in deltas.items()}
+    sent = {name: sum(delta["tx_packets"] or 0 for delta in port_deltas) for name, port_deltas in deltas.items()}
+    received = {name: sum(delta["rx_packets"] or 0 for delta in port_deltas) for name, port_deltas in deltas.items()}
     all_sent = sum(sent.values())
     all_received = sum(received.values())
     balances = [
@@ -368,12 +393,16 @@ def build_tunnel_balances(fleet: Fleet) -> Built[list[TunnelBalance] | None]:
     return balances, about(evidence=["overlay.datapath"])
 
 
-def _deltas(host: Host) -> list[Delta]:
-    """The counter deltas of the ports for tunnels between agents. The other tunnel ports lead to VTEPs, or back into the host."""
+def _overlay_port_deltas(host: Host) -> list[Delta]:
+    """Return the counter deltas of the host's ports for tunnels between agents.
+
+    The other tunnel ports lead to VTEPs, or back into the host.
+    """
     return [port["delta"] for name, port in host.tunnel_ports.items() if name.endswith("-overlay") and port["delta"]]
 
 
 def _were_counted_together(hosts: list[Host]) -> bool:
+    """Return whether there are at least two hosts, each was sampled twice, and all their sampling periods share a moment."""
     periods = list(filter(None, map(period_of, hosts)))
     if len(hosts) < 2 or len(periods) < len(hosts):
         return False

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tunnel zones, hardware VTEPs, and whether hosts that must reach each other are in one zone.
+"""Describe tunnel zones and hardware VTEPs, and find hosts that must reach each other but share no zone.
 
 An agent drops packets for a host that shares no zone with it. Hosts must reach each other if they have ports on the same virtual bridge,
 and gateways must reach hosts with VMs.
@@ -27,6 +27,8 @@ from ..underlay.routing import routable_addresses, source_towards
 
 
 class Overlay(Struct, kw_only=True):
+    """A summary of the cloud's tunnel zones."""
+
     zones: Annotated[int | None, "Tunnel zones of any type."] = None
     overlay_zones: Annotated[int | None, "Tunnel zones of type gre or vxlan, which carry the overlay."] = None
     create_command: Annotated[str | None, "Without such a zone, a command that creates one with all agents; null if one is unknown."] = None
@@ -34,6 +36,8 @@ class Overlay(Struct, kw_only=True):
 
 
 class ZoneMembership(Struct, kw_only=True):
+    """A host's overlay zones, with suggestions for joining or leaving one."""
+
     names: Annotated[list[str], "Names of the overlay zones that it is a member of."]
     types: Annotated[list[str], "Types of these zones."]
     likely_zone: Annotated[str | None, "If it is in no zone, UUID of the only one that fits."] = None
@@ -42,6 +46,8 @@ class ZoneMembership(Struct, kw_only=True):
 
 
 class ZoneReachability(HostEntry, kw_only=True):
+    """An agent host, and the hosts that it must reach but shares no tunnel zone with."""
+
     zone_count: Annotated[int | None, "Overlay zones that it is in (count)."] = None
     zones: Annotated[list[str] | None, "Their names."] = None
     apart: Annotated[list[str] | None, "The first of the hosts that it must reach and cannot."] = None
@@ -56,12 +62,12 @@ _OVERLAY_TYPES = ("gre", "vxlan")  # the zone types that carry tunnels between a
 _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
 _NEW_ZONE = "overlay"
-_MAX_NEW_MEMBERS = 30  # more do not make a line that can be pasted
+_MAX_NEW_MEMBERS = 30  # with more, the command would be too long to paste
 
 
 @fleet_fact("overlay")
 def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
-    """Tunnel zones as a whole."""
+    """Count the tunnel zones, and suggest a command that creates one if none is of type gre or vxlan."""
     zones = fleet.topology.zones
     source = fleet.about_list(fleet.topology.zone_members)
     overlay = [zone for zone in zones.values() if zone.type in _OVERLAY_TYPES]
@@ -72,7 +78,11 @@ def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
 
 
 def _create_command(fleet: Fleet) -> str | None:
-    """Write the command that creates a zone with every live agent in NSDB, whether or not it is in the run."""
+    """Write the midonet-cli command that creates a VXLAN zone with every live agent in NSDB, including agents outside the run.
+
+    Returns:
+        The command, or None if the zone's name is taken, an agent's address is unknown, or there are no agents or too many.
+    """
     addresses = {agent.id: _underlay_address(fleet, agent) for agent in fleet.topology.hosts.values() if agent.alive}
     is_name_taken = any(zone.name == _NEW_ZONE for zone in fleet.topology.zones.values())
     if is_name_taken or not 0 < len(addresses) <= _MAX_NEW_MEMBERS or None in addresses.values():
@@ -83,40 +93,46 @@ def _create_command(fleet: Fleet) -> str | None:
 
 
 def _underlay_address(fleet: Fleet, agent: NsdbHost) -> str | None:
-    """Return an agent's only address, or else the one from which it reaches ZooKeeper."""
+    """Choose a tunnel address for an agent: its only routable one, or else its source address towards ZooKeeper, or else None."""
     addresses = routable_addresses(agent)
     if len(addresses) == 1:
         return addresses[0]
     host = fleet.by_name.get(fleet.member(agent.id))
     if host is None:
         return None
-    return next(filter(None, (source_towards(host, ip.host_of(server)) for server in host.servers("zookeeper"))), None)
+    for server in host.servers("zookeeper"):
+        source_address = source_towards(host, ip.host_of(server))
+        if source_address:
+            return source_address
+    return None
 
 
 def tunnel_address_candidates(fleet: Fleet, host: Host, member_addresses: Iterable[str | None]) -> set[str]:
-    """Return the host's addresses in a network of these members.
+    """Return the host's addresses that could be its tunnel address in a zone whose members have `member_addresses`.
 
-    In a rack of its own it has none there. Then return all that are not in a network which other agents have but do not use for tunnels.
+    Addresses in a member's subnet are preferred. A host in a rack of its own has none. Then all of its IPv4 addresses qualify, except those
+    in a subnet that other agents are also on, and evidently do not use for tunnels.
     """
-    beside_members = set(filter(None, (host.address_beside(address or "") for address in member_addresses)))
-    if beside_members:
-        return beside_members
+    in_member_subnets = set(filter(None, (host.address_beside(address or "") for address in member_addresses)))
+    if in_member_subnets:
+        return in_member_subnets
     others = (agent for agent in fleet.topology.hosts.values() if fleet.member(agent.id) != host.name)
     in_other_networks = {host.address_beside(address) for agent in others for address in agent.addresses}
-    return {own.address for own in host.own_addresses if ip.is_ipv4_address(own.address)} - in_other_networks
+    return {assigned.address for assigned in host.own_addresses if ip.is_ipv4_address(assigned.address)} - in_other_networks
 
 
 def overlay_zones(fleet: Fleet) -> dict[str, Zone]:
-    """Zones that carry tunnels between agents, by ID."""
+    """Return the GRE and VXLAN zones, which carry tunnels between agents, keyed by ID."""
     return {zone.id: zone for zone in fleet.topology.zones.values() if zone.id and zone.type in _OVERLAY_TYPES}
 
 
 def zone_label(zone: Zone) -> str:
+    """Return the zone's name, or its ID if it has none."""
     return zone.name or zone.id
 
 
 def _memberships_by_id(fleet: Fleet) -> dict[str, list[ZoneMember]] | None:
-    """The memberships of overlay zones, by host ID; None if zones or members were not read."""
+    """Group the members of GRE and VXLAN zones by host ID, or return None if zones or members were not read."""
     members = fleet.topology.zone_members
     if not members.was_read or not fleet.topology.zones.was_read:
         return None
@@ -125,15 +141,19 @@ def _memberships_by_id(fleet: Fleet) -> dict[str, list[ZoneMember]] | None:
 
 
 def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
-    """By agent host, its overlay zones. A host is missing if they are unknown."""
-    by_id = _memberships_by_id(fleet)
-    if by_id is None:
+    """Map each agent host's inventory name to its overlay zones, omitting hosts whose zones are unknown.
+
+    If all zones were read, the entry suggests a zone to leave for a host with mixed tunnel types, and a zone to join for a host without
+    any.
+    """
+    memberships_by_id = _memberships_by_id(fleet)
+    if memberships_by_id is None:
         return {}
     overlay = overlay_zones(fleet)
     memberships = {}
     for host in fleet.agents:
         host_ids = fleet.identities.get(host.name, ())
-        zones = [overlay[member.zone_id] for host_id in host_ids for member in by_id.get(host_id, ())]
+        zones = [overlay[member.zone_id] for host_id in host_ids for member in memberships_by_id.get(host_id, ())]
         if zones:
             types = sorted({str(zone.type) for zone in zones})
             spare_zone = _spare_zone(zones) if len(types) > 1 and fleet.knows_zones(*_COMMAND_IDS) else None
@@ -145,23 +165,33 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
 
 
 def _spare_zone(zones: list[Zone]) -> str | None:
-    """Find a zone whose members are all in a larger one too. Of two equal zones, either may be the one that works."""
+    """Return the ID of a zone that a host can leave because a larger one of its `zones` has all the same members, or None.
+
+    Zones with identical members do not qualify, because either may be the one that works.
+    """
     members = {zone.id: {member.host_id for member in zone.members.known} for zone in zones}
-    return next((zone_id for zone_id, own in members.items() if any(own < other for other in members.values())), None)
+    for zone_id, host_ids in members.items():
+        if any(host_ids < other_host_ids for other_host_ids in members.values()):
+            return zone_id
+    return None
 
 
 def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None]:
-    """The (zone ID, tunnel address) with which a host should join a zone. Each is None unless there is exactly one candidate."""
+    """Suggest the (zone ID, tunnel address) with which a host should join a zone.
+
+    The best choice is an unused address in the subnet of an existing member. Each value is None unless there is exactly one candidate.
+    """
     overlay = overlay_zones(fleet)
     members = [member for member in fleet.topology.zone_members.known if member.zone_id in overlay]
     taken = {member.address for member in members}
-    beside_members = {(member.zone_id, host.address_beside(member.address or "")) for member in members}
-    choices = [(zone, address) for zone, address in beside_members if address and address not in taken]
+    in_member_subnets = {(member.zone_id, host.address_beside(member.address or "")) for member in members}
+    choices = [(zone, address) for zone, address in in_member_subnets if address and address not in taken]
     if len(choices) == 1:
         return choices[0]
     only_zone = next(iter(overlay)) if len(overlay) == 1 else None
     addresses = tunnel_address_candidates(fleet, host, taken) - taken
-    return only_zone, (addresses.pop() if len(addresses) == 1 else None)
+    only_address = addresses.pop() if len(addresses) == 1 else None
+    return only_zone, only_address
 
 
 # --- hosts that share no zone
@@ -169,8 +199,10 @@ def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None
 
 @fleet_fact("zone_company")
 def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
-    """Every agent host, with the hosts that it must reach and shares no tunnel zone with: those with ports of the same virtual bridge, for
-    a gateway those with VMs. Of two separated groups, the one whose zones have fewer hosts is reported.
+    """List every agent host with the hosts that it must reach but shares no tunnel zone with.
+
+    Hosts with ports on the same virtual bridge must reach each other, and a gateway must reach hosts with VMs. Of two separated groups, the
+    one whose zones have fewer hosts is reported.
     """
     source = about(shared=fleet.shared("topology.rest"))
     zones_by_host = _zones_by_host(fleet)
@@ -186,9 +218,9 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
             continue
         zone_names = [zone_label(overlay[zone_id]) for zone_id in sorted(zone_ids)]
         peers = sorted(unreachable.get(host.name, ()))
-        entry = _reachability(fleet, host, zone_names, peers, is_complete)
+        entry = _reachability_entry(fleet, host, zone_names, peers, is_complete)
         if peers:
-            member = _membership(fleet, host, zone_ids)
+            member = _find_membership(fleet, host, zone_ids)
             entry.apart_zone = min(zones_by_host[peers[0]], default=None)
             entry.host_id = member.host_id if member else None
             entry.address = member.address if member else None
@@ -196,12 +228,20 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     return entries, source
 
 
-def _membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:
-    members = (member for member in fleet.topology.zone_members.known if member.zone_id in zone_ids)
-    return next((member for member in members if fleet.member(member.host_id) == host.name), None)
+def _find_membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:
+    """Return the host's first membership in any of these tunnel zones, or None."""
+    for member in fleet.topology.zone_members.known:
+        if member.zone_id in zone_ids and fleet.member(member.host_id) == host.name:
+            return member
+    return None
 
 
-def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: list[str], is_complete: bool) -> ZoneReachability:
+def _reachability_entry(fleet: Fleet, host: Host, zone_names: list[str], unreachable: list[str], is_complete: bool) -> ZoneReachability:
+    """Build the entry that lists a host's tunnel zones and the peers that it shares none with.
+
+    Args:
+        is_complete: Whether all the zones and ports that matter were read. If not, an empty `unreachable` is reported as unknown.
+    """
     entry = ZoneReachability(host=host.name, zone_count=len(zone_names), zones=zone_names)
     if unreachable or is_complete:
         entry.apart = unreachable[:_SHOWN_HOSTS]
@@ -212,28 +252,38 @@ def _reachability(fleet: Fleet, host: Host, zone_names: list[str], unreachable: 
 
 
 def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
-    """Each agent host's overlay zones, omitting hosts whose ID is unknown."""
-    by_id = _memberships_by_id(fleet)
-    if by_id is None:
+    """Map each agent's name to the IDs of its overlay zones, or return None if the zones were not read.
+
+    Live agents outside the run are included. Hosts whose NSDB ID is unknown, or shared with another host, are not.
+    """
+    memberships_by_id = _memberships_by_id(fleet)
+    if memberships_by_id is None:
         return None
     zones = {}
     for host in fleet.agents:
-        own_ids = list(filter(fleet.member, fleet.identities.get(host.name, ())))
-        if own_ids:
-            zones[host.name] = frozenset(member.zone_id for host_id in own_ids for member in by_id.get(host_id, ()))
+        unique_ids = list(filter(fleet.member, fleet.identities.get(host.name, ())))
+        if unique_ids:
+            zones[host.name] = frozenset(member.zone_id for host_id in unique_ids for member in memberships_by_id.get(host_id, ()))
     for host_id, name in agents_outside_run(fleet).items():
-        zones[name] = frozenset(member.zone_id for member in by_id.get(host_id, ()))
+        zones[name] = frozenset(member.zone_id for member in memberships_by_id.get(host_id, ()))
     return zones
 
 
 def agents_outside_run(fleet: Fleet) -> dict[str, str]:
-    """Return a name for each live agent that the run does not include, by its ID."""
+    """Map the ID of each live agent that the run does not include to a display name.
+
+    The name is the one in NSDB, or the ID if that name is missing or clashes with an inventory name.
+    """
     agents = (agent for agent in fleet.topology.hosts.values() if agent.alive and agent.id not in fleet.by_id)
     return {agent.id: agent.name if agent.name and agent.name not in fleet.by_name else agent.id for agent in agents}
 
 
 def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
-    """By host, the hosts that it must reach and cannot; and whether the evidence for that is complete."""
+    """Find the hosts that must exchange traffic but share no tunnel zone.
+
+    Returns:
+        (the unreachable peers of each host, whether enough of the topology was read to have found them all).
+    """
     is_complete = fleet.knows_zones(*_COMMAND_IDS)
     host_counts = Counter(filter(None, zones_by_host.values()))
     if len(host_counts) <= 1:
@@ -249,7 +299,7 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[
 
 
 def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:
-    """For each bridge, the hosts with ports on it, grouped by their zones."""
+    """Return one dict for each virtual bridge, which groups the hosts with ports on that bridge by their set of zone IDs."""
     bridges: dict[str | None, dict[_Zones, set[str]]] = {}
     outside_run = agents_outside_run(fleet)
     for port in fleet.topology.ports.values():
@@ -262,7 +312,15 @@ def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterabl
 
 
 def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zones, set[str]], host_counts: Counter[_Zones]) -> None:
-    """Record the hosts that share this bridge but no zone. Of two groups, the one whose zones have fewer hosts is reported."""
+    """Record the hosts that have ports on one virtual bridge but share no tunnel zone.
+
+    Of two such groups, the one whose zones have fewer hosts is reported, or both in a tie.
+
+    Args:
+        unreachable: The unreachable peers of each host, which is updated in place.
+        hosts_by_zones: The hosts on the bridge, grouped by their set of zone IDs.
+        host_counts: The number of hosts in the cloud with each set of zone IDs.
+    """
     for zones, names in hosts_by_zones.items():
         for other_zones, other_names in hosts_by_zones.items():
             if zones.isdisjoint(other_zones) and host_counts[zones] <= host_counts[other_zones]:
@@ -271,7 +329,10 @@ def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zo
 
 
 def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, _Zones]) -> set[str]:
-    """All compute hosts, if a gateway shares a zone with none of them."""
+    """Return all compute hosts if the gateway shares a tunnel zone with none of them, or else an empty set.
+
+    Gateways and compute hosts that are in no zone at all are ignored.
+    """
     gateway_zones = zones_by_host.get(gateway.name)
     if not gateway_zones:
         return set()
@@ -292,7 +353,7 @@ else:
 
 @fleet_fact("vteps")
 def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
-    """Hardware VTEPs; null if the cloud may have some, and the API did not list them."""
+    """List the hardware VTEPs; null if the cloud may have some but the API did not list them."""
     shared = fleet.shared("topology.rest")
     vteps = fleet.topology.vteps
     if vteps.was_read:
