@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare Neutron's objects with MidoNet's copy of them, with NSDB's bindings and with the taps on hosts."""
+"""Compare Neutron's objects with MidoNet's copy of them, with NSDB's bindings and with the taps on hosts.
+
+MidoNet keeps a copy of Neutron's objects in NSDB. Neutron and that copy are the two "sides", and a "drift" is an object on which they
+disagree.
+"""
 
 from __future__ import annotations
 
@@ -30,6 +34,8 @@ from .neutron_kinds import NeutronObject
 
 
 class NeutronDifference(Struct, kw_only=True):
+    """A difference between Neutron and MidoNet, or the result for a whole list of objects without any."""
+
     host: Annotated[str, "The host on which the port's VM runs; empty for other objects."]
     name: Annotated[str, "The kind of object and its name, or the name of a whole list."]
     key: Annotated[str, "UUID of the object; empty for a whole list."]
@@ -43,39 +49,45 @@ class NeutronDifference(Struct, kw_only=True):
 
 
 class NeutronService(Struct, kw_only=True):
+    """The availability of Neutron's API."""
+
     host: Annotated[str, "Always empty: Neutron need not run on a host of the inventory."]
     outage: Annotated[str, "How it failed to list its objects; empty if it listed them."]
 
 
-_MANY = 4  # the rules of one default security group
+_MIN_SUSPICIOUS_COUNT = 4  # as many objects as one default security group has rules
 _ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
-# A VM that runs on the port is hurt by any other difference, whatever the rules say.
+# Whether these port fields affect a VM depends on the rules. A difference in any other field is assumed to affect it.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
 _MAX_NAMED_VMS = 5
 
 
 @fleet_fact("neutron_differences")
 def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[NeutronDifference] | None]:
-    """One entry for each object in which Neutron and MidoNet differ, and for each list without one; null when Neutron was not asked."""
+    """List the objects that differ between Neutron and MidoNet; null if Neutron was not queried or nothing can be compared.
+
+    A kind of object without differences gets a single entry.
+    """
     responses = fleet.topology.neutron_answers
     if not _has_neutron(fleet.topology):
         return None, about("not_applicable", "MidoNet is not known to have objects of Neutron")
     if not responses:
         snapshot_info = fleet.topology.origin.reading
         return None, about("unknown", "NSDB was not read in full" if snapshot_info and snapshot_info.unread else "Neutron was not queried")
-    response = max(responses, key=lambda response: not _why_not_comparable(response))  # the first comparable one, else the first
+    comparable = [response for response in responses if not _why_not_comparable(response)]
+    response = comparable[0] if comparable else responses[0]
     evidence = [{"host": response.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(response)
     if reason:
         return None, about("unknown", reason, (), evidence)
-    # The topology may come from another host, and this one's copy is from the same moment as Neutron's lists.
+    # Use the copy that was read together with Neutron's lists. The fleet's topology may come from another host and moment.
     topology = replace(fleet.topology, neutron=response.copy)
     return _Comparison(fleet, response, topology, transitional_states).differences(), about("known", "", (), evidence)
 
 
 @fleet_fact("neutron_service")
 def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None]:
-    """Whether Neutron answers: one entry. Null without Neutron, or without credentials that may list its objects."""
+    """Report in one entry whether Neutron responds; null without Neutron, or without credentials that may list its objects."""
     responses = fleet.topology.neutron_answers
     listed = [response for response in responses if _lists_networks_and_ports(response.objects)]
     failed = [response for response in responses if response.is_outage]
@@ -87,12 +99,14 @@ def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None
 
 
 def _has_neutron(topology: Topology) -> bool:
+    """Return whether the cloud is known to use Neutron: MidoNet's copy or Neutron's own lists contain a network or a port."""
     return any(side.networks or side.ports for side in (topology.neutron, topology.neutrons_own))
 
 
 def _why_not_comparable(response: NeutronResponse) -> str:
-    """Why nothing can be compared; empty when it can."""
-    neutron, copy = response.objects, response.copy
+    """Return the reason why Neutron's response cannot be compared with MidoNet's copy of its objects, or "" if it can."""
+    neutron = response.objects
+    copy = response.copy
     if not _lists_networks_and_ports(neutron):
         return response.error or "Neutron did not list its networks and ports in time"
     if not _lists_networks_and_ports(copy):
@@ -108,90 +122,125 @@ def _lists_networks_and_ports(side: NeutronObjects) -> bool:
 
 
 class _Comparison:
-    """Neutron against MidoNet's copy, limited to the objects that both must have."""
+    """A comparison of Neutron's objects with MidoNet's copy, limited to the objects that both must have."""
 
     def __init__(self, fleet: Fleet, response: NeutronResponse, topology: Topology, transitional_states: TransitionalStates) -> None:
+        """Select the objects to compare, excluding any that are malformed in NSDB or that changed while they were being read.
+
+        Args:
+            topology: The virtual topology, with response.copy as its copy of Neutron's objects.
+            transitional_states: The ports whose VM is in a transitional state. Their bindings are not compared.
+        """
         neutron = response.objects
         malformed = (objects.malformed for objects in response.copy.catalogs.values())
-        self._left_out = set(response.changing).union(*malformed)
-        for side in (neutron, response.copy):  # NSDB keeps a rule inside its group
-            self._left_out |= _ids_referring_to(side.security_group_rules.values(), "group", self._left_out)
+        self._excluded_ids = set(response.changing).union(*malformed)
+        for side in (neutron, response.copy):  # NSDB stores rules inside their group, so they are excluded with it
+            self._excluded_ids |= _ids_referring_to(side.security_group_rules.values(), "group", self._excluded_ids)
         self._fleet = fleet
         self._transitional_states = transitional_states
         self._neutron = neutron
         self._topology = topology
         self._copy = topology.neutron
         self._host_by_tap = _hosts_by_active_link(fleet)
-        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(self._left_out)
+        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(self._excluded_ids)
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
 
     def differences(self) -> list[NeutronDifference]:
-        """One entry per difference. A kind of object without any gets one entry: that it matches, or why it was not compared."""
-        doubts = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
-        drifts = {kind: self._drifts(kind) for kind, doubt in doubts.items() if not doubt}
-        with collecting_offers():  # and discarding them: they are for an imagined topology
+        """Return an entry for each difference between Neutron and MidoNet.
+
+        A kind of object without any gets a single entry, which shows that it matches or why it was not compared.
+        """
+        skip_reasons = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
+        drifts = {kind: self._find_drifts(kind) for kind, skip_reason in skip_reasons.items() if not skip_reason}
+        with collecting_offers():  # discard the repairs that this offers, because they are for a hypothetical topology
             impact = DriftImpact(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
         entries = []
-        for kind, doubt in doubts.items():
-            found = [] if doubt else [*self._drift_entries(drifts[kind], impact), *self._further_entries(kind, drifts[kind])]
-            entries += found or [_entry(kind.list_name.replace("_", " "), "", None if doubt else "", reason=doubt or None)]
+        for kind, skip_reason in skip_reasons.items():
+            plural = kind.list_name.replace("_", " ")
+            if skip_reason:
+                entries.append(_difference_entry(plural, key="", difference=None, reason=skip_reason))
+                continue
+            found = [*self._drift_entries(drifts[kind], impact), *self._further_entries(kind, drifts[kind])]
+            entries += found or [_difference_entry(plural, key="", difference="")]
         return entries
 
     def _sides(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
+        """Return the objects of one kind as (Neutron's, MidoNet's), each keyed by UUID."""
         return self._neutron.catalogs[kind.list_name], self._copy.catalogs[kind.list_name]
 
     def _why_not_compared(self, kind: kinds.Kind) -> str:
-        """Why this kind cannot be compared, or "". If one side lists none and the other many, the listing is probably bad."""
+        """Return the reason why objects of this kind cannot be compared, or "" if they can.
+
+        If one side lists none and the other lists many, a faulty listing is more likely than a real difference.
+        """
         plural = kind.list_name.replace("_", " ")
         if not self._neutron.catalogs[kind.list_name].is_whole or not self._copy.catalogs[kind.list_name].is_whole:
             return f"Neutron or MidoNet did not list its {plural}"
         in_neutron, in_midonet = self._sides(kind)
         count = len(self._compared_ids.intersection([*in_neutron, *in_midonet]))
-        if (in_neutron and in_midonet) or count < _MANY:
+        if (in_neutron and in_midonet) or count < _MIN_SUSPICIOUS_COUNT:
             return ""
         empty_side, full_side = ("MidoNet", "Neutron") if in_neutron else ("Neutron", "MidoNet")
         return f"{empty_side} lists no {plural} although {full_side} has {count}, so the listing is not trusted"
 
-    def _drifts(self, kind: kinds.Kind) -> list[Drift]:
+    def _find_drifts(self, kind: kinds.Kind) -> list[Drift]:
+        """Return the compared objects of one kind that Neutron or MidoNet lacks, or whose fields differ, sorted by UUID."""
         in_neutron, in_midonet = self._sides(kind)
         listed_ids = in_neutron.keys() | in_midonet.keys()
         pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(listed_ids & self._compared_ids))
-        return [pair for pair in pairs if _how_it_differs(pair)]
+        return [pair for pair in pairs if _describe_drift(pair)]
 
     def _drift_entries(self, drifts: Sequence[Drift], impact: DriftImpact) -> Iterator[NeutronDifference]:
-        """One entry per differing object, with the VMs that it hurts. A group's rules that the same side lacks share one entry."""
-        for together in group_by(drifts, _grouping_key).values():
-            first = together[0]
+        """Yield an entry for each object that differs between Neutron and MidoNet, with its fix and the VMs that it affects.
+
+        Rules of one security group that the same side lacks share an entry. If `impact` finds no affected VM, a VM that runs on the
+        object's own port may still be assumed to be affected.
+        """
+        for drift_group in group_by(drifts, _grouping_key).values():
+            first = drift_group[0]
+            # A floating IP refers to its port by port_id. For a port, the object's own ID is the port ID.
             ports = [getattr(side, "port_id", None) or side.id for side in (first.in_neutron, first.in_midonet) if side]
             host = next(filter(None, map(self._vm_host, ports)), "")
-            vms = list(dict.fromkeys(vm for drift in together for vm in impact.vms_affected_by(drift)))
-            text = UUID.sub(lambda uuid: self._names.get(uuid[0]) or uuid[0], _how_it_differs(first, len(together)))
-            entry = _entry(self._label(together), first.either.id, text, self._fixes.of(together), host)
-            assumed = sorted(set(filter(self._vm_host, ports))) if host and self._affects_any_vm(first) else []
-            entry.objects = [drift.either.id for drift in together]
-            entry.vm_ports = vms or assumed
+            vms = list(dict.fromkeys(vm for drift in drift_group for vm in impact.vms_affected_by(drift)))
+            text = self._replace_uuids(_describe_drift(first, len(drift_group)))
+            entry = _difference_entry(self._label(drift_group), first.either.id, text, self._fixes.for_drifts(drift_group), host)
+            assumed_vms = sorted(set(filter(self._vm_host, ports))) if host and self._assumes_vm_affected(first) else []
+            entry.objects = [drift.either.id for drift in drift_group]
+            entry.vm_ports = vms or assumed_vms
             entry.in_use = bool(entry.vm_ports)
             entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MAX_NAMED_VMS)
             yield entry
 
-    def _affects_any_vm(self, drift: Drift) -> bool:
-        """Whether to assume that the port's VM is hurt. False if only filter fields differ and the rules are known to simulate them."""
+    def _replace_uuids(self, text: str) -> str:
+        """Replace the UUIDs of ports and security groups in a text by their names, where they have one."""
+        return UUID.sub(lambda match: self._names.get(match[0]) or match[0], text)
+
+    def _assumes_vm_affected(self, drift: Drift) -> bool:
+        """Return whether to assume, without proof, that a difference affects the VM running on the object's port.
+
+        The exception is a port that differs only in its filter settings: if MidoNet's rules were read, the simulation decides instead.
+        """
         if drift.in_neutron is None or drift.in_midonet is None or not self._topology.rules.known:
             return True
         return any(field.name not in _FILTER_FIELDS for field in kinds.differing_fields(drift.kind, drift.in_neutron, drift.in_midonet))
 
-    def _label(self, together: Sequence[Drift]) -> str:
-        kind, first = together[0].kind, together[0].either
+    def _label(self, drift_group: Sequence[Drift]) -> str:
+        """Return a display name for a differing object, such as "port web1", or for several rules of one security group."""
+        kind = drift_group[0].kind
+        first = drift_group[0].either
         if kind is kinds.RULES:
-            rules = [drift.either for drift in together]
+            rules = [drift.either for drift in drift_group]
             listed = names.listing(f"{rule.id} ({security_groups.describe(self._topology, rule)})" for rule in rules)
-            return f"rule{'s' if len(rules) > 1 else ''} {listed} of {names.group(self._topology, first.group)}"
+            noun = "rules" if len(rules) > 1 else "rule"
+            return f"{noun} {listed} of {names.group(self._topology, first.group)}"
         if getattr(first, "kind", None) in _ROUTER_PORTS:
             role = first.kind.removeprefix("network:router_")
             return f"the {role} {', '.join(first.addresses or ())} of {names.from_list('router', first.device_id, self._routers)}"
-        spellings = (getattr(first, field, None) for field in ("address", "name", "prefix"))
-        name = next(filter(None, spellings), ", ".join(getattr(first, "addresses", None) or ()))
-        return f"{kind.label} {name or first.id}"
+        for field in ("address", "name", "prefix"):
+            if name := getattr(first, field, None):
+                return f"{kind.label} {name}"
+        addresses = ", ".join(getattr(first, "addresses", None) or ())
+        return f"{kind.label} {addresses or first.id}"
 
     @cached_property
     def _names(self) -> dict[str, str | None]:
@@ -203,44 +252,60 @@ class _Comparison:
 
     @property
     def _routers(self) -> dict[str, NeutronRouter]:
+        """The routers that Neutron or MidoNet's copy has, by UUID. Neutron's version takes precedence."""
         return {**self._copy.routers, **self._neutron.routers}
 
     def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
-        """Problems that comparing fields does not find: objects in state ERROR, wrong port bindings, and wrong MTUs."""
+        """Yield the problems that comparing fields does not find: objects in state ERROR, wrong port bindings and wrong MTUs.
+
+        Args:
+            drifts: The differences already found for this kind. Their entries mention the state ERROR, so it is not reported again.
+        """
         in_neutron, in_midonet = self._sides(kind)
         in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
-        left_out = {drift.either.id for drift in drifts}.union(self._left_out)
-        for uuid, wanted in sorted(in_neutron.items()):
-            if getattr(wanted, "status", None) == "error" and uuid not in left_out:
-                yield self._error_entry(Drift(kind, wanted, in_midonet.get(uuid)))
+        skipped_ids = {drift.either.id for drift in drifts}.union(self._excluded_ids)
+        for uuid, neutron_object in sorted(in_neutron.items()):
+            if getattr(neutron_object, "status", None) == "error" and uuid not in skipped_ids:
+                yield self._error_entry(Drift(kind, neutron_object, in_midonet.get(uuid)))
         if kind is kinds.PORTS:
             yield from self._compare_bindings(in_both)
         if kind is kinds.NETWORKS:
             yield from self._compare_mtus(in_both)
 
     def _error_entry(self, pair: Drift) -> NeutronDifference:
-        """The entry for an object in state ERROR. An uncompared one (a free floating IP) may be another driver's, so gets no repair."""
-        label, uuid = self._label([pair]), pair.either.id
+        """Build the entry for an object that is in state ERROR in Neutron.
+
+        An object outside the comparison, such as an unassociated floating IP, may belong to another driver, so no repair is offered for it.
+        """
+        label = self._label([pair])
+        uuid = pair.either.id
         if uuid not in self._compared_ids:
-            return _entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
-        return _entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.of([pair]))
+            return _difference_entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
+        return _difference_entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.for_drifts([pair]))
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
-        """Networks whose DHCP MTU differs from Neutron's. Subnets that set none use the agent's, which the overlay checks cover."""
+        """Yield an entry for each network on which MidoNet's DHCP gives a different MTU than Neutron has.
+
+        Subnets that set no MTU use the agent's default, which the overlay checks cover.
+        """
         subnets = group_by(self._topology.subnets.known, lambda subnet: subnet.bridge_id)
         for network in networks:
-            given = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}
-            if network.mtu and given - {network.mtu}:
-                text = f"has the MTU {network.mtu} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(given))}"
-                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(given), network.id)
-                yield _entry(f"network {network.name or network.id}", network.id, text, fix)
+            dhcp_mtus = {subnet.mtu for subnet in subnets.get(network.id, ()) if subnet.mtu and subnet.enabled is not False}
+            if network.mtu and dhcp_mtus - {network.mtu}:
+                text = f"has the MTU {network.mtu} in Neutron, but MidoNet's DHCP gives {names.listing(sorted(dhcp_mtus))}"
+                fix = remedy("If DHCP is right, run `openstack network set --mtu {} {}`.", min(dhcp_mtus), network.id)
+                yield _difference_entry(f"network {network.name or network.id}", network.id, text, fix)
 
     def _vm_host(self, port_id: str) -> str:
-        """The host on which a VM is attached to the port's tap; empty if there is none."""
+        """Return the inventory name of the host on which a VM is attached to the port's tap, or "" if there is none."""
         return self._host_by_tap.get(tap_name(port_id), "")
 
     def _compare_bindings(self, ports: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
-        """Ports of running VMs that NSDB lacks, or that Neutron binds elsewhere. NSDB against the hosts is in taps.py."""
+        """Yield an entry for each running VM's Neutron port that has no virtual port in NSDB, or that Neutron binds to the wrong host.
+
+        VMs in a transitional state are skipped, and Neutron's binding may lag just after a migration. Wrong bindings in NSDB itself are
+        left to taps.py.
+        """
         fleet = self._fleet
         nsdb_ports = fleet.topology.ports
         if not nsdb_ports.was_read or not fleet.knows_hosts("topology.rest"):
@@ -254,57 +319,74 @@ class _Comparison:
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):
                 text = "exists in Neutron but has no virtual port in NSDB"
-                yield replace(_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), in_use=True)
+                yield replace(_difference_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), in_use=True)
             elif bound_to.get(port.id) == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host) and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):
                     text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
-                    yield replace(_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), in_use=True)
+                    yield replace(_difference_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), in_use=True)
 
 
-def _entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
+def _difference_entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
+    """Build the entry for one Neutron object, or for a whole list of objects.
+
+    Args:
+        key: The object's UUID; empty for a whole list.
+        difference: How Neutron and MidoNet differ; empty if they agree, and None if they were not compared for the given `reason`.
+    """
     return NeutronDifference(host=host, name=name, key=key, objects=[key], difference=difference, fix=fix, reason=reason)
 
 
 def _grouping_key(drift: Drift) -> str:
-    """A key that is shared by one security group's rules that the same side lacks, and unique for any other drift."""
+    """Return a key that is equal for differences that should be reported in one entry.
+
+    These are the rules of one security group that the same side lacks. A rule whose protocol MidoNet refuses needs a different fix, so it
+    stays separate, like every other object.
+    """
     is_whole_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
     if is_whole_rule and drift.either.protocol not in security_groups.REFUSED_PROTOCOLS:
         return f"{drift.either.group} {drift.in_neutron is None}"
     return str(drift.either.id)
 
 
-def _how_it_differs(drift: Drift, count: int = 1) -> str:
-    """The rest of a sentence about `count` such objects; empty if the sides agree."""
+def _describe_drift(drift: Drift, count: int = 1) -> str:
+    """Describe a difference as the rest of a sentence, such as "exists in Neutron but not in MidoNet"; "" if there is none.
+
+    Args:
+        count: The number of objects in the sentence's subject, which selects "exists" or "exist".
+    """
     in_neutron = drift.in_neutron
     exists = "exists" if count == 1 else "exist"
     if in_neutron is None:
         return f"{exists} in MidoNet but not in Neutron"
-    failed = ", and is in state ERROR" if getattr(in_neutron, "status", None) == "error" else ""
+    error_suffix = ", and is in state ERROR" if getattr(in_neutron, "status", None) == "error" else ""
     if drift.in_midonet is None:
-        return f"{exists} in Neutron but not in MidoNet{failed}"
-    texts = [
-        (field.label, field.text(in_neutron), field.text(drift.in_midonet))
-        for field in kinds.differing_fields(drift.kind, in_neutron, drift.in_midonet)
-    ]
-    clauses = [
-        f"{f'{label} {wanted}' if wanted else f'no {label}'} in Neutron but {made or 'none'} in MidoNet" for label, wanted, made in texts
-    ]
-    return f"has {', and '.join(clauses)}{failed}" if clauses else ""
+        return f"{exists} in Neutron but not in MidoNet{error_suffix}"
+    clauses = []
+    for field in kinds.differing_fields(drift.kind, in_neutron, drift.in_midonet):
+        neutron_value = field.text(in_neutron)
+        neutron_text = f"{field.label} {neutron_value}" if neutron_value else f"no {field.label}"
+        midonet_text = field.text(drift.in_midonet) or "none"
+        clauses.append(f"{neutron_text} in Neutron but {midonet_text} in MidoNet")
+    return f"has {', and '.join(clauses)}{error_suffix}" if clauses else ""
 
 
 def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
-    """By interface name, the agent host on which it has a carrier. A tap has one while a VM is attached."""
+    """Map each interface name to an agent host on which it has a carrier, as a tap does while a VM is attached."""
     return {name: host.name for host in fleet.agents for name, link in host.all_links.items() if link["carrier"]}
 
 
 def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
-    """The short names of NSDB's hosts that the inventory lacks."""
+    """Return the names, without domain, of the hosts in NSDB that match no inventory host."""
     return {short_name(host.name or "") for host in fleet.topology.hosts.values() if not fleet.member(host.id)}
 
 
 def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory: set[str]) -> str:
-    """The MidoNet host that Neutron binds a port to; empty if there is none, or if it has the port's tap."""
+    """Return the host that Neutron binds a port to, or "" if that host is unknown or has the port's tap.
+
+    Args:
+        outside_inventory: The short names of NSDB's hosts that are not in the inventory. They are assumed not to have the tap.
+    """
     name: str = port.host or ""
     host = fleet.by_name.get(fleet.named(name) or fleet.named(short_name(name)))
     if host is None:
@@ -316,10 +398,17 @@ def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory
 
 
 def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Mapping[str, str]) -> set[str]:
-    """UUIDs of the objects that both sides must have. Neutron may serve other drivers too, and makes some ports and groups for itself."""
+    """Return the UUIDs of the objects that must exist both in Neutron and in MidoNet's copy.
+
+    Neutron may serve other drivers too, and creates some ports and groups for itself. So only MidoNet's networks count, with their VM
+    ports, routers and the objects that these use. Subnets and rules count only if both sides have their network or group.
+
+    Args:
+        host_by_tap: The host of each interface that has a carrier, which identifies the ports of running VMs.
+    """
     networks = _midonet_networks(neutron, copy)
     ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
-    # Neutron lists the groups of the projects that use any. One that MidoNet lacks matters only if a port has it.
+    # Neutron lists the groups of the projects that use any. A group that MidoNet lacks matters only if a port uses it.
     groups = {group for port in ports for group in port.security_groups or ()} & set(neutron.security_groups)
     groups_in_both = set(neutron.security_groups) & set(copy.security_groups)
     relevant = networks | {port.id for port in ports} | groups | _router_ids(neutron, copy, networks)
@@ -331,18 +420,24 @@ def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Ma
 
 
 def _router_ids(neutron: NeutronObjects, copy: NeutronObjects, networks: set[str]) -> set[str]:
-    """The routers that MidoNet has or that are on its networks, and the ports of those that both sides have."""
+    """Return the UUIDs of the routers and router ports to compare between Neutron and MidoNet's copy.
+
+    A router counts if MidoNet has it, or if it has an IPv4 port on one of `networks`, the networks that MidoNet should have. Such a port
+    counts only if both sides have its router.
+    """
     ports = [port for side in (neutron, copy) for port in side.ports.values() if port.kind in _ROUTER_PORTS]
     ports = [port for port in ports if port.network_id in networks and any(map(is_ipv4, port.addresses or ()))]
     in_both = set(neutron.routers) & set(copy.routers)
-    # Older records lack a port's router.
+    # Older records do not store which router a port belongs to.
     lists_router_ports = any(port.kind in _ROUTER_PORTS and port.device_id for port in neutron.ports.values())
     routers = set(copy.routers) | {port.device_id for port in ports if port.device_id}
-    return routers | (_ids_referring_to(ports, "device_id", in_both) if lists_router_ports else set())
+    if not lists_router_ports:
+        return routers
+    return routers | _ids_referring_to(ports, "device_id", in_both)
 
 
 def _midonet_networks(neutron: NeutronObjects, copy: NeutronObjects) -> set[str]:
-    """The networks that MidoNet has, and Neutron's other networks of the same types."""
+    """Return the UUIDs of the networks that MidoNet should have: those in its copy, and Neutron's others of the same network types."""
     copied = set(copy.networks)
     networks = neutron.networks.values()
     types = {network.kind for network in networks if network.id in copied}
@@ -350,6 +445,12 @@ def _midonet_networks(neutron: NeutronObjects, copy: NeutronObjects) -> set[str]
 
 
 def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str, str]) -> Iterator[NeutronPort]:
+    """Yield the ports that belong to a VM and are on one of `networks`, or on an unknown network.
+
+    Args:
+        side: Neutron's objects, or MidoNet's copy of them.
+        host_by_tap: The host of each interface that has a carrier. A port with such a tap has a VM, whatever its device owner.
+    """
     for port in side.ports.values():
         is_on_midonet = port.network_id is None or port.network_id in networks
         belongs_to_vm = str(port.kind).startswith("compute:") or tap_name(port.id) in host_by_tap
@@ -358,4 +459,5 @@ def _vm_ports(side: NeutronObjects, networks: set[str], host_by_tap: Mapping[str
 
 
 def _ids_referring_to(resources: Iterable[NeutronObject], field: str, targets: set[str]) -> set[str]:
+    """Return the UUIDs of the resources whose attribute `field` holds one of the UUIDs in `targets`."""
     return {resource.id for resource in resources if getattr(resource, field) in targets}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The VMs hurt by a difference between Neutron and MidoNet's copy, found by checking the topology against Neutron's own objects."""
+"""Find the VMs that a difference between Neutron and MidoNet affects, by verifying the topology against Neutron's own objects."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _SHARED_BY_PORTS = ("subnet", "security group", "port")
 
 
 class Drift(Struct, frozen=True):
-    """An object that the two sides disagree on. It is None on a side that lacks it."""
+    """An object on which Neutron and MidoNet's copy disagree, in both versions. A version is None if that side lacks the object."""
 
     kind: kinds.Kind
     in_neutron: NeutronObject | None
@@ -32,49 +32,60 @@ class Drift(Struct, frozen=True):
 
     @property
     def either(self) -> NeutronObject:
+        """Neutron's version of the object, or MidoNet's if Neutron lacks it."""
         return self.in_neutron or self.in_midonet
 
 
 class DriftImpact:
-    """Finds the VMs that each drift hurts. Faults that also show against MidoNet's own copy are ignored: no drift caused them."""
+    """The effect on VMs of the differences between Neutron and MidoNet's copy of its objects."""
 
     def __init__(self, topology: Topology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
+        """Find the faults that the drifts cause, by verifying the topology against a copy that is corrected to match Neutron.
+
+        Faults that also appear with the uncorrected copy are ignored, because no drift caused them.
+        """
         self._topology = topology
         self._ports = [*(neutron.ports.values()), *topology.neutron.ports.values()]
         self._faults: list[Problem] = []
         if drifts:
-            wanted = replace(topology, neutron=_without_drift(topology.neutron, drifts))
-            self._faults = [problem for problem in intent.differences(wanted) if problem.kind in _FAULTS and problem.vms]
+            corrected = replace(topology, neutron=_without_drift(topology.neutron, drifts))
+            self._faults = [problem for problem in intent.differences(corrected) if problem.kind in _FAULTS and problem.vms]
         if self._faults:
-            known = {problem.text for problem in intent.differences(topology)}
-            self._faults = [fault for fault in self._faults if fault.text not in known]
+            unrelated_texts = {problem.text for problem in intent.differences(topology)}
+            self._faults = [fault for fault in self._faults if fault.text not in unrelated_texts]
 
     def vms_affected_by(self, drift: Drift) -> list[str]:
-        """The port UUIDs of the VMs that this drift hurts, possibly with repetitions."""
+        """Return the port UUIDs of the VMs that one differing object affects, possibly with repetitions.
+
+        A fault is attributed to the object if it mentions the object's UUID, its address (a floating IP) or its device (a port).
+        """
         drifted = drift.either
-        if getattr(drifted, "ether_type", None) == "ipv6":  # which is not simulated
+        if getattr(drifted, "ether_type", None) == "ipv6":  # IPv6 rules are not simulated
             return []
-        ids = {drifted.id, getattr(drifted, "address", None), getattr(drifted, "device_id", None)} - {None}
-        named = [fault for fault in self._faults if not ids.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
-        # A port's change shows in its subnet or its groups too.
-        shared = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
-        return [*(vm for fault in (*named, *shared) for vm in fault.vms), *self._affected_by_changed_routing(drift)]
+        identifiers = {drifted.id, getattr(drifted, "address", None), getattr(drifted, "device_id", None)} - {None}
+        direct_faults = [fault for fault in self._faults if not identifiers.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
+        # A port that differs can also cause faults that are reported against its subnet or its security groups.
+        indirect_faults = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
+        vms = [vm for fault in direct_faults + indirect_faults for vm in fault.vms]
+        return [*vms, *self._affected_by_changed_routing(drift)]
 
     def _affected_by_changed_routing(self, drift: Drift) -> list[str]:
-        """The VMs behind a router or an interface that only one side has, or behind a router whose route Neutron has withdrawn.
+        """Return the port UUIDs of the VMs behind a router whose routing differs between Neutron and MidoNet.
 
-        The simulation cannot find them, because MidoNet's devices agree with its own, outdated copy.
+        That covers a router or router interface that only one side has, and a route that Neutron has withdrawn. The simulation cannot find
+        these VMs, because MidoNet's devices agree with its own, outdated copy.
         """
         drifted = drift.either
         is_on_one_side = drift.in_neutron is None or drift.in_midonet is None
         if drift.kind is kinds.ROUTERS:
             changes_routing = is_on_one_side or _has_withdrawn_route(drift.in_neutron, drift.in_midonet)
-            return self._on_networks_of(drifted.id) if changes_routing else []
+            return self._vms_behind_router(drifted.id) if changes_routing else []
         is_interface = drift.kind is kinds.PORTS and drifted.kind == kinds.INTERFACE
         return self._cloud.vms_on(drifted.network_id) if is_interface and is_on_one_side else []
 
-    def _on_networks_of(self, router: str) -> list[str]:
-        interfaces = [port for port in self._ports if (port.device_id, port.kind) == (router, kinds.INTERFACE)]
+    def _vms_behind_router(self, router_id: str) -> list[str]:
+        """Return the port UUIDs of the VMs on every network where the router has an interface, in Neutron or in MidoNet."""
+        interfaces = [port for port in self._ports if (port.device_id, port.kind) == (router_id, kinds.INTERFACE)]
         return [vm for port in interfaces for vm in self._cloud.vms_on(port.network_id)]
 
     @cached_property
@@ -83,28 +94,29 @@ class DriftImpact:
 
 
 def _has_withdrawn_route(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:
+    """Return whether MidoNet's copy of a router has an IPv4 route that Neutron lacks; False if Neutron's routes are unknown."""
     if in_neutron.routes is None:
         return False
     return any(route not in in_neutron.routes and is_ipv4(route.destination) for route in in_midonet.routes)
 
 
 def _without_drift(copy: NeutronObjects, drifts: Iterable[Drift]) -> NeutronObjects:
-    """MidoNet's copy as it would be if every drifted object matched Neutron."""
-    wanted = NeutronObjects(**{name: shallow_copy(objects) for name, objects in copy.catalogs.items()})
+    """Return a new version of MidoNet's copy in which every differing object is updated, added or removed to match Neutron."""
+    corrected = NeutronObjects(**{name: shallow_copy(objects) for name, objects in copy.catalogs.items()})
     for drift in drifts:
-        objects = wanted.catalogs[drift.kind.list_name]
+        objects = corrected.catalogs[drift.kind.list_name]
         if drift.in_neutron and drift.in_midonet:
-            objects[drift.in_neutron.id] = kinds.as_wanted(drift.kind, drift.in_neutron, drift.in_midonet)
+            objects[drift.in_neutron.id] = kinds.with_neutron_values(drift.kind, drift.in_neutron, drift.in_midonet)
         elif drift.in_neutron:
             objects[drift.in_neutron.id] = drift.in_neutron
         elif drift.in_midonet:
             objects.pop(drift.in_midonet.id, None)
-    _set_gateway_ports(wanted)
-    return wanted
+    _set_gateway_ports(corrected)
+    return corrected
 
 
-def _set_gateway_ports(wanted: NeutronObjects) -> None:
+def _set_gateway_ports(corrected: NeutronObjects) -> None:
     """Set each router's gateway_port_id from the port that names the router, because Neutron does not report it."""
-    gateways = {port.device_id: port.id for port in wanted.ports.values() if port.kind == kinds.GATEWAY}
-    for uuid, router in wanted.routers.items():
-        wanted.routers[uuid] = replace(router, gateway_port_id=gateways.get(uuid))
+    gateways = {port.device_id: port.id for port in corrected.ports.values() if port.kind == kinds.GATEWAY}
+    for uuid, router in corrected.routers.items():
+        corrected.routers[uuid] = replace(router, gateway_port_id=gateways.get(uuid))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is wrong in the virtual topology as a whole, with the VMs that it hurts, and how much of the topology was read."""
+"""Report the problems in the virtual topology, the VMs that they affect, and how much of the topology was read."""
 
 from __future__ import annotations
 
@@ -25,6 +25,8 @@ Kind = Literal[
 
 
 class TopologyProblem(Struct, kw_only=True):
+    """A problem in the virtual topology, or a placeholder for a kind of problem that was not found."""
+
     kind: Annotated[
         Kind,
         "not_made: MidoNet lacks what Neutron asked for; too_open: it lets more pass; drift: it differs, which affects no VM; "
@@ -32,7 +34,7 @@ class TopologyProblem(Struct, kw_only=True):
         "leftover: addresses of deleted ports; not_computed: a whole intent could not be checked.",
     ]
     name: Annotated[str, "The kind of object and its name."] = ""
-    key: Annotated[str, "UUID of the object; empty in the entry that stands for a kind without problems."] = ""
+    key: Annotated[str, "UUID of the object; empty in the placeholder entry for a kind without problems."] = ""
     problem: Annotated[str | None, "What is wrong; empty if nothing of this kind is, null if that is unknown."] = None
     function: Annotated[str, "The function that its VMs lose, such as outside; empty if they lose none."] = ""
     fix: Annotated[str, "What to do about it."] = ""
@@ -44,17 +46,21 @@ class TopologyProblem(Struct, kw_only=True):
 
 
 class TopologyCoverage(Struct, kw_only=True):
+    """The completeness of the topology snapshot."""
+
     complete: Annotated[bool, "All devices were read, with their routes, rules, groups, tables, DHCP and services."]
     reason: Annotated[str | None, "How much is missing."] = None
     has_broken_nodes: Annotated[bool, "All nodes arrived, but some are broken."]
-    nsdb_failure: Annotated[str, "Why the API stands in for NSDB; empty if it does not, or if no host tried NSDB."]
+    nsdb_failure: Annotated[str, "Why the API was read instead of NSDB; empty if it was not, or if no host tried NSDB."]
 
 
 class BrokenNode(Struct, kw_only=True):
+    """An object in NSDB that is malformed or refers to a missing object."""
+
     kind: Annotated[str, "Its class in NSDB, such as Chain."]
-    key: Annotated[str, "Its UUID; empty in the entry that stands for a tree without broken nodes."]
+    key: Annotated[str, "Its UUID; empty in the placeholder entry when no node is broken."]
     name: Annotated[str, "Its name, or else its UUID."]
-    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the node itself is malformed."] = None
+    missing: Annotated[str | None, "UUID of the rule or route that it lists but that is missing; null if the node itself is malformed."] = None
 
 
 Verifier = Callable[[Topology], list[TopologyProblem]]
@@ -66,13 +72,16 @@ _RECENT_S = 3600
 
 @intermediate("verifier")
 def build_verifier() -> Verifier:
-    """A run replaces it by one that keeps its result in the record."""
+    """Return the default function for verifying a topology. A run overrides it with one that caches its result in the record."""
     return verify
 
 
 @fleet_fact("topology_problems")
 def build_topology_problems(fleet: Fleet, verifier: Verifier) -> Built[Iterable[TopologyProblem] | None]:
-    """One entry for each problem, and one for each kind that has none; null when the API returned no ports."""
+    """List the problems in the virtual topology, with a placeholder for each kind that has none.
+
+    Null if the ports were not read, or only a part of the topology was.
+    """
     if not fleet.topology.ports.was_read or fleet.topology.is_part:
         return None, _about_missing_ports(fleet)
     return verifier(fleet.topology), about(shared=_shared_evidence(fleet))
@@ -80,7 +89,7 @@ def build_topology_problems(fleet: Fleet, verifier: Verifier) -> Built[Iterable[
 
 @fleet_fact("topology_coverage")
 def build_topology_coverage(fleet: Fleet) -> Built[TopologyCoverage | None]:
-    """Whether the whole virtual topology was read; null when the rules were not requested."""
+    """Report whether the whole virtual topology was read; null if the ports are unknown or the rules were not requested."""
     if not fleet.topology.ports.was_read:
         return None, _about_missing_ports(fleet)
     shared = _shared_evidence(fleet)
@@ -91,7 +100,7 @@ def build_topology_coverage(fleet: Fleet) -> Built[TopologyCoverage | None]:
 
 @fleet_fact("broken_nodes")
 def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
-    """The objects that are malformed or list one that does not exist; null if NSDB was not read and the API showed none."""
+    """List the objects that are malformed or refer to a missing one; null if NSDB was not read and the API showed none."""
     topology = fleet.topology
     if not topology.origin.host:
         return None, _about_missing_ports(fleet)
@@ -104,47 +113,69 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
 
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
-    named = topology.chains.get(broken.id) or topology.routers.get(broken.id)
-    return BrokenNode(kind=broken.kind, key=broken.id, name=(named and named.name) or broken.id, missing=broken.missing)
+    """Build the entry for a broken NSDB object, named by its UUID unless it is a chain or router with a name."""
+    chain_or_router = topology.chains.get(broken.id) or topology.routers.get(broken.id)
+    name = chain_or_router.name if chain_or_router else None
+    return BrokenNode(kind=broken.kind, key=broken.id, name=name or broken.id, missing=broken.missing)
 
 
 def recent_changes(topology: Topology) -> list[Event]:
-    """What was written to the topology in the hour before it was read, newest first."""
+    """Return the changes made to the topology in the hour before it was read, newest first."""
     return changes.recent(topology, _RECENT_S)
 
 
 def _shared_evidence(fleet: Fleet) -> list[Entry]:
-    copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
-    return [*fleet.shared(_RULES), *copy]
+    """Return references to the command outputs that supplied the rules and MidoNet's copy of Neutron's objects.
+
+    The copy has a command of its own only if the topology was read through the API.
+    """
+    neutron_copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
+    return [*fleet.shared(_RULES), *neutron_copy]
 
 
 def _about_missing_ports(fleet: Fleet) -> Entry:
+    """Return the provenance for a fact that is unknown because the virtual ports were not read, or not all of them."""
     return about("unknown", fleet.topology.origin.reason or "the REST API did not list ports", shared=_shared_evidence(fleet))
 
 
 def verify(topology: Topology) -> list[TopologyProblem]:
-    """One entry per problem, and a placeholder for each checked kind without any, so that its check passes or is unknown."""
+    """Verify the topology's intents, and return an entry for each problem.
+
+    Each kind of problem that was looked for but not found gets a placeholder entry, so that its check has a result. The placeholder's
+    `problem` is "" (a pass), or None (unknown) if ports or chains are incomplete.
+    """
     problems = intent.problems(topology)
-    entries = [_entry(topology, problem) for problem in problems]
-    found = {problem.kind for problem in problems}
-    clear = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found
-    if audit.Kind.NOT_COMPUTED in found:
-        clear -= {audit.Kind.BROKEN}
+    entries = [_problem_entry(topology, problem) for problem in problems]
+    found_kinds = {problem.kind for problem in problems}
+    clean_kinds = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found_kinds
+    if audit.Kind.NOT_COMPUTED in found_kinds:
+        clean_kinds -= {audit.Kind.BROKEN}  # an intent that could not be checked may be violated
     if not topology.neutron.ports and topology.ports.is_whole:
-        clear -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}  # there is nothing to compare with
+        # These kinds are differences from Neutron, and there are no Neutron ports to compare with.
+        clean_kinds -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}
     reason = _why_unknown(topology)
     no_problem = None if reason else ""
-    return entries + [TopologyProblem(kind=kind.value, problem=no_problem, reason=reason) for kind in audit.Kind if kind in clear]
+    return entries + [TopologyProblem(kind=kind.value, problem=no_problem, reason=reason) for kind in audit.Kind if kind in clean_kinds]
 
 
 def _why_unknown(topology: Topology) -> str | None:
+    """Return the reason why too little was read to rule out problems in the topology, or None if enough was.
+
+    All ports are needed, and all rule chains too if any port has a filter.
+    """
     has_filters = any(port.filters for port in topology.ports.values())
     needed = (topology.ports, topology.chains) if has_filters else (topology.ports,)
     unread = next((objects.label for objects in needed if not objects.is_whole), None)
-    return unread and (topology.origin.reason or f"{unread} is missing or incomplete")
+    if not unread:
+        return unread
+    return topology.origin.reason or f"{unread} is missing or incomplete"
 
 
-def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
+def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
+    """Convert a topology problem into a fact entry, adding display names and the last change to the objects involved.
+
+    A filter that is too open blocks nothing, so its entry names no cloud function as lost.
+    """
     vms = list(dict.fromkeys(problem.vms))
     return TopologyProblem(
         kind=problem.kind.value,
@@ -161,7 +192,7 @@ def _entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:
 
 
 def coverage_of(topology: Topology) -> TopologyCoverage:
-    """How much of the topology was read."""
+    """Summarise whether the whole topology was read, and if not, why."""
     snapshot_info = topology.origin.reading
     reason = _why_incomplete(topology)
     has_broken_nodes = bool(topology.all_broken()) and not (snapshot_info and snapshot_info.unread)
@@ -171,6 +202,7 @@ def coverage_of(topology: Topology) -> TopologyCoverage:
 
 
 def _why_incomplete(topology: Topology) -> str | None:
+    """Describe what is missing from the topology snapshot, or return None if it is complete."""
     origin = topology.origin
     snapshot_info = origin.reading
     if snapshot_info and snapshot_info.unread:

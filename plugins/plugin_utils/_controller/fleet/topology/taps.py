@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where each virtual port's tap really is, compared with its binding in NSDB."""
+"""Compare the host on which each virtual port's tap really is with the port's binding in NSDB."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ from ..index import Fleet, NsdbBinding
 
 
 class Tap(HostEntry, kw_only=True):
+    """A virtual port's tap on a host, compared with the port's binding in NSDB."""
+
     interface: Annotated[str | None, "Name of the tap."] = None
     key: Annotated[str | None, "UUID of its virtual port."] = None
     carrier: Annotated[bool | None, "A VM is attached to it here."] = None
@@ -31,6 +33,8 @@ class Tap(HostEntry, kw_only=True):
 
 
 class VmPort(HostEntry, kw_only=True):
+    """A bound bridge port and its administrative state."""
+
     interface: Annotated[str, "Name of the interface that the port is bound to."]
     key: Annotated[str, "UUID of the virtual port."]
     admin_up: Annotated[bool | None, "The port is administratively up. One that is down stays active."] = None
@@ -44,19 +48,20 @@ class VmPort(HostEntry, kw_only=True):
 
 @fleet_fact("taps")
 def build_taps(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[Tap] | None]:
-    """The taps of known virtual ports, each on the host where it is; one entry with null leaves for an agent host that did not list its
-    interfaces; null when no topology was read.
+    """List the taps of known virtual ports, each under the host that has it; null if no topology was read.
+
+    An agent host that did not list its interfaces gets one entry with null values.
     """
     source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
-    settled = (tap for tap in _taps(fleet) if tap.key not in transitional_states)
-    return settled, source
+    stable_taps = (tap for tap in _tap_entries(fleet) if tap.key not in transitional_states)
+    return stable_taps, source
 
 
 @fleet_fact("vm_ports")
 def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
-    """Bridge ports that are bound to hosts of the inventory; null when the REST API did not list ports."""
+    """List the bridge ports that are bound to inventory hosts; null if the ports were not read."""
     ports = fleet.topology.ports
     shared = fleet.shared("topology.rest")
     if not ports.was_read:
@@ -68,9 +73,12 @@ def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
 # --- taps
 
 
-def _taps(fleet: Fleet) -> Iterator[Tap]:
-    """One entry per tap of a known virtual port, and a null entry for each host whose interfaces are unknown."""
-    # A tap of any other name may exist on several hosts.
+def _tap_entries(fleet: Fleet) -> Iterator[Tap]:
+    """Yield an entry for each tap of a known virtual port, and one with only a reason for each host whose interfaces are unknown.
+
+    If several bindings name the same tap, the binding to the tap's own host is preferred.
+    """
+    # Only a tap that is named after its port identifies that port. Any other name may exist on several hosts.
     named_after_port = (binding for binding in fleet.bindings if binding.interface == tap_name(binding.port))
     bindings = group_by(named_after_port, lambda binding: binding.interface)
     unbound_ports = _unbound_ports_by_tap(fleet)
@@ -81,13 +89,13 @@ def _taps(fleet: Fleet) -> Iterator[Tap]:
         for name, link in sorted(taps.items()):
             if name in bindings:
                 to_this_host = (binding for binding in bindings[name] if binding.host == host.name)
-                yield _tap(fleet, host, link, next(to_this_host, bindings[name][0]))
+                yield _tap_entry(fleet, host, link, next(to_this_host, bindings[name][0]))
             elif name in unbound_ports:
-                yield _tap(fleet, host, link, NsdbBinding(host="", interface=name, port=unbound_ports[name], host_id=""))
+                yield _tap_entry(fleet, host, link, NsdbBinding(host="", interface=name, port=unbound_ports[name], host_id=""))
 
 
 def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
-    """Bridge ports that are neither bound nor linked to another device, by the name that their tap would have."""
+    """Return the UUIDs of the bridge ports that are neither bound nor linked to a device, keyed by the name their tap would have."""
     if not fleet.knows_bindings:
         # A binding may be in the truncated part of the list.
         return {}
@@ -100,10 +108,16 @@ def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
 
 
 def _neutron_id(port: Port) -> str:
+    """Return a virtual port's UUID in Neutron: its VIF ID if it has one, or else its own ID."""
     return port.vif or port.id
 
 
-def _tap(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Tap:
+def _tap_entry(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Tap:
+    """Compare a tap on a host with its port's binding, and if the port is bound elsewhere, check whether a VM uses it there.
+
+    Args:
+        binding: The port's binding in NSDB. Its host_id is empty if the port is unbound, and its host if no inventory host matches.
+    """
     tap = Tap(host=host.name, interface=link["name"], key=binding.port, carrier=link["carrier"])
     tap.bound = bool(binding.host_id)
     tap.bound_here = binding.host == host.name
@@ -125,7 +139,7 @@ def _tap(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Tap:
 
 
 def _has_vm_attached(host: Host, interface: str) -> bool | None:
-    """Whether the host has the tap, with a VM attached."""
+    """Return whether the host has this tap with a VM attached, which gives it a carrier; None if that is unknown."""
     link = host.link(interface)
     if link is None:
         return False if host.lists_all("links") else None
@@ -136,7 +150,10 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
 
 
 def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
-    """The bridge ports that are bound to inventory hosts."""
+    """Yield an entry for each bridge port that is bound to an inventory host.
+
+    For a port that is administratively down, the entry also identifies the VM and explains how to enable the port.
+    """
     neutron_ports = fleet.topology.neutrons_own.ports or fleet.topology.neutron.ports
     for port in fleet.topology.ports.values():
         host = fleet.by_name.get(fleet.member(port.host_id or ""))
@@ -155,16 +172,17 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
             entry.attached = _has_vm_attached(host, interface)
             neutron_port = neutron_ports.get(_neutron_id(port)) or NeutronPort(id="")
             entry.disabled_in_neutron = neutron_port.admin_up is False
-            owners_id = _neutron_id(port) if entry.disabled_in_neutron else port.id
-            entry.fix = admin_state.enable(fleet.topology, "port", owners_id)
+            id_to_enable = _neutron_id(port) if entry.disabled_in_neutron else port.id
+            entry.fix = admin_state.enable(fleet.topology, "port", id_to_enable)
             has_vm = fleet.topology.owner(port.id).server
-            entry.vm = names.port(fleet.topology, port.id).name if has_vm else _vm_name(neutron_port.addresses, host.link(interface))
+            entry.vm = names.port(fleet.topology, port.id).name if has_vm else _fallback_vm_name(neutron_port.addresses, host.link(interface))
             if entry.attached is None:
                 entry.reason = host.why("links")
         yield entry
 
 
-def _vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:
+def _fallback_vm_name(addresses: list[str] | None, tap: Link | None) -> str | None:
+    """Identify an unnamed VM by its IP addresses, or else by the MAC address that its tap implies; None if neither is known."""
     if addresses:
         return ", ".join(addresses)
     # libvirt gives a tap the VM's MAC address, with fe in place of the first byte. Only OpenStack's prefix can be restored.

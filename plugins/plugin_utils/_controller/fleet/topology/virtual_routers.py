@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Virtual routers and their ports, with the hosts that they are bound to."""
+"""List the virtual routers and their ports, with the hosts that the ports are bound to."""
 
 from __future__ import annotations
 
@@ -22,6 +22,8 @@ from ..index import Fleet
 
 
 class VirtualRouter(Struct, kw_only=True):
+    """A virtual router, with its uplink hosts and BGP settings."""
+
     key: Annotated[str | None, "Id of the router."] = None
     name: Annotated[str | None, "Name of the router."] = None
     admin_up: Annotated[bool | None, "Whether it is administratively up."] = None
@@ -39,6 +41,8 @@ class VirtualRouter(Struct, kw_only=True):
 
 
 class VirtualPort(Struct, kw_only=True):
+    """A port of a virtual router."""
+
     host: Annotated[str | None, "Inventory name of the host the entry is about; empty when no inventory host is known for it."] = None
     key: Annotated[str | None, "Id of the port."] = None
     interface: Annotated[str | None, "Interface that it is bound to."] = None
@@ -54,12 +58,12 @@ class VirtualPort(Struct, kw_only=True):
 
 @fleet_fact("virtual_routers")
 def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualRouter] | None]:
-    """Virtual routers; null when no topology was read."""
+    """List the virtual routers with their uplink hosts, BGP settings and default route; null if no topology was read."""
     routers = fleet.topology.routers
     if not routers.was_read:
         return None, fleet.about_list(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
-    hosts_by_router = _hosts_by_router(fleet, binding_by_port)
+    hosts_by_router = _uplink_hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
     routes_offered = _api_offers_routes(fleet)
     entries = []
@@ -88,7 +92,7 @@ def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built
 
 @fleet_fact("virtual_ports")
 def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
-    """Ports of virtual routers; null when no topology was read."""
+    """List the ports of virtual routers with their bindings and state; null if no topology was read."""
     if not fleet.topology.ports.was_read:
         return None, fleet.about_list(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
@@ -111,7 +115,8 @@ def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[I
     return entries, fleet.about_list(fleet.topology.routers)
 
 
-def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
+def _uplink_hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:
+    """Map each router's ID to the hosts that its uplinks are bound to. A port bound to a service container is not an uplink."""
     hosts: dict[str | None, set[str]] = {}
     for port in fleet.topology.router_ports:
         binding = binding_by_port.get(port.id)
@@ -121,15 +126,19 @@ def _hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> di
 
 
 def _api_offers_routes(fleet: Fleet) -> bool:
-    """False only if the API answered completely and listed no routes. A list that it does not support is not a gap."""
+    """Return whether the API may support listing routes.
+
+    The result is False only if the routes are missing although the topology was read without an error. The API then does not support that
+    list, which does not count as missing data.
+    """
     return fleet.topology.routes.was_read or bool(fleet.topology.origin.reason)
 
 
 def _has_default_route(fleet: Fleet, router: Router) -> bool | None:
-    """Whether NSDB has a default route for a router."""
+    """Return whether NSDB has a forwarding default route for a router, or None if too few routes were read to know."""
     routes = router.routes.known
     if not routes:
-        # Every router has routes to its own ports, so its routes were not requested.
+        # Every router has routes to its own ports, so an empty list means that they were not requested.
         return None
     has_default = any(route.destination == "0.0.0.0/0" and route.type == "normal" for route in routes)
     return certain(has_default, router.routes.is_whole and fleet.knows_hosts("topology.rest", "topology.rest_details"))

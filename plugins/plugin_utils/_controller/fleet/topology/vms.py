@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The VMs of the cloud, and how each is attached. diagnosis/impact.py decides which of them a cause affects."""
+"""List the cloud's VMs, and how each is attached to the network. diagnosis/impact.py decides which of them a cause affects."""
 
 from __future__ import annotations
 
@@ -22,39 +22,68 @@ _STOPPED_IN_NOVA = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOF
 
 
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
-    """An entry for each port of a VM. idle_hosts: those on which Nova has no server that should run."""
+    """Return an entry for each VM port, bound or not, with its host and attachment state.
+
+    The states are those of _attachment(), plus "left_out" for a port that is bound to no host of the run.
+
+    Args:
+        idle_hosts: The hosts on which Nova has no VM that should be running.
+    """
     vm_lookup = VmLookup(fleet)
     attachments = {binding.port: _attachment(fleet, vm_lookup, binding, idle_hosts) for binding in fleet.bindings if binding.host}
-    attached = {name: host.name for host in fleet.hosts for name, tap in host.taps.items() if tap["carrier"]}
-    unlinked = (port for port in fleet.topology.ports.values() if not port.peer_id)
-    running_on = {port.id: host for port in unlinked if (host := attached.get(tap_name(port.vif or port.id)))}
+    running_on = _hosts_by_running_port(fleet)
     in_use = _vms_in_use(fleet, running_on)
     live_vm_ids = _live_vm_ids(fleet)
-    of_stopped_vms = {tap for host in fleet.agents for tap in stopped_taps(host)}
+    stopped_vm_taps = {tap for host in fleet.agents for tap in stopped_taps(host)}
 
-    def located(vm: Vm) -> Vm:
+    def with_attachment(vm: Vm) -> Vm:
+        """Return the VM with its attachment state set.
+
+        Unless its binding works or is in transition, a VM is placed on the host where its tap has a carrier. Without such a tap, it may be
+        stopped.
+        """
         attachment = attachments.get(vm.port, "left_out")
         if attachment in ("plugged", "in_transition"):
             return replace(vm, attachment=attachment)
         if vm.port in running_on:
             return replace(vm, host=running_on[vm.port], attachment="unproven")
         vm = replace(vm, attachment=attachment)
-        return replace(vm, attachment="stopped") if _is_stopped(fleet.topology, vm, of_stopped_vms, live_vm_ids) else vm
+        return replace(vm, attachment="stopped") if _is_stopped(fleet.topology, vm, stopped_vm_taps, live_vm_ids) else vm
 
-    return list(map(located, [*in_use, *_unbound_vms(fleet.topology, {vm.port for vm in in_use})]))
+    unbound = list(_unbound_vms(fleet.topology, {vm.port for vm in in_use}))
+    return [with_attachment(vm) for vm in in_use + unbound]
 
 
-def _is_stopped(topology: Topology, vm: Vm, idle_taps: Collection[str], live_vm_ids: Collection[str | None] | None) -> bool:
-    """Tell whether Nova, or else libvirt, shows that a VM without an attached tap does not run."""
+def _hosts_by_running_port(fleet: Fleet) -> dict[str, str]:
+    """Map each virtual port's UUID to the host on which a VM is attached to its tap, wherever NSDB has the port bound."""
+    host_by_tap = {name: host.name for host in fleet.hosts for name, tap in host.taps.items() if tap["carrier"]}
+    host_by_port = {}
+    for port in fleet.topology.ports.values():
+        if port.peer_id:  # linked to another virtual device
+            continue
+        host_name = host_by_tap.get(tap_name(port.vif or port.id))
+        if host_name:
+            host_by_port[port.id] = host_name
+    return host_by_port
+
+
+def _is_stopped(topology: Topology, vm: Vm, stopped_vm_taps: Collection[str], live_vm_ids: Collection[str | None] | None) -> bool:
+    """Return whether Nova, or failing that libvirt, shows that a VM without an attached tap is not running.
+
+    Args:
+        stopped_vm_taps: The tap names of the stopped VMs on all agent hosts.
+        live_vm_ids: The UUIDs of all VMs that libvirt runs; None unless all hosts were collected.
+    """
     if in_nova := topology.directory.states.get(vm.server or ""):
         return in_nova.status in _STOPPED_IN_NOVA
-    if vm.attachment == "left_out" and vm.interface:  # it may be bound to the former ID of a host of the run
-        return vm.interface in idle_taps
+    if vm.attachment == "left_out" and vm.interface:
+        # The port is bound to no host of the run, but that may be the former ID of a host that was collected.
+        return vm.interface in stopped_vm_taps
     return live_vm_ids is not None and vm.server is not None and vm.server not in live_vm_ids
 
 
 def _live_vm_ids(fleet: Fleet) -> set[str | None] | None:
-    """Return the UUIDs of all VMs that libvirt runs, or None if a host could run one unnoticed."""
+    """Return the UUIDs of all VMs that libvirt runs, or None if a host that could run VMs has not listed them."""
     computes = fleet.in_group("compute")
     if uncollected_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
         return None
@@ -63,7 +92,11 @@ def _live_vm_ids(fleet: Fleet) -> set[str | None] | None:
 
 
 def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
-    """The agents' hosts for which NSDB does not tell which VMs belong there."""
+    """Return the names of the agent hosts whose VMs cannot be determined from NSDB.
+
+    If the port list is incomplete, that is all of them. Otherwise, if some binding matches no inventory host, it could belong to any host
+    whose NSDB ID is unknown, so those hosts are returned.
+    """
     topology = fleet.topology
     if not (topology.ports.is_intact or topology.is_finished_part):
         return [host.name for host in fleet.agents]
@@ -74,7 +107,15 @@ def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
 
 
 def _attachment(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding, idle_hosts: Collection[str]) -> Attachment:
-    """The VM's state: "plugged" if its port is shown to work, "stopped" if it is not meant to run, else "unproven"."""
+    """Classify the attachment of the VM on a port that is bound to an inventory host.
+
+    Args:
+        idle_hosts: The hosts on which Nova has no VM that should be running.
+
+    Returns:
+        "plugged" if the tap has a carrier and is in the datapath, and the port is active. "stopped" if the VM is not meant to run.
+        "in_transition" if the VM is busy or has only just stopped. Otherwise "unproven".
+    """
     host = fleet.by_name[binding.host]
     if host.links is None:
         return "stopped" if host.name in idle_hosts else "unproven"
@@ -88,27 +129,37 @@ def _attachment(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding, idle_ho
     if state is None or state.outcome == "fail":
         return "unproven"
     if has_ended(state.domain):
-        return "in_transition" if link and link["carrier"] else "stopped"  # it ended after the links were listed
+        # If the tap still had a carrier, the VM stopped after the interfaces were listed.
+        return "in_transition" if link and link["carrier"] else "stopped"
     return "in_transition" if state.condition == "busy" else "unproven"
 
 
-def _unbound_vms(topology: Topology, bound: Collection[str]) -> Iterator[Vm]:
-    """Servers whose port has no binding or is missing in MidoNet, which may be the very fault."""
+def _unbound_vms(topology: Topology, ports_in_use: Collection[str]) -> Iterator[Vm]:
+    """Yield a VM without a host for each Neutron port that a VM owns and whose UUID is not in `ports_in_use`.
+
+    Such a port is unbound or missing in MidoNet, which may be the very fault that is being diagnosed.
+    """
     for port in {**topology.neutron.ports, **topology.neutrons_own.ports}.values():
         owner = topology.owner(port.id)
-        if owner.server and port.id not in bound:
+        if owner.server and port.id not in ports_in_use:
             network = names.device(topology, port.network_id or "")
             addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
             yield Vm(port.id, names.port(topology, port.id).name, "", "", network.id, network.name, addresses, **asdict(owner))
 
 
-def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
-    """The ports that are bound, or have a running guest. Inactive ones count too: a fault of their host makes them so."""
+def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
+    """Return a VM for each bridge port that is bound or has a running VM, except the ports of Neutron's own services.
+
+    Inactive ports count too, because a fault on their host makes them inactive.
+
+    Args:
+        running_ports: The UUIDs of the ports whose tap has a VM attached.
+    """
     topology = fleet.topology
-    linked = _linked_to_outside(topology)
+    externally_linked = _linked_to_outside(topology)
     vms = []
     for port in topology.ports.values():
-        is_in_use = port.host_id or port.id in running
+        is_in_use = port.host_id or port.id in running_ports
         if port.kind != "bridge" or not is_in_use or is_neutrons_own(topology.neutron.ports.get(port.id)):
             continue
         addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
@@ -121,7 +172,7 @@ def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
             network_id=port.device_id,
             network=port.device.name or port.device_id,
             floating_ips=addresses,
-            has_external_connectivity=is_public or (port.device_id in linked and _may_send_out(topology, port)),
+            has_external_connectivity=is_public or (port.device_id in externally_linked and _may_send_out(topology, port)),
             **asdict(topology.owner(port.id)),
         )
         vms.append(vm)
@@ -129,9 +180,10 @@ def _vms_in_use(fleet: Fleet, running: Collection[str]) -> list[Vm]:
 
 
 def _linked_to_outside(topology: Topology) -> Collection[str]:
-    """The devices from which links lead to an uplink or an external network; all networks if that is unknown.
+    """Return the IDs of the bridges and routers that are linked, directly or not, to an uplink or an external network.
 
-    A simulation would not do, because it finds no way out while the fault lasts.
+    If the links are unknown, every device with a port is returned. Simulating a packet would not do here, because it finds no egress while
+    the fault lasts.
     """
     try:
         return distances_from(topology, [*topology.uplinks, *filter(None, topology.neutron.external_networks)])
@@ -140,7 +192,10 @@ def _linked_to_outside(topology: Topology) -> Collection[str]:
 
 
 def _may_send_out(topology: Topology, port: Port) -> bool:
-    """False only if its security groups are known to let it send to nothing but other groups."""
+    """Return whether a port's security groups may allow traffic to external addresses.
+
+    The result is False only if all their rules are known, and every egress rule is limited to a remote group.
+    """
     neutron = topology.neutron
     groups = neutron.ports[port.id].security_groups if port.id in neutron.ports else None
     if not groups or not neutron.knows_rules_of(*groups):
