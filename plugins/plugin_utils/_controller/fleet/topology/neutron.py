@@ -319,7 +319,8 @@ class _Comparison:
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):
                 text = "exists in Neutron but has no virtual port in NSDB"
-                yield replace(_difference_entry(name, port.id, text, self._fixes.without_virtual_port(port.id), vm_host), in_use=True)
+                fix = self._fixes.without_virtual_port(port.id)
+                yield replace(_difference_entry(name, port.id, text, fix, vm_host), in_use=True)
             elif bound_to.get(port.id) == vm_host:
                 other_host = _bound_host_without_tap(fleet, port, outside_inventory)
                 if other_host not in ("", vm_host) and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):

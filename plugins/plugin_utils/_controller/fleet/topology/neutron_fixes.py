@@ -170,7 +170,7 @@ class Fixes:
         """Return the fix for an object whose fields differ, which is normally to repeat the update that MidoNet missed.
 
         Neutron never updates a security group rule, so a rule is restored or deleted instead. A floating IP is associated again, or
-        disassociated. A subnet's fix includes any follow-up steps, if enough of the topology was read to work them out.
+        disassociated. A subnet's fix includes advice on load balancers, if enough of the topology was read.
         """
         if kind is kinds.RULES:
             return _delete_widened_rule(in_neutron) if _lost_its_protocol(in_neutron, in_midonet) else restore_rule(self._topology, in_neutron.id)

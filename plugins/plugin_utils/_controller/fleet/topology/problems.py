@@ -165,10 +165,10 @@ def _why_unknown(topology: Topology) -> str | None:
     """
     has_filters = any(port.filters for port in topology.ports.values())
     needed = (topology.ports, topology.chains) if has_filters else (topology.ports,)
-    unread = next((objects.label for objects in needed if not objects.is_whole), None)
-    if not unread:
-        return unread
-    return topology.origin.reason or f"{unread} is missing or incomplete"
+    for objects in needed:
+        if not objects.is_whole:
+            return topology.origin.reason or f"{objects.label} is missing or incomplete"
+    return None
 
 
 def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProblem:

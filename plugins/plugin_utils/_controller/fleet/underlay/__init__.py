@@ -1,3 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Interfaces, routes, firewalls and clocks, compared across hosts."""
+"""Fleet facts about the physical network and the hosts' operating systems, compared across hosts.
+
+Most modules cover one subject and can be read alone, such as clocks.py, discards.py or duplicates.py. Start with links.py, which works out
+what each interface is used for, and routing.py, which looks up routes. For firewalls, start with firewall.py: it runs the packets of
+required_traffic.py through packet_filter.py, and compares the verdicts with observed_traffic.py.
+"""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each host's clock and time zone against the rest of the fleet, and the hosts that serve time to it."""
+"""Compare each host's clock and time zone with the rest of the fleet, and find the fleet's own time servers."""
 
 from __future__ import annotations
 
@@ -19,6 +19,8 @@ from ..majority import most_common
 
 
 class ClockOffset(HostEntry, kw_only=True):
+    """A host's clock and time zone, compared with the rest of the fleet."""
+
     clock: Clock | None = None
     apart_s: Annotated[float | None, "Seconds between it and the median of the fleet beyond the errors of both."] = None
     ahead: Annotated[bool | None, "Whether it is ahead of the median."] = None
@@ -36,7 +38,7 @@ class _MedianSkew(Struct, frozen=True):
 
 @fleet_fact("clocks")
 def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
-    """The clock of every host, compared with the fleet's median."""
+    """Compare every host's clock with the fleet's median, and its time zone with the most common one."""
     clocks = [host.clock for host in fleet.hosts]
     median = _median_skew(clocks)
     common_utc_offset_s = most_common(clock["utc_offset_s"] for clock in clocks if clock["utc_offset_s"] is not None)
@@ -45,7 +47,7 @@ def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
 
 @fleet_fact("time_servers")
 def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
-    """Hosts with no time source but their own clock, which others of the fleet follow, as in a network without outside access."""
+    """List the hosts that serve time to the fleet with no source but their own clock, as in a network without outside access."""
     sources = {host.clock["source"] for host in fleet.hosts}
     followed = {fleet.named(str(source)) for source in sources}
     servers = [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
@@ -53,7 +55,7 @@ def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
 
 
 def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
-    """The range in which the median clock skew lies; None if fewer than two clocks were measured."""
+    """Return the bounds of the median clock skew, allowing for measurement errors; None if fewer than two clocks were measured."""
     least = []
     greatest = []
     for clock in clocks:
@@ -67,6 +69,10 @@ def _median_skew(clocks: list[Clock]) -> _MedianSkew | None:
 
 
 def _clock_offset(host: Host, median: _MedianSkew | None, common_utc_offset_s: int | None) -> ClockOffset:
+    """Build the entry that shows how far a host's clock is from the fleet's median.
+
+    The distance is a lower bound: it is measured to the nearer end of the median's range, less the host's own measurement error.
+    """
     clock = host.facts["clock"]
     if clock is None:
         return ClockOffset(host=host.name, common_utc_offset_s=common_utc_offset_s, reason=host.why("clock"))
@@ -83,7 +89,7 @@ def _clock_offset(host: Host, median: _MedianSkew | None, common_utc_offset_s: i
 
 
 def _is_free_running(clock: Clock) -> bool:
-    """Whether the time daemon has no source other than the local clock."""
+    """Return whether the time daemon is known to be unsynchronised, with no source other than the local clock."""
     if clock["synced"] is not False or clock["sources"] is None:
         return False
     return all(is_own_clock(source["name"]) for source in clock["sources"])

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each host's default routes."""
+"""Find missing, conflicting and dead default routes on each host."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ from .routing import UNKNOWN_TABLES, UsualRoutes, is_default
 
 
 class DefaultRoute(HostEntry, kw_only=True):
+    """A summary of one host's default routes."""
+
     default_routes: Annotated[int | None, "Number of default routes in the main table."] = None
     default_links: Annotated[list[str] | None, "Interfaces of the default routes."] = None
     default_conflict: Annotated[bool | None, "Whether two default routes of the same metric leave by different interfaces."] = None
@@ -32,9 +34,9 @@ class DefaultRoute(HostEntry, kw_only=True):
 
 @fleet_fact("routing")
 def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
-    """The default route of each host."""
+    """Summarise each host's default routes. If most hosts have none, no host is expected to have one."""
     usual_routes = UsualRoutes(fleet.hosts)
-    entries = [_default_route(host, usual_routes) for host in fleet.hosts]
+    entries = [_default_route_entry(host, usual_routes) for host in fleet.hosts]
     hosts_without = sum(entry.default_routes == 0 for entry in entries)
     most_have_none = 2 * hosts_without > len(fleet.hosts)
     if most_have_none:
@@ -42,7 +44,12 @@ def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
     return entries, about(evidence=["underlay.ip_route", "underlay.ip_link"])
 
 
-def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
+def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
+    """Summarise a host's default routes, also counting those in policy routing tables that precede the main table.
+
+    Args:
+        usual_routes: The routes of all hosts, used to suggest a gateway if this host has no default route.
+    """
     routes = host.facts["routes"]
     if routes is None:
         return DefaultRoute(host=host.name, default_expected=not host.is_plain_router, reason=host.why("routes"))
@@ -51,7 +58,7 @@ def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     count = len(defaults) + sum(map(_count_defaults, early_rules))
     has_conflict = _has_conflict(defaults)
     links = sorted({route["link"] for route in defaults if route["link"]})
-    # If routes may be missing, what was found still counts, but what was not found is unknown.
+    # With an incomplete route list, a route or conflict that was found still counts, but finding none means unknown.
     reason = _why_incomplete(host, early_rules)
     return DefaultRoute(
         host=host.name,
@@ -66,15 +73,21 @@ def _default_route(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
 
 
 def _precedes_main_table(rule: RoutingRule) -> bool:
-    """Whether a rule matches all local traffic, and so consults another table before the main one."""
+    """Return whether a custom `ip rule` applies to any source address, and so consults another table before the main one."""
     return not rule["usual"] and rule["table"] != "main" and not rule["source"]  # usual: one of the kernel's three default rules
 
 
 def _count_defaults(rule: RoutingRule) -> int:
+    """Count the default routes in the table that a policy routing rule selects; 0 if that table was not read."""
     return sum(route["destination"] == "default" for route in rule["routes"] or ())
 
 
 def _why_incomplete(host: Host, early_rules: list[RoutingRule]) -> str | None:
+    """Return the reason why a default route may have been missed, or None if all relevant tables were read in full.
+
+    Args:
+        early_rules: The policy routing rules whose tables are consulted before the main table.
+    """
     if not host.is_complete("routes"):
         return host.why("routes")
     if any(rule["routes"] is None for rule in early_rules):
@@ -83,7 +96,7 @@ def _why_incomplete(host: Host, early_rules: list[RoutingRule]) -> str | None:
 
 
 def _has_conflict(defaults: list[Route]) -> bool:
-    """Whether two default routes of the same metric leave by different interfaces."""
+    """Return whether two default routes with the same metric leave through different interfaces."""
     links_by_metric: dict[int, set[str | None]] = {}
     for route in defaults:
         # The next hops of one route share its traffic.
@@ -93,6 +106,7 @@ def _has_conflict(defaults: list[Route]) -> bool:
 
 
 def _is_down(host: Host, route: Route) -> bool:
+    """Return whether a route is flagged linkdown, or its interface is known to be missing, disabled or without a carrier."""
     name = route["link"]
     if route["linkdown"] or not name:
         return route["linkdown"]

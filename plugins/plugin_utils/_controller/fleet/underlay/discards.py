@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every counter of discarded packets that grew during the run, beside the traffic that passed.
+"""List the counters of discarded packets that grew during the run, with the traffic that passed in the same time.
 
-A counter counts unless it is listed here as harmless, as another program's business, or as having a check of its own.
+Every counter matters, unless it is listed here as harmless, as belonging to another program, or as having a check of its own.
 """
 
 from __future__ import annotations
@@ -27,6 +27,8 @@ Victims = Literal["vms", "maybe_vms", "strays"]
 
 
 class DiscardCounter(HostEntry, kw_only=True):
+    """A counter of discarded packets that grew on a host."""
+
     counter: Annotated[str | None, "Name of the counter; empty on a host where none grew."] = None
     place: Annotated[Place | None, "Where or why packets are discarded."] = None
     victims: Annotated[
@@ -42,25 +44,27 @@ class DiscardCounter(HostEntry, kw_only=True):
 
 
 class _Delta(Struct, frozen=True):
+    """The increase of one discard counter. DiscardCounter describes the fields."""
+
     counter: str
     place: Place
     victims: Victims
     dropped: int
     passed: int | None
     link: str | None = None
-    seconds: float | None = None  # None: between the samples
+    seconds: float | None = None  # None means the time between the host's two samples
 
 
 _EVIDENCE = ("underlay.activity", "underlay.ip_link")
-_IGNORED = ("IpReasmFails", "TcpExtTCPDeferAcceptDrop")  # the first has its own check, and the second drops only empty segments
+_IGNORED_COUNTERS = ("IpReasmFails", "TcpExtTCPDeferAcceptDrop")  # the first has its own check, and the second drops only empty segments
 # Broadcasts, port scans and multicast without a route raise these on healthy hosts.
-_STRAYS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpNoPorts")
-# Tunnels use no socket buffers, so these are the losses of some program. It may be our own ping.
-_OF_SOCKETS = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
+_STRAY_COUNTERS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpNoPorts")
+# Tunnels use no socket buffers, so these count a local program's losses, possibly those of our own ping.
+_SOCKET_COUNTER_PREFIXES = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
 _PLAIN_QUEUES = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
 _SLOW_VM_RATIO = 0.05
-_SEVERAL_VMS = 3
+_MIN_SLOW_VMS = 3
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
 
@@ -69,21 +73,29 @@ _FRESH_METRICS_S = 300
 def build_discards(
     fleet: Fleet, link_uses: Mapping[str, LinkUses], transitional_states: TransitionalStates
 ) -> Built[Iterable[DiscardCounter]]:
-    """Counters of discarded packets that grew; one entry for each host without any."""
+    """List the counters of discarded packets that grew, with a placeholder entry for each host where none did."""
     counters = []
     transitional_taps = {state.interface for state in transitional_states.values()}
     for host in fleet.hosts:
-        counters.extend(_counters_of(host, link_uses.get(host.name, {}), transitional_taps))
+        counters.extend(_host_counters(host, link_uses.get(host.name, {}), transitional_taps))
     return counters, about(evidence=_EVIDENCE)
 
 
-def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:
-    deltas = [*_in_stack(host), *_in_queues(host, link_uses), *_towards_vms(host, link_uses), *_in_agent(host)]
-    # The tap of a guest that does not run drops everything, and vm.guest.state says why.
+def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collection[str]) -> list[DiscardCounter]:
+    """Return an entry for each discard counter that grew on a host.
+
+    If none did, a single placeholder shows that nothing was dropped, that there was no second sample, or why the counters are unknown.
+
+    Args:
+        link_uses: What each of the host's interfaces carries, such as tunnels.
+        transitional_taps: The taps of VMs in a transitional state, whose drops are ignored.
+    """
+    deltas = [*_stack_discards(host), *_queue_discards(host, link_uses), *_vm_interface_discards(host, link_uses), *_agent_discards(host)]
+    # The tap of a VM that is not running drops everything. The check of the VM's state reports that instead.
     deltas = [delta for delta in deltas if vm_condition_of_tap(host, delta.link) in ("running", "unknown")]
     deltas = [delta for delta in deltas if delta.link not in transitional_taps]
     if deltas:
-        return [_counter(host, delta) for delta in deltas]
+        return [_counter_entry(host, delta) for delta in deltas]
     if host.stack["discards"] is not None:
         return [DiscardCounter(host=host.name, counter="", sampled_twice=True, dropped=0, ratio=0.0)]
     if host.state("stack") == "known":
@@ -91,7 +103,8 @@ def _counters_of(host: Host, link_uses: LinkUses, transitional_taps: Collection[
     return [DiscardCounter(host=host.name, counter="", reason=host.why("stack"))]
 
 
-def _counter(host: Host, delta: _Delta) -> DiscardCounter:
+def _counter_entry(host: Host, delta: _Delta) -> DiscardCounter:
+    """Convert a discard counter's increase into a fact entry, adding the share of packets that were dropped."""
     return DiscardCounter(
         host=host.name,
         counter=delta.counter,
@@ -106,27 +119,38 @@ def _counter(host: Host, delta: _Delta) -> DiscardCounter:
     )
 
 
-def _in_stack(host: Host) -> Iterator[_Delta]:
+def _stack_discards(host: Host) -> Iterator[_Delta]:
+    """Yield the discard counters of the kernel's network stack that grew, such as UdpInCsumErrors."""
     for discard in host.stack["discards"] or ():
         name = discard["counter"]
-        if name not in _IGNORED:
+        if name not in _IGNORED_COUNTERS:
             place = "ipsec" if name.startswith("Xfrm") else _PLACES.get(name, "stack")
-            yield _Delta(name, place, _victims(host, name), discard["dropped"], discard["passed"])
+            yield _Delta(name, place, _stack_victims(host, name), discard["dropped"], discard["passed"])
 
 
-def _victims(host: Host, counter: str) -> Victims:
-    if counter in _STRAYS:
+def _stack_victims(host: Host, counter: str) -> Victims:
+    """Classify whose packets a kernel discard counter counts.
+
+    Returns:
+        "strays" for packets that nobody wants, "maybe_vms" if they may belong to a local program, and otherwise "vms".
+    """
+    if counter in _STRAY_COUNTERS:
         return "strays"
-    if counter.startswith(_OF_SOCKETS) or not host.is_agent:
+    if counter.startswith(_SOCKET_COUNTER_PREFIXES) or not host.is_agent:
         return "maybe_vms"
     return "vms"
 
 
-def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
+def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
+    """Yield the drops of the host's queueing disciplines (qdiscs).
+
+    Drops count as lost VM traffic if the cloud uses the interface or its master (they are in `link_uses`), or if the queue is blocked.
+    """
     for queue in host.facts["queues"] or ():
         link = host.link(queue["link"])
         is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
-        # On a tap, a queue that drops is usually the VM's bandwidth limit. But a limit lets something pass.
+        # On a tap, a queue that drops is usually the VM's bandwidth limit. But a limit lets some packets pass, so a queue that
+        # passes none is blocked, unless it is a plain queue that is only waiting for the VM to read.
         waits_for_vm = queue["link"] in host.taps and queue["kind"] in _PLAIN_QUEUES
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
@@ -134,29 +158,36 @@ def _in_queues(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
 
 
 def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
+    """Return whether an interface is a VM's tap, or a container's veth: one that is in the datapath and has no other known use."""
     name = link["name"]
     is_container = link["kind"] == "veth" and name in (host.port_names or ()) and name not in link_uses
     return is_container or name in host.taps
 
 
 def _starves_vms(host: Host) -> bool:
-    """Tell whether so many of a host's VMs fall behind with their packets that the host must be at fault."""
+    """Return whether so many VMs drop packets at their taps that the host, rather than each VM, must be at fault."""
     deltas = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
-    slow = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_RATIO for delta in deltas if delta["tx_packets"])
-    return slow >= max(_SEVERAL_VMS, len(deltas) / 2)
+    slow_vm_count = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_RATIO for delta in deltas if delta["tx_packets"])
+    return slow_vm_count >= max(_MIN_SLOW_VMS, len(deltas) / 2)
 
 
 def _victims_at_vm(host: Host, link: Link, delta: Delta) -> Victims:
+    """Classify the packets dropped on a VM's or container's interface, given the increase of its counters.
+
+    Returns:
+        "strays" if nobody is waiting for them. "maybe_vms" if the interface has no carrier, or the VM itself reads too slowly (a tap's tx
+        direction is towards the VM). Otherwise "vms", which means a real loss of VM traffic.
+    """
     is_passing = delta["rx_packets"] or delta["tx_packets"]
-    # Its QEMU runs and takes nothing: the operating system has halted, or has its interface down.
+    # QEMU is running but no packet passes: the guest OS has halted, or has its interface down.
     if not is_passing and vm_condition_of_tap(host, link["name"]) == "running":
         return "strays"
     is_vm_overloaded = is_passing and (delta["tx_dropped"] or 0) > (delta["rx_dropped"] or 0) and not _starves_vms(host)
     return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
 
 
-def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
-    """The drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
+def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
+    """Yield the drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
         if not delta or not delta["drop_ratio"] or not _leads_to_vm(host, link, link_uses):
@@ -166,7 +197,8 @@ def _towards_vms(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
         yield _Delta(name, "vm", _victims_at_vm(host, link, delta), dropped, passed, name, delta["seconds"])
 
 
-def _in_agent(host: Host) -> Iterator[_Delta]:
+def _agent_discards(host: Host) -> Iterator[_Delta]:
+    """Yield the agent's own drops per minute, from queue overflows and rate limits, if its metrics are recent enough."""
     metrics = host.agent["pipeline"]
     if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S:
         return

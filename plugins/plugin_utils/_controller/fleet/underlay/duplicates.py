@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""IP addresses, MAC addresses, host names and IDs that should be unique, and that several hosts have."""
+"""Find IP addresses, MAC addresses, host names and IDs that should be unique but that several hosts have."""
 
 from __future__ import annotations
 
@@ -21,6 +21,8 @@ from .links import LinkUses
 
 
 class HeldAddress(PairEntry, kw_only=True):
+    """An IP or MAC address of a host, and any other hosts or devices that have it."""
+
     key: Annotated[str, "The address."]
     link: Annotated[str | None, "Interface with the address."] = None
     used_for: Annotated[list[str] | None, "What that interface carries, such as tunnel."] = None
@@ -32,13 +34,15 @@ class HeldAddress(PairEntry, kw_only=True):
 
 
 class Identity(HostEntry, kw_only=True):
+    """A name, ID or address that a host shares with other hosts."""
+
     what: Annotated[str, "host name, host ID, ZooKeeper myid or address; empty if the host shares nothing."]
     value: Annotated[str, "The shared value."]
     others: Annotated[list[str] | None, "Other hosts that have it."] = None
 
 
 class _Claim(Struct, frozen=True):
-    """A value that a host should have for itself alone."""
+    """A value that should be unique to one host. `what` is its kind, such as "host ID"."""
 
     host: str
     what: str
@@ -47,14 +51,14 @@ class _Claim(Struct, frozen=True):
 
 # Uptime and clock are not sampled at the same instant, so allow this much drift.
 _SAME_BOOT_S = 30
-_MAX_NAMESAKES = 20
-# RFC 5798: the routers of a group have one hardware address.
-_VIRTUAL_ROUTER = "00:00:5e:00:01:"
+_MAX_LISTED_HOLDERS = 20
+# The routers of a VRRP group share a MAC address with this prefix by design (RFC 5798).
+_VRRP_MAC_PREFIX = "00:00:5e:00:01:"
 
 
 @fleet_fact("addresses")
 def build_addresses(fleet: Fleet, machines: dict[str, str], link_uses: Mapping[str, LinkUses]) -> Built[Iterable[HeldAddress]]:
-    """Every address that a host should have for itself alone, and the hardware addresses that several hosts have in one network."""
+    """List every IP address that should be unique to its host, and the MAC addresses that several hosts use in one network."""
     addresses = list(_held_addresses(fleet, machines))
     for address in addresses:
         address.used_for = link_uses.get(address.host, {}).get(address.link or "")
@@ -63,7 +67,7 @@ def build_addresses(fleet: Fleet, machines: dict[str, str], link_uses: Mapping[s
 
 @fleet_fact("identities")
 def build_identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
-    """Values that should be unique and are shared; one empty entry for a host without any."""
+    """List the names, IDs and addresses that should be unique but are shared, with an empty entry for each host that shares none."""
     claims = [claim for host in fleet.hosts for claim in _claims(host)]
     claims += [_Claim(held.host, "address", held.key) for held in addresses if held.others]
     identities = list(_shared_identities(claims, machines))
@@ -96,6 +100,7 @@ def _machines(fleet: Fleet) -> dict[str, str]:
 
 
 def _boot_time(host: Host) -> float | None:
+    """Return when the host booted, in seconds since the epoch by its own clock, or None if that is unknown."""
     now = host.clock["epoch_s"]
     uptime_s = host.info["uptime_s"]
     if now is None or uptime_s is None:
@@ -103,16 +108,27 @@ def _boot_time(host: Host) -> float | None:
     return now - uptime_s
 
 
-def _on_other_machines(name: str, holders: Iterable[str], machines: Mapping[str, str]) -> list[str]:
-    """The holders that are neither this host nor an alias of it."""
-    return [holder for holder in holders if machines[holder] != machines[name]]
+def _on_other_machines(host_name: str, holders: Iterable[str], machines: Mapping[str, str]) -> list[str]:
+    """Return the inventory names in `holders` that are neither this host nor an alias of it.
+
+    Args:
+        machines: The physical machine of each inventory name.
+    """
+    return [holder for holder in holders if machines[holder] != machines[host_name]]
 
 
 # --- addresses
 
 
 def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldAddress]:
-    """One entry per IP address that should be unique and per repeated MAC, and a null entry for each host whose addresses are unknown."""
+    """Yield an entry for each IP address that should be unique, and for each duplicate MAC address, with its other holders.
+
+    Other holders include devices outside the fleet that answer ARP for the address. A host whose address list is missing or truncated also
+    gets an entry with only a reason.
+
+    Args:
+        machines: The physical machine of each inventory name, so that aliases of one machine do not count as duplicates.
+    """
     assignments: list[OwnAddress] = []
     for host in fleet.hosts:
         if not host.lists_all("addresses"):
@@ -122,28 +138,34 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     for assignment in assignments:
         holders.setdefault(assignment.address, []).append(assignment.host)
     foreign_macs = _foreign_macs(fleet)
-    for own in assignments:
-        foreign_mac = foreign_macs.get(own.address)
+    for assigned in assignments:
+        foreign_mac = foreign_macs.get(assigned.address)
         # The MAC address may be the host's own, unless all of its interfaces are known.
-        if foreign_mac and not (own.mac and fleet.by_name[own.host].is_complete("links")):
+        if foreign_mac and not (assigned.mac and fleet.by_name[assigned.host].is_complete("links")):
             foreign_mac = None
-        yield _held_address(own.host, own.link, own.address, _on_other_machines(own.host, holders[own.address], machines), foreign_mac)
+        yield _held_address(assigned.host, assigned.link, assigned.address, _on_other_machines(assigned.host, holders[assigned.address], machines), foreign_mac)
     for mac, users in _users_of_repeated_macs(fleet):
         yield from _duplicate_macs(mac, users, machines, holders)
 
 
 def _assignments(host: Host) -> Iterable[OwnAddress]:
-    """Each of the host's own addresses, on the first interface that has it."""
+    """Return each of the host's own addresses once, with the first interface that has it."""
     by_address: dict[str, OwnAddress] = {}
-    for own in host.own_addresses:
-        by_address.setdefault(own.address, own)
+    for assigned in host.own_addresses:
+        by_address.setdefault(assigned.address, assigned)
     return by_address.values()
 
 
-def _held_address(name: str, link: str, address: str, others: list[str], foreign_mac: str | None = None) -> HeldAddress:
+def _held_address(host_name: str, link: str, address: str, others: list[str], foreign_mac: str | None = None) -> HeldAddress:
+    """Build the entry for an IP or MAC address on one of a host's interfaces.
+
+    Args:
+        others: The other hosts that have the address.
+        foreign_mac: The MAC address of a device outside the fleet that also answers ARP for it, if any.
+    """
     foreign_devices = 1 if foreign_mac else 0
     return HeldAddress(
-        host=name,
+        host=host_name,
         peer=others[0] if others else "",
         key=address,
         link=link,
@@ -151,11 +173,12 @@ def _held_address(name: str, link: str, address: str, others: list[str], foreign
         holders=1 + len(others) + foreign_devices,
         others=others,
         card=foreign_mac,
-        maker=foreign_mac and _maker_of(foreign_mac),
+        maker=_mac_vendor(foreign_mac) if foreign_mac else None,
     )
 
 
-def _maker_of(mac: str) -> str | None:
+def _mac_vendor(mac: str) -> str | None:
+    """Return the company that a MAC address's OUI is registered to, or None if the address is malformed or unregistered."""
     try:
         return str(EUI(mac).oui.registration().org)
     except (AddrFormatError, NotRegisteredError):
@@ -163,32 +186,43 @@ def _maker_of(mac: str) -> str | None:
 
 
 def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[OwnAddress]]]:
-    """Each MAC address that several hosts have, with its users, once for each network that it is used in."""
+    """Yield (MAC address, the host IP addresses that use it) for each MAC that several hosts have, once per IPv4 subnet.
+
+    A duplicate MAC address only does harm within one network. VRRP addresses are shared by design, and are skipped.
+    """
     host_counts = Counter(mac for host in fleet.hosts for mac in set(host.macs))
-    repeated = {mac for mac, count in host_counts.items() if count > 1 and not mac.startswith(_VIRTUAL_ROUTER)}
+    repeated = {mac for mac, count in host_counts.items() if count > 1 and not mac.startswith(_VRRP_MAC_PREFIX)}
     users: dict[tuple[str, str], list[OwnAddress]] = {}
     for host in fleet.hosts:
-        for own in host.own_addresses:
-            if own.mac not in repeated:
+        for assigned in host.own_addresses:
+            if assigned.mac not in repeated:
                 continue
-            network = _shared_network(own)
+            network = _shared_network(assigned)
             if network:
-                users.setdefault((network, own.mac), []).append(own)
+                users.setdefault((network, assigned.mac), []).append(assigned)
     for network, mac in sorted(users):
         yield mac, users[network, mac]
 
 
-def _shared_network(own: OwnAddress) -> str:
-    """The address's network; empty for a host address and for IPv6."""
-    if not ip.ipv4(own.address) or own.prefix_length == ip.IPV4_BITS:
+def _shared_network(assigned: OwnAddress) -> str:
+    """Return the subnet of an IPv4 address, or "" for a /32 or an IPv6 address."""
+    if not ip.ipv4(assigned.address) or assigned.prefix_length == ip.IPV4_BITS:
         return ""
-    return ip.subnet(own.address, own.prefix_length)
+    return ip.subnet(assigned.address, assigned.prefix_length)
 
 
 def _duplicate_macs(
     mac: str, users: list[OwnAddress], machines: Mapping[str, str], holders: Mapping[str, list[str]]
 ) -> Iterator[HeldAddress]:
-    """One entry for each host that shares a MAC address in one network. Hosts that also share an IP address are reported for that."""
+    """Yield an entry for each host that shares a MAC address with another machine in one subnet.
+
+    Two hosts that also share the IP address are skipped, because they are already reported for that.
+
+    Args:
+        users: The IP addresses in the subnet whose interface has this MAC address.
+        machines: The physical machine of each inventory name, so that aliases of one machine do not count as duplicates.
+        holders: The hosts that have each IP address.
+    """
 
     def share_ip_address(user: OwnAddress, other: OwnAddress) -> bool:
         return other.host in holders[user.address] or user.host in holders[other.address]
@@ -197,8 +231,8 @@ def _duplicate_macs(
     for user in users:
         if user.host in reported:
             continue
-        rivals = dict.fromkeys(other.host for other in users if not share_ip_address(user, other))
-        others = _on_other_machines(user.host, rivals, machines)
+        conflicting_hosts = dict.fromkeys(other.host for other in users if not share_ip_address(user, other))
+        others = _on_other_machines(user.host, conflicting_hosts, machines)
         if others:
             reported.add(user.host)
             yield _held_address(user.host, user.link, mac, others)
@@ -208,7 +242,10 @@ def _duplicate_macs(
 
 
 def _claims(host: Host) -> Iterator[_Claim]:
-    """Values other than addresses that must be unique to a host. Names only matter where Nova and Neutron look them up."""
+    """Yield the values other than addresses that must be unique to a host: its name, its MidoNet host ID and its ZooKeeper myid.
+
+    The name only matters on agent hosts, which Nova and Neutron look up by name.
+    """
     if host.is_agent and host.hostname:
         yield _Claim(host.name, "host name", host.hostname)
     if host.is_agent and host.host_id:
@@ -219,31 +256,37 @@ def _claims(host: Host) -> Iterator[_Claim]:
 
 
 def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Iterator[Identity]:
+    """Yield an entry for each supposedly unique value (a claim) that a host on another machine also has.
+
+    Args:
+        machines: The physical machine of each inventory name, so that aliases of one machine do not count as duplicates.
+    """
     holders: dict[tuple[str, str], list[str]] = {}
     for claim in claims:
         holders.setdefault((claim.what, claim.value), []).append(claim.host)
     for claim in claims:
-        others = _on_other_machines(claim.host, holders[claim.what, claim.value][:_MAX_NAMESAKES], machines)
+        others = _on_other_machines(claim.host, holders[claim.what, claim.value][:_MAX_LISTED_HOLDERS], machines)
         if others:
             yield Identity(host=claim.host, what=claim.what, value=claim.value, others=others)
 
 
 def _nothing_shared(host: Host) -> Identity:
+    """Return the placeholder entry for a host without duplicates, marked as unknown if not even its host name was collected."""
     if not host.hostname:
         return Identity(host=host.name, what="", value="", reason=host.why("host"))
     return Identity(host=host.name, what="", value="", others=[])
 
 
-# --- devices outside the fleet that answer for an address of a host, from the neighbour tables of the others
+# --- devices outside the fleet that answer ARP for a host's address, found in the other hosts' neighbour tables
 
 _NULL_MAC = "00:00:00:00:00:00"
 
 
 def _foreign_macs(fleet: Fleet) -> dict[str, str]:
-    """Hardware addresses that no host has, by the IPv4 address they answer for.
+    """Map IPv4 addresses to the MAC address of a device outside the fleet that answers ARP for them, using the neighbour tables.
 
-    Only interfaces that also lead to a fleet host count, because addresses may be reused elsewhere. A device that answers for several
-    addresses is assumed to use proxy ARP.
+    Only interfaces that also lead to a fleet host count, because addresses may be reused on other networks. A device that answers for
+    several addresses is assumed to use proxy ARP, and is left out.
     """
     known_macs = {_NULL_MAC}.union(mac for host in fleet.hosts for mac in host.macs)
     addresses_by_mac: dict[str, set[str]] = {}
@@ -260,13 +303,13 @@ def _foreign_macs(fleet: Fleet) -> dict[str, str]:
             if already_found or is_shared(host, address, neighbour["link"] or ""):
                 continue
             addresses_by_mac.setdefault(mac, set()).add(address)
-            # An older entry may be of a card that was replaced.
+            # A stale entry may belong to a NIC that has since been replaced.
             if neighbour["state"] == "REACHABLE" and neighbour["link"] in fleet_links:
                 mac_by_address[address] = mac
     return {address: mac for address, mac in mac_by_address.items() if len(addresses_by_mac[mac]) == 1}
 
 
 def _links_to_fleet(neighbours: Iterable[Neighbour], known_macs: Collection[str]) -> set[str | None]:
-    """The interfaces on which a host of the fleet is a neighbour."""
+    """Return the interfaces whose neighbour entries include a fleet host (one of `known_macs`), ignoring host-local networks."""
     known = (neighbour for neighbour in neighbours if neighbour["mac"] in known_macs)
     return {neighbour["link"] for neighbour in known if not ip.is_host_local(neighbour["address"], neighbour["link"] or "")}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The file systems that each host's services write to."""
+"""Find the file systems that each host's services write to."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ from ..index import Fleet
 
 
 class UsedFilesystem(HostEntry, kw_only=True):
+    """A file system, and the services that write to it."""
+
     mount: Annotated[str | None, "Mount point."] = None
     filesystem: Annotated[Filesystem | None, "Its space and inodes."] = None
     used_for: Annotated[list[str] | None, "Services that write there: system, log, agent, zookeeper, cassandra."] = None
@@ -22,12 +24,13 @@ class UsedFilesystem(HostEntry, kw_only=True):
 
 @fleet_fact("used_filesystems")
 def build_used_filesystems(fleet: Fleet) -> Built[Iterable[UsedFilesystem]]:
-    """File systems that the host's services write to."""
+    """List the file systems that each host's services write to."""
     filesystems = [filesystem for host in fleet.hosts for filesystem in _used_filesystems(host)]
     return filesystems, about(evidence=["underlay.filesystems"])
 
 
 def _used_filesystems(host: Host) -> list[UsedFilesystem]:
+    """Return an entry for each mount that the host's services write to, or a single one with a reason if its mounts are unknown."""
     filesystems = host.facts["filesystems"]
     if filesystems is None:
         services = {service for _directory, service in _written_directories(host)}
@@ -45,7 +48,7 @@ def _used_filesystems(host: Host) -> list[UsedFilesystem]:
 
 
 def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
-    """The directories that services of this host write to, each with its service."""
+    """Yield (directory, service) for each directory that is written to on this host, given its roles."""
     yield "/", "system"
     yield "/var/log", "log"
     if host.is_agent:
@@ -60,7 +63,7 @@ def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
 
 
 def _mount_of(path: str, mounts: Collection[str]) -> str:
-    """The mount point that contains a directory; empty if it is not listed."""
+    """Return the deepest of the mount points that contains a path, or "" if none does."""
     while path not in mounts:
         if path in ("/", ""):
             return ""

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The firewall's verdict on the traffic that each host's roles need, and the measured result."""
+"""Evaluate each host's firewall rules for the traffic that its roles need, and compare the verdicts with measured traffic."""
 
 from __future__ import annotations
 
@@ -27,6 +27,8 @@ from .required_traffic import RequiredTraffic, client_services, networks_of, ser
 
 
 class FirewallPort(HostEntry, kw_only=True):
+    """A host firewall's verdict on the traffic of one service, in one direction."""
+
     service: Annotated[
         str, "The service: tunnel, zookeeper, zookeeper_peers, zookeeper_election, cassandra, cassandra_gossip, api or metadata."
     ]
@@ -37,7 +39,7 @@ class FirewallPort(HostEntry, kw_only=True):
     source: Annotated[str | None, "Address of a host that sends such packets; null for anywhere."] = None
     verdict: Annotated[Literal["accept", "drop", "reject", "undecidable"] | None, "The firewall's verdict."] = None
     rule: Annotated[str | None, "The rule or policy that decides."] = None
-    packets: Annotated[int | None, "How many packets that rule or policy has decided about."] = None
+    packets: Annotated[int | None, "The packet counter of that rule or policy."] = None
     is_aimed: Annotated[bool, "The verdict is undecidable, but the rule's counter is taken to include this service's packets."] = False
     new_packets: Annotated[
         int | None, "Packets that such a rule stopped between the two samples (count); null without a second sample."
@@ -50,14 +52,14 @@ class FirewallPort(HostEntry, kw_only=True):
 
 
 class _PacketTest(Struct, frozen=True):
-    """A packet that was tried on the rules."""
+    """A simulated packet, and the firewall's verdict on it."""
 
     packet: FirstPacket
     verdict: FilterResult
-    clients: list[str] | None = None  # the senders that it stands for; None for all
+    clients: list[str] | None = None  # the senders that the verdict applies to; None for all
 
 
-# From the worst to the best, by what the rules say and what was measured.
+# The rank of each (verdict of the rules, measured outcome), worst first. "live" means that only existing connections work.
 _RANKS: dict[tuple[str | None, str | None], int] = {
     ("drop", "fails"): 0,
     ("reject", "fails"): 0,
@@ -85,30 +87,36 @@ def assume_whole_fleet() -> bool:
 def build_firewall_ports(
     fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]], traffic: Traffic, is_limited: bool
 ) -> Built[Iterable[FirewallPort]]:
-    """What each host's packet filter does with new packets that its roles must receive, and with those that it must send: of tunnels, and
-    of its agent to ZooKeeper and Cassandra.
+    """List each host firewall's verdict on the new connections that the host's roles need.
+
+    This covers incoming traffic, outgoing tunnel packets, and the agent's connections to ZooKeeper and Cassandra.
     """
     ports: list[FirewallPort] = []
-    lists = PeerLists(fleet, is_limited)
+    peer_lists = PeerLists(fleet, is_limited)
     for host in fleet.hosts:
         firewall = _HostFirewall(host, traffic)
         if host.is_agent:
-            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), lists))
-        ports += map(firewall.evaluate, server_services(fleet, host, traffic, lists))
+            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists))
+        ports += map(firewall.evaluate, server_services(fleet, host, traffic, peer_lists))
         if host.is_agent:
-            # Servers are not listed separately, because the rule names them.
+            # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
             for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
                 ports.append(min(map(firewall.evaluate, servers), key=_rank))
     return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("topology.rest"))
 
 
 def _rank(port: FirewallPort) -> int:
-    """Sort key, worst first. Measurements outrank rules."""
+    """Return a sort key that puts the most certainly blocked traffic first. Measured traffic weighs more than the rules' verdict."""
     return _RANKS.get((port.verdict, port.measured.outcome), _HARMLESS_RANK)
 
 
 class _HostFirewall:
-    """One host's firewall."""
+    """An evaluator for one host's firewall rules.
+
+    Attributes:
+        filters_incoming: Whether the rules were collected and could block incoming packets.
+        filters_outgoing: The same for outgoing packets.
+    """
 
     def __init__(self, host: Host, traffic: Traffic) -> None:
         self._host = host
@@ -119,22 +127,26 @@ class _HostFirewall:
         self.filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
 
     def evaluate(self, service: RequiredTraffic) -> FirewallPort:
-        """The verdict on a service's traffic: the worst one, if the rules distinguish between its senders."""
-        unknown = _without_verdict(self._host, service)
+        """Return the firewall's verdict on a service's traffic, with a command that admits it if it may be blocked.
+
+        If the rules distinguish between senders, the worst verdict is returned. If the rules are unknown, or a blocking verdict cannot be
+        trusted, the entry has a reason instead of a verdict.
+        """
+        blank_entry = _without_verdict(self._host, service)
         if self._rules is None or self._why_unknown:
-            return replace(unknown, reason=self._why_unknown)
+            return replace(blank_entry, reason=self._why_unknown)
         is_filtered = self.filters_outgoing if service.packet.outgoing else self.filters_incoming
         if not is_filtered:
-            return replace(unknown, verdict="accept", rule="no rule can stop it")
+            return replace(blank_entry, verdict="accept", rule="no rule can stop it")
         networks = list(networks_of(self._host))
         if service.senders_guessed:
             tests = [_try_guessed_senders(self._rules, service, networks)]
         else:
             tests = _try_known_senders(self._rules, service, networks)
-        worst = min((self._with_verdict(unknown, test) for test in tests), key=_rank)
-        doubt = self._doubt(service, worst)
+        worst = min((self._with_verdict(blank_entry, test) for test in tests), key=_rank)
+        doubt = self._why_untrusted(service, worst)
         if doubt:
-            return replace(unknown, reason=doubt)
+            return replace(blank_entry, reason=doubt)
         fix = None if worst.verdict == "accept" else fix_for(self._host, self._rules, service)
         if fix is None:
             return worst
@@ -143,6 +155,11 @@ class _HostFirewall:
         )
 
     def _with_verdict(self, port: FirewallPort, test: _PacketTest) -> FirewallPort:
+        """Return a copy of an entry with a test packet's verdict and, unless that is "accept", the outcome measured for real traffic.
+
+        Some rules, such as rate limits, are "undecidable" for a single packet. If such a rule targets this service, the entry also gets the
+        number of packets that it stopped between the two samples.
+        """
         verdict = test.verdict
         measured = UNMEASURED
         if verdict.outcome != "accept":
@@ -150,7 +167,7 @@ class _HostFirewall:
         is_tunnel = port.service == "tunnel"
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
             port = replace(port, is_aimed=True, new_packets=_new_packets(self._rules, verdict.rule))
-            # That some packets get through does not refute a rule that is counting the others.
+            # Some packets getting through does not clear the rule, unless its counter is known to have stood still.
             if port.new_packets != 0 and measured.outcome != "fails":
                 measured = UNMEASURED
         return replace(
@@ -162,8 +179,11 @@ class _HostFirewall:
             measured=measured,
         )
 
-    def _doubt(self, service: RequiredTraffic, port: FirewallPort) -> str:
-        """Why a verdict other than accept cannot be trusted; empty if it can."""
+    def _why_untrusted(self, service: RequiredTraffic, port: FirewallPort) -> str:
+        """Return the reason why a verdict other than "accept" should not be reported, or "" if it can be trusted.
+
+        Either the host may not need the traffic at all (service.doubt), or its addresses are not fully known.
+        """
         host = self._host
         if port.verdict == "accept":
             return ""
@@ -179,12 +199,14 @@ class _HostFirewall:
 
 
 def _new_packets(firewall: Firewall, rule: str) -> int | None:
+    """Return how many packets the rule with this text stopped between the two samples, or None without a second sample."""
     if firewall["new_drops"] is None:
         return None
     return sum(drops["packets"] for drops in firewall["new_drops"] if drops["rule"] == rule)
 
 
 def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
+    """Return the reason why the host's firewall rules are missing or incomplete, or None if all of them are known."""
     if firewall is None:
         return host.why("firewall")
     has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
@@ -197,6 +219,7 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
 
 
 def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
+    """Build the entry that describes a service's traffic on a host, before any firewall verdict is filled in."""
     return FirewallPort(
         host=host.name,
         service=service.name,
@@ -210,14 +233,21 @@ def _without_verdict(host: Host, service: RequiredTraffic) -> FirewallPort:
 
 
 def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> list[_PacketTest]:
-    """One trial for each class of sender that the rules distinguish."""
+    """Evaluate one packet for each group of a service's senders that the firewall rules treat alike.
+
+    Each result names the clients that it applies to, or has None (all clients) if every group gets the same outcome. A service that lists
+    no senders is tested with its typical packet.
+
+    Args:
+        networks: ("address/length", interface) for each of the host's addresses.
+    """
     if not service.senders and not service.unmeasured:
         return [_PacketTest(service.packet, verdict_of(firewall, service.packet, networks))]
-    clients_at = group_by(service.senders, service.senders.__getitem__)
+    clients_by_address = group_by(service.senders, service.senders.__getitem__)
     tests = []
-    for addresses in (*source_classes(firewall, tuple(clients_at)), *source_classes(firewall, service.unmeasured)):
+    for addresses in (*source_classes(firewall, tuple(clients_by_address)), *source_classes(firewall, service.unmeasured)):
         packet = replace(service.packet, source=min(addresses))
-        clients = [client for address in addresses for client in clients_at.get(address, ())]
+        clients = [client for address in addresses for client in clients_by_address.get(address, ())]
         tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))
     if len({test.verdict.outcome for test in tests}) == 1:
         return [replace(test, clients=None) for test in tests]
@@ -225,27 +255,35 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
 
 
 def _try_guessed_senders(firewall: Firewall, service: RequiredTraffic, networks: list[tuple[str, str]]) -> _PacketTest:
-    """The verdict for a service with no known clients.
+    """Evaluate the firewall for a service whose real clients are unknown, using the hosts that might be its clients.
 
-    Rules that block networks outside the fleet are ignored. A rule that allows a specific network or interface is treated as deliberate.
-    Otherwise the verdict must be the same for all hosts.
+    Rules that block networks outside the fleet are ignored. If a candidate is blocked but some specific network or interface is allowed,
+    the restriction is taken to be deliberate, and the verdict is "accept". Otherwise all candidates must get the same verdict, or it is
+    "undecidable".
+
+    Args:
+        networks: ("address/length", interface) for each of the host's addresses.
     """
     packets = [replace(service.packet, source=address) for address in service.senders.values()] or [service.packet]
     tests = [_PacketTest(packet, verdict_of(firewall, packet, networks)) for packet in packets]
-    stopped = next((test for test in tests if test.verdict.outcome != "accept"), None)
-    if stopped is None:
+    first_blocked = next((test for test in tests if test.verdict.outcome != "accept"), None)
+    if first_blocked is None:
         return tests[0]
     for packet in dict.fromkeys(_packets_that_may_be_allowed(firewall, service.packet, networks)):
         verdict = verdict_of(firewall, packet, networks)
         if verdict.outcome == "accept":
             return _PacketTest(packet, verdict)
-    if any(test.verdict.outcome != stopped.verdict.outcome for test in tests):
-        return _PacketTest(stopped.packet, replace(stopped.verdict, outcome="undecidable"))
-    return stopped
+    if any(test.verdict.outcome != first_blocked.verdict.outcome for test in tests):
+        return _PacketTest(first_blocked.packet, replace(first_blocked.verdict, outcome="undecidable"))
+    return first_blocked
 
 
 def _packets_that_may_be_allowed(firewall: Firewall, packet: FirstPacket, networks: list[tuple[str, str]]) -> Iterator[FirstPacket]:
-    """The packet from each network that a rule names, and by each of the host's interfaces."""
+    """Yield variants of a packet: one from each source network that a rule names, and one through each of the host's interfaces.
+
+    Args:
+        networks: ("address/length", interface) for each of the host's addresses.
+    """
     for network in source_networks(firewall):
         first_address = re.split("[/-]", network)[0]
         yield replace(packet, source=first_address)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""OOM kills and other problems in each host's kernel log."""
+"""Find OOM kills and other problems in each host's kernel log. A "signature" is the ID of a known kind of message."""
 
 from __future__ import annotations
 
@@ -19,8 +19,10 @@ from ..service_blockers import PROGRAMS, Service
 
 
 class KernelProblems(HostEntry, kw_only=True):
+    """The recent problems in one host's kernel log."""
+
     killed: Annotated[list[str] | None, "Programs that were killed because memory ran out, with how long ago (in words)."] = None
-    programs: Annotated[list[str] | None, "Whose programs they were: agent, bgp, vm, zookeeper, cassandra, api."] = None
+    programs: Annotated[list[str] | None, "The kinds of program that were killed: agent, bgp, vm, zookeeper, cassandra, api."] = None
     troubles: Annotated[list[str] | None, "Other problems, in words: what, where, how long ago."] = None
     signatures: Annotated[list[str] | None, "Ids of the kernel's messages behind those problems; also agent_crashed, bgp_crashed, …"] = None
     still_down: Annotated[bool | None, "One of those programs is not known to be running again."] = None
@@ -32,7 +34,7 @@ class KernelProblems(HostEntry, kw_only=True):
 _HOUR_S = 3600
 _DAY_S = 86400
 # Kernel log signatures that may explain a failure, with their descriptions.
-_PROBLEMS = {
+_PROBLEM_TEXTS = {
     "netdev_watchdog": "the network card {} stopped sending",
     "card_failed": "the network card {} overheated or had a PCIe failure",
     "hung_task": "{} hung",
@@ -50,12 +52,12 @@ _PROBLEMS = {
     "allocation_failed": "the kernel could not allocate memory",
 }
 # Packets are lost each time, so these are a fault while they keep coming. The conntrack table is measured instead.
-_LOSSES = ("netdev_watchdog", "card_failed", "soft_lockup", "neighbour_table_full")
+_LOSS_SIGNATURES = ("netdev_watchdog", "card_failed", "soft_lockup", "neighbour_table_full")
 # The kernel logs these once, and stays in that state.
-_LASTING = ("card_failed", "read_only_file_system")
-_RECURRENCES = 3
+_LASTING_SIGNATURES = ("card_failed", "read_only_file_system")
+_MIN_RECURRENCES = 3
 _WITH_OWN_CHECK = ("link_down", "link_up", "bond_link_down", "bond_link_up", "openvswitch_loaded", "apparmor_denied", "selinux_denied")
-# The kernel's names for the parts of its network stack, and for the limit that ends new sockets. Underscores separate words too.
+# The kernel's names for the parts of its network stack, and for the limit that prevents new sockets. Underscores separate words too.
 _NETWORK_TERM = re.compile(
     r"(?<![a-z])(?:net|netdev|netdevice|netlink|network|nic|eth|ipv[46]|tcp|udp|icmp|icmpv6|arp|neighbou?r|nf|conntrack|xfrm|ipsec|route|dst"
     r"|bond|bonding|team|vlan|8021q|vxlan|gre|tunnel|tun|tap|veth|vhost|skb|skbuff|gso|qdisc|htb|packets?|mtu|rx|tx|file-max)(?![a-z])",
@@ -64,12 +66,12 @@ _NETWORK_TERM = re.compile(
 
 
 def without_own_check(messages: Iterable[MessageGroup]) -> list[MessageGroup]:
-    """Leave out the messages about links, modules and access control, which other checks read."""
+    """Return the kernel messages except those about links, modules and access control, which other checks cover."""
     return [message for message in messages if message["signature"] not in _WITH_OWN_CHECK]
 
 
 def concerns_network(host: Host, message: str) -> bool:
-    """Whether a kernel message names the network stack, or one of the host's interfaces, or the driver or PCI address of a card."""
+    """Return whether a kernel message mentions the network stack, one of the host's interfaces, or a NIC's driver or PCI address."""
     if _NETWORK_TERM.search(message):
         return True
     words = {word.strip(":,.()[]") for word in message.split()}
@@ -79,34 +81,35 @@ def concerns_network(host: Host, message: str) -> bool:
 
 @fleet_fact("kernel_troubles")
 def build_kernel_troubles(fleet: Fleet) -> Built[Iterable[KernelProblems]]:
-    """What the kernel of every host reported within the last hour."""
+    """Summarise the problems that each host's kernel logged within the last hour."""
     return map(_kernel_problems, fleet.hosts), about(evidence=["underlay.kernel_log"])
 
 
 def _kernel_problems(host: Host) -> KernelProblems:
+    """Summarise the recent OOM kills, crashes, packet losses and other known problems in one host's kernel log."""
     log = host.facts["kernel_log"]
     if log is None:
         return KernelProblems(host=host.name, log_read=False, reason=host.why("kernel_log"))
     events = _relevant_events(host, log["events"])
     kills = list(filter(_is_oom_kill, events))
-    problems = [event for event in events if event["signature"] in _PROBLEMS]
+    problems = [event for event in events if event["signature"] in _PROBLEM_TEXTS]
     signatures = {event["signature"] for event in problems}
     programs = sorted(_ended_programs(host, kills))
     return KernelProblems(
         host=host.name,
         killed=[f"{kill['subject']} {_ago(kill)}" for kill in kills],
         programs=programs,
-        troubles=list(map(_describe, problems)),
+        troubles=list(map(_describe_event, problems)),
         signatures=sorted(signatures | _crash_signatures(host, problems)),
         serious=any(map(_is_serious, problems)),
-        losses=[_quote(group) for group in log["messages"] if group["ongoing"] and group["signature"] in _LOSSES],
+        losses=[_quote_with_rate(group) for group in log["messages"] if group["ongoing"] and group["signature"] in _LOSS_SIGNATURES],
         still_down=any(host.process_age_s(*_process_names(program)) is None for program in programs),
         log_read=True,
     )
 
 
 def _relevant_events(host: Host, events: list[Event]) -> list[Event]:
-    """The events of the last hour. While a service is down, also those of the last day that may have stopped it."""
+    """Return the kernel events of the last hour and, while a service is down, those of the last day that may have stopped it."""
     recent = []
     older = []
     for event in events:
@@ -122,20 +125,24 @@ def _relevant_events(host: Host, events: list[Event]) -> list[Event]:
 
 
 def _is_serious(event: Event) -> bool:
-    has_recurred = event["signature"] in _LOSSES and event["last_hour"] >= _RECURRENCES
-    return has_recurred or event["signature"] in _LASTING
+    """Return whether a kernel event has caused packet loss repeatedly in the last hour, or leaves the host in a lasting bad state."""
+    has_recurred = event["signature"] in _LOSS_SIGNATURES and event["last_hour"] >= _MIN_RECURRENCES
+    return has_recurred or event["signature"] in _LASTING_SIGNATURES
 
 
 def _is_oom_kill(event: Event) -> bool:
+    """Return whether a kernel event is an OOM kill that names the killed process."""
     return event["signature"] == "oom_kill" and bool(event["subject"])
 
 
 def _may_stop_a_service(event: Event) -> bool:
+    """Return whether a kernel event could have stopped the agent, the API, ZooKeeper or Cassandra, which all run on Java."""
     killed_java = _is_oom_kill(event) and event["subject"] == "java"
     return killed_java or event["signature"] == "read_only_file_system"
 
 
 def _has_stopped_service(host: Host) -> bool:
+    """Return whether a service that the host's inventory groups require is known not to be running."""
     running_by_group = {
         "compute": host.agent["running"],
         "gateway": host.agent["running"],
@@ -147,13 +154,16 @@ def _has_stopped_service(host: Host) -> bool:
 
 
 def _crash_signatures(host: Host, events: list[Event]) -> set[str]:
-    """A signature such as "bgp_crashed" for each of the cloud's programs that had a segfault."""
+    """Return a signature such as "bgp_crashed" for each of the cloud's programs that a segfault among the events may have hit."""
     segfaults = [event for event in events if event["signature"] == "segfault"]
     return {f"{program}_crashed" for program in _ended_programs(host, segfaults)}
 
 
 def _ended_programs(host: Host, events: list[Event]) -> set[str]:
-    """The programs that the killed or crashed processes may have been, excluding any that have been running since before."""
+    """Return the programs, such as "agent", that these OOM kills or crashes may have ended.
+
+    The kernel logs only a process name such as "java", so programs that have been running since before the event are ruled out.
+    """
     programs = set()
     for event in events:
         for program in possible_programs(str(event["subject"]), host):
@@ -163,7 +173,8 @@ def _ended_programs(host: Host, events: list[Event]) -> set[str]:
 
 
 def _has_survived(host: Host, program: str, event: Event) -> bool:
-    if program == "bgp":  # a gateway may run several daemons
+    """Return whether a program has a process that is older than a kill or crash, and so cannot have been its victim."""
+    if program == "bgp":  # a gateway may run several BGP daemons, so one old process proves nothing
         return False
     ages = {process["program"]: process["age_s"] or 0 for process in host.processes}
     event_age_s = event["age_s"] or 0
@@ -171,20 +182,23 @@ def _has_survived(host: Host, program: str, event: Event) -> bool:
 
 
 def _process_names(program: str) -> tuple[str, ...]:
-    """The program's names in the process list; empty for a VM, which that list does not show."""
+    """Return a program's names in the collected process list; empty for "vm", because that list does not include VMs."""
     return PROGRAMS.get(cast(Service, program), ())
 
 
-def _describe(event: Event) -> str:
-    description = _PROBLEMS[event["signature"]].format(event["subject"] or "one")
+def _describe_event(event: Event) -> str:
+    """Describe a kernel event and its age, such as "I/O errors on sda 5 min ago"."""
+    description = _PROBLEM_TEXTS[event["signature"]].format(event["subject"] or "one")
     return f"{description} {_ago(event)}"
 
 
-def _quote(group: MessageGroup) -> str:
+def _quote_with_rate(group: MessageGroup) -> str:
+    """Quote a repeated kernel message, followed by how often it occurred and over what time."""
     return f'"{group["message"]}" ({group["count"]} times in {duration(max(1, group["span_s"]))})'
 
 
 def _ago(event: Event) -> str:
+    """Format an event's age, such as "5 min ago"."""
     minutes = max(0.0, event["age_s"] or 0.0) / 60
     return f"{minutes:.0f} min ago"
 
@@ -195,11 +209,14 @@ _PROCESS_NAMES = {
     "vm": ("qemu-kvm", "qemu-system-x86", "qemu-system-x8", "libvirtd", "virtqemud"),
     "agent": ("wdog", "midolman"),
 }
-_JAVA_OF_GROUP = {"compute": "agent", "gateway": "agent", "zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api"}
+_JAVA_PROGRAM_BY_GROUP = {"compute": "agent", "gateway": "agent", "zookeeper": "zookeeper", "cassandra": "cassandra", "api": "api"}
 
 
 def possible_programs(process_name: str, host: Host) -> list[str]:
-    """The programs that a process may be when the kernel reports only its name: agent, api, bgp, cassandra, vm or zookeeper."""
+    """Return the programs that a process name in the kernel log may refer to: agent, api, bgp, cassandra, vm or zookeeper.
+
+    "java" may be any Java service of the host's inventory groups. The list is empty for a process that is unrelated to the cloud.
+    """
     if process_name == "java":
-        return [_JAVA_OF_GROUP[group] for group in host.groups if group in _JAVA_OF_GROUP]
+        return [_JAVA_PROGRAM_BY_GROUP[group] for group in host.groups if group in _JAVA_PROGRAM_BY_GROUP]
     return [program for program, names in _PROCESS_NAMES.items() if process_name in names]
