@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What ZooKeeper's transaction log tells about the past of a topology (docs/tasks/what-changed.md)."""
+"""The history of a topology, as recorded in ZooKeeper's transaction log (docs/tasks/what-changed.md)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ T = TypeVar("T")
 
 
 class Since(Struct, frozen=True):
-    """A moment: either seconds before the reading, or seconds since 1970."""
+    """The start of a period, in seconds before the snapshot (`ago_s`) or since 1970 (`since_s`, which wins unless it is 0)."""
 
     ago_s: int = 0
     since_s: float = 0
@@ -28,7 +28,14 @@ LAST_HOUR = Since(ago_s=3600)
 
 
 class Write(Struct, frozen=True):
-    """A node before and after a transaction; None where it does not exist. node: the later of the two that exists."""
+    """The effect of a transaction on one ZooKeeper node.
+
+    Attributes:
+        kind: The node's class in NSDB, such as Port.
+        old: The node before the transaction, or None if the transaction created it.
+        new: The node after the transaction, or None if the transaction deleted it.
+        node: The same as `new`, or as `old` for a deletion.
+    """
 
     kind: str
     old: Node | None
@@ -37,7 +44,12 @@ class Write(Struct, frozen=True):
 
 
 class Transaction(Struct, frozen=True):
-    """writer: as in a Change. ending: "expired" or "closed" if the end of a session has deleted the nodes."""
+    """A ZooKeeper transaction that changed the topology.
+
+    Attributes:
+        writer: The MidoNet component that made the change, with the same values as Change.writer.
+        ending: "expired" or "closed" if the nodes were deleted because their session ended.
+    """
 
     zxid: int
     time_ms: int
@@ -47,46 +59,51 @@ class Transaction(Struct, frozen=True):
 
 
 class History(Struct, Generic[T], eq=False, dict=True):
-    """Every transaction from `since_ms` to `until_ms`, oldest first. Times count from 1970."""
+    """All transactions from `since_ms` to `until_ms`, oldest first. Times are in milliseconds since 1970."""
 
     since_ms: int
     until_ms: int
-    reach_ms: int  # the files go back at least this far
+    reach_ms: int  # ZooKeeper's files go back at least this far
     is_reach_exact: bool
     transactions: Sequence[Transaction]
     before: Callable[[int], T]  # builds the topology as it was before a zxid
-    rule_of: Callable[[Node], Rule | None]  # decodes a node; None if it is malformed
+    rule_of: Callable[[Node], Rule | None]  # decodes a rule's node, or returns None if it is malformed
 
     @cached_property
     def by_object(self) -> dict[str | None, list[Transaction]]:
-        """By each UUID in the paths of the nodes that they write."""
+        """The transactions, indexed by every UUID that appears in the path of a node that they wrote."""
         index: dict[str | None, list[Transaction]] = {}
         for transaction in self.transactions:
-            for step in {step for write in transaction.writes for step in write.node["at"]}:
-                index.setdefault(step, []).append(transaction)
+            path_parts = {part for write in transaction.writes for part in write.node["at"]}
+            for part in path_parts:
+                index.setdefault(part, []).append(transaction)
         return index
 
     def binding_times_ms(self, port_id: str) -> list[int]:
-        """Return when a port was bound, unbound or moved, oldest first."""
-        return [
-            transaction.time_ms
-            for transaction in self.by_object.get(port_id, ())
-            for write in transaction.writes
-            if write.kind == "Port" and port_id in write.node["at"] and _binding(write.old) != _binding(write.new)
-        ]
+        """Return the times at which a port was bound, unbound or moved, oldest first."""
+        times_ms = []
+        for transaction in self.by_object.get(port_id, ()):
+            for write in transaction.writes:
+                is_this_port = write.kind == "Port" and port_id in write.node["at"]
+                if is_this_port and _binding_fields(write.old) != _binding_fields(write.new):
+                    times_ms.append(transaction.time_ms)
+        return times_ms
 
     def time_of(self, since: Since) -> int:
+        """Convert `since` to milliseconds since 1970. A relative time counts back from the end of the history."""
         return int(since.since_s * 1000) or self.until_ms - since.ago_s * 1000
 
     def clock(self, time_ms: int) -> str:
-        """Such as "03:12:40 UTC", and with the date if that is not the reading's."""
+        """Format a time as "03:12:40 UTC", preceded by the date if that differs from the snapshot's date."""
         moment = as_datetime(time_ms)
         return f"{moment:%T} UTC" if moment.date() == as_datetime(self.until_ms).date() else f"{moment:%F %T} UTC"
 
 
-def _binding(port: Node | None) -> list[object]:
+def _binding_fields(port: Node | None) -> list[object]:
+    """Return the host and interface fields of a port's node, under both their 5.x and 2015.06 names. Missing fields are None."""
     return [(port or {}).get(field) for field in ("host_id", "interface_name", "hostId", "interfaceName")]
 
 
 def as_datetime(time_ms: int) -> datetime:
+    """Convert milliseconds since 1970 to a UTC datetime, rounded down to the second."""
     return datetime.fromtimestamp(time_ms // 1000, timezone.utc)

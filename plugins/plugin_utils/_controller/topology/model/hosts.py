@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The hosts of agents, their tunnel zones, and hardware VTEPs."""
+"""Model classes for agent hosts, tunnel zones and hardware VTEPs."""
 
 from __future__ import annotations
 
@@ -17,25 +17,28 @@ _INTERFACE_TYPES = ("Physical", "Virtual", "Tunnel")
 
 
 def _without_slashes(addresses: Any) -> Any:
-    """Up to 2015.06 an address has a leading slash."""
+    """Strip the leading slash that MidoNet up to 2015.06 puts on each address. Anything but a list is left for validation to reject."""
     return [str.lstrip(address, "/") for address in addresses] if isinstance(addresses, list) else addresses
 
 
 def _is_up(status: int | bool) -> bool:
-    """Whether the interface is up. `status` is a boolean in NSDB of 5.x, and a bit mask in the other sources."""
+    """Return whether an interface is up. `status` is a boolean in NSDB 5.x, and a bit mask in the other sources."""
     return status is True or bool(status & _STATUS_UP)
 
 
 def _has_carrier(status: int | bool) -> bool:
+    """Return whether an interface has a carrier. `status` is a boolean in NSDB 5.x, and a bit mask in the other sources."""
     return status is True or bool(status & _STATUS_CARRIER)
 
 
-def _interface_type(word: str) -> str:
-    return word.capitalize() if str.capitalize(word) in _INTERFACE_TYPES else "Unknown"
+def _interface_type(name: str) -> str:
+    """Normalise an interface type to "Physical", "Virtual", "Tunnel" or "Unknown"."""
+    return name.capitalize() if str.capitalize(name) in _INTERFACE_TYPES else "Unknown"
 
 
-def _endpoint(word: str) -> str:
-    return str.removesuffix(word, "_EP")
+def _endpoint(name: str) -> str:
+    """Normalise an interface's endpoint type, so that "DATAPATH_EP" becomes "DATAPATH"."""
+    return str.removesuffix(name, "_EP")
 
 
 class Interface(Struct):
@@ -52,7 +55,7 @@ class Interface(Struct):
 
 
 class Binding(Struct):
-    """A virtual port on an interface of a host."""
+    """The binding of a virtual port to a host's interface."""
 
     host_id: Annotated[str, "UUID of the host."]
     port_id: Annotated[str, "UUID of the virtual port.", Keys(api="portId")]

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What Neutron asked for. It gives names and tells who has an address, but agents do not read it, so it decides no packet's outcome."""
+"""Model classes for Neutron's objects, which describe the intended configuration.
+
+They supply names and the owners of addresses. MidoNet's agents do not read them, so they do not determine how a packet is forwarded.
+"""
 
 from __future__ import annotations
 
@@ -18,27 +21,33 @@ _STATUS = named("status", lower)
 
 
 def _fixed_addresses(fixed_ips: list[dict[str, Any]]) -> list[str]:
+    """Return the addresses in a port's fixed_ips, each in its shortest notation."""
     return list(map(shortest_address, _addresses(fixed_ips)))
 
 
 def _addresses(entries: list[dict[str, Any]]) -> list[str]:
+    """Return the addresses in a port's fixed_ips or allowed_address_pairs, skipping entries that have none."""
     return [entry["ip_address"] for entry in entries if dict.get(entry, "ip_address")]
 
 
-def _ranges(pools: list[dict[str, str]]) -> list[str] | None:
-    """Allocation pools as "FIRST-LAST"; None if empty or malformed. No packet depends on them, so they must not invalidate the subnet."""
+def _pool_ranges(pools: list[dict[str, str]]) -> list[str] | None:
+    """Format a subnet's allocation pools as "FIRST-LAST", or return None if there are none or one is malformed.
+
+    Pools do not affect forwarding, so a malformed pool must not invalidate the whole subnet.
+    """
     try:
         return [f"{shortest_address(pool['start'])}-{shortest_address(pool['end'])}" for pool in pools] or None
     except (ValueError, TypeError, LookupError):
         return None
 
 
-def _unless_any(word: str) -> str | None:
-    return None if word == "any" else lower(word)
+def _none_if_any(value: str) -> str | None:
+    """Convert a security group rule's protocol or remote prefix to lower case, or to None if it is the wildcard "any"."""
+    return None if value == "any" else lower(value)
 
 
 class NeutronObject(Struct, kw_only=True):
-    """What all of Neutron's objects have."""
+    """The fields common to all Neutron objects."""
 
     id: Annotated[str, "UUID.", named("id")]
     project: Annotated[str | None, "Its project.", named("tenant_id|project_id")] = None
@@ -71,7 +80,7 @@ class NeutronSubnet(NeutronObject):
     dhcp: Annotated[bool | None, "DHCP is enabled.", named("enable_dhcp")] = None
     routes: Annotated[list[NeutronRoute], "Its host routes.", named("host_routes")] = field(default_factory=list)
     dns_servers: Annotated[list[str], "The name servers that DHCP gives.", named("dns_nameservers")] = field(default_factory=list)
-    pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _ranges)] = None
+    pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _pool_ranges)] = None
 
 
 class NeutronRouter(NeutronObject):
@@ -102,17 +111,24 @@ class NeutronPort(NeutronObject):
     address_pairs: Annotated[list[str] | None, "Other addresses or networks it may use.", named("allowed_address_pairs", _addresses)] = None
 
     def may_use(self, address: str) -> bool:
-        """Whether Neutron gave it this address, or allows it as a pair. Raises MalformedAddress."""
+        """Return whether `address` is one of the port's fixed addresses, or is covered by an allowed address pair.
+
+        Raises:
+            MalformedAddress: An address cannot be parsed.
+        """
         return address in (self.addresses or ()) or any(contains(prefix, address) for prefix in self.address_pairs or ())
 
     def may_share(self, address: str) -> bool:
-        """Whether it is a VM's, and may use an address that is not its own. A malformed pair allows nothing."""
+        """Return whether this is a VM's port that may use `address` without owning it.
+
+        That requires an allowed address pair that covers the address, or disabled port security. A malformed pair allows nothing.
+        """
         has_pair = any(is_in_network(prefix, address) for prefix in self.address_pairs or ())
         return not is_neutrons_own(self) and (has_pair or self.port_security is False)
 
 
 def is_neutrons_own(port: NeutronPort | None) -> bool:
-    """Whether a port belongs to DHCP, a router or a load balancer rather than to a VM."""
+    """Return whether a port belongs to a Neutron service (DHCP, router or load balancer) rather than to a VM. None gives False."""
     return port is not None and str(port.kind).startswith(("network:", "neutron:"))
 
 
@@ -138,9 +154,9 @@ class GroupRule(NeutronObject):
     group: Annotated[str | None, "UUID of its group.", named("security_group_id")] = None
     direction: Annotated[str | None, "ingress (to the port) or egress; null if not reported.", named("direction", lower)] = None
     ether_type: Annotated[str | None, "ipv4 or ipv6.", named("ethertype", lower)] = None
-    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol", _unless_any)] = None
+    protocol: Annotated[str | None, "IP protocol; null: any.", named("protocol", _none_if_any)] = None
     ports: Annotated[str | None, "First and last port (22:22); null: any.", named("port_range")] = None
-    remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix", _unless_any)] = None
+    remote: Annotated[str | None, "The remote network; null: any.", named("remote_ip_prefix", _none_if_any)] = None
     remote_group: Annotated[str | None, "The remote security group.", named("remote_group_id")] = None
 
 
@@ -167,25 +183,30 @@ class NeutronObjects(Struct, eq=False, dict=True):
 
     @property
     def catalogs(self) -> dict[str, PartialCatalog[Any]]:
-        """The fields above, by name."""
+        """All catalogs by field name, such as "networks" or "ports"."""
         return {name: getattr(self, name) for name in self.__struct_fields__}
 
     @property
     def was_read(self) -> bool:
+        """Whether at least one kind of object was read."""
         return any(objects.was_read for objects in self.catalogs.values())
 
     def knows_rules_of(self, *groups: str) -> bool:
-        """Whether all rules of these security groups were read. A cloud without a single rule is more likely a bad listing."""
+        """Return whether all rules of the security groups with these UUIDs were read and decoded.
+
+        If the cloud seems to have no rules at all, the listing is probably wrong, so the result is False.
+        """
         rules = self.security_group_rules
         return bool(rules) and not rules.malformed and self.security_groups.malformed.isdisjoint(groups)
 
     @cached_property
     def floating_ips_by_port(self) -> dict[str, list[FloatingAddress]]:
+        """The floating IPs by the UUID of their port. Unassociated floating IPs are under ""."""
         return group_by(self.floating_ips.values(), lambda floating: floating.port_id)
 
     @cached_property
     def associated_floating_ips(self) -> dict[str, FloatingAddress]:
-        """By address."""
+        """The floating IPs that are associated with a port, by external address."""
         return {floating.address: floating for floating in self.floating_ips.values() if floating.port_id}
 
     @cached_property
@@ -202,6 +223,7 @@ class NeutronObjects(Struct, eq=False, dict=True):
 
     @cached_property
     def ports_by_group(self) -> dict[str, list[NeutronPort]]:
+        """The member ports of each security group, by the group's UUID."""
         members: dict[str, list[NeutronPort]] = {}
         for port in self.ports.values():
             for group in port.security_groups or ():
@@ -226,12 +248,12 @@ class NeutronObjects(Struct, eq=False, dict=True):
 
 
 class NeutronResponse(Struct, eq=False):
-    """What Neutron itself has listed."""
+    """The objects that Neutron's own API returned."""
 
-    host: Annotated[str, "The host with whose evidence it is kept."]
+    host: Annotated[str, "The host under which the record stores this response."]
     objects: Annotated[NeutronObjects, "Neutron's own lists."]
     copy: NeutronObjects  # MidoNet's copy at the same moment
-    changing: list[str] = field(default_factory=list)  # in older records, the objects that changed while both sides were read
+    changing: list[str] = field(default_factory=list)  # older records only: UUIDs that changed while Neutron and MidoNet were read
     error: Annotated[str | None, "Why lists are missing: no openstacksdk, no credentials, or an error."] = None
     is_outage: Annotated[bool, "The error is that Neutron did not respond, or returned a server error."] = False
     agents: Annotated[PartialCatalog[NeutronAgent], "Neutron's agents."] = catalog("Neutron's agents")

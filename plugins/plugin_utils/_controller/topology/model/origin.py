@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Where a topology comes from, when its objects were written, and which of them are broken."""
+"""Metadata of a topology: where it was read, when its objects were last written, and which objects are broken."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ from .....module_utils._host.facts import CollectionStatus
 
 
 class BrokenObject(Struct, frozen=True):
-    """An object that is malformed, or that lists one that does not exist."""
+    """An object that is malformed, or that refers to a missing object."""
 
     kind: Annotated[str, "Its class in NSDB, such as Chain."]
     id: Annotated[str, "Its UUID, or that of the object that it belongs to."]
-    missing: Annotated[str | None, "UUID of the rule or route that it lists in vain; null if the object itself is malformed."] = None
+    missing: Annotated[str | None, "UUID of the missing rule or route that it lists; null if the object itself is malformed."] = None
 
 
 class Change(Struct):
-    """The last write to an object. A deleted object leaves none, but the objects that listed it are written again."""
+    """The last write to an object. A deletion shows only as a write to the objects that referred to the deleted one."""
 
     id: Annotated[str, "UUID of the object; of its network for a DHCP entry or subnet up to 2015.06."]
     kind: Annotated[str, "Its class in NSDB, such as Rule."]
@@ -36,29 +36,24 @@ class SnapshotInfo(Struct):
     server: Annotated[str | None, "The server that was queried, as address:port."]
     mode: Annotated[str | None, "Its role, such as follower."]
     nodes: Annotated[int, "Nodes that were to be read (count)."]
-    unread: Annotated[int, "Those of them that were not read (count)."]
+    unread: Annotated[int, "Nodes that were not read (count)."]
 
 
 class Origin(Struct):
-    """Who read the topology.
-
-    host     inventory name of the host whose reading is used; empty if none could read anything
-    reason   why it is missing or incomplete; empty if nothing is wrong
-    readers  how well each host that tried has done
-    """
+    """Where and how the topology was read."""
 
     source: Annotated[Literal["nsdb", "api"] | None, "Where it was read: in ZooKeeper, or through the API."] = None
     reading: Annotated[SnapshotInfo | None, "How ZooKeeper was read; null if it was not."] = None
-    host: str = ""
-    reason: str = ""
-    readers: dict[str, CollectionStatus] = field(default_factory=dict)
-    nsdb_failure: str = ""  # if the API stands in: what the first host that tried NSDB has met
-    vteps_host: str = ""  # if another host's API has listed the VTEPs
-    is_legacy_nsdb: bool = False  # read from the tree of 2015.06 or older
+    host: str = ""  # inventory name of the host whose snapshot is used; empty if no host could read anything
+    reason: str = ""  # why the topology is missing or incomplete; empty if nothing is wrong
+    readers: dict[str, CollectionStatus] = field(default_factory=dict)  # the result on each host that tried to read it
+    nsdb_failure: str = ""  # after a fallback to the API, the error on the first host that tried NSDB
+    vteps_host: str = ""  # the host that listed the VTEPs through the API, if it differs from `host`
+    is_legacy_nsdb: bool = False  # NSDB has the layout of 2015.06 or older
 
     @property
     def source_name(self) -> str:
-        """For use in a sentence."""
+        """The name of the topology's source, for use in a sentence."""
         return "NSDB" if self.source == "nsdb" else "the API"
 
     @property
@@ -68,10 +63,12 @@ class Origin(Struct):
 
     @property
     def cut_command_ids(self) -> list[str]:
-        """Those of them whose output was cut, or only partly understood."""
+        """The topology commands whose output was truncated or only partly parsed."""
         return self.readers[self.host]["cut"] if self.host in self.readers else []
 
     def reason_of(self, host: str) -> str:
-        """Why one host's reading is not the whole topology."""
-        about = self.readers.get(host)
-        return (about and about["reason"]) or f"no topology data from {host}"
+        """Return a phrase that explains why the host with this inventory name did not supply the complete topology."""
+        status = self.readers.get(host)
+        if status and status["reason"]:
+            return status["reason"]
+        return f"no topology data from {host}"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The names of servers and projects. MidoNet has only their IDs, so the names come from Nova and Keystone, or from libvirt."""
+"""The names of VMs and projects. MidoNet stores only their IDs, so the names come from Nova and Keystone, or from libvirt."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from ...inventory.nova_vms import NovaState
 
 
 class Owner(Struct, frozen=True, array_like=True):
-    """Whose a port is. Names are a tenant's free text and may be out of date: explain/names.py words them for screens."""
+    """The VM (`server`, in Nova's terms) and the project that a port belongs to. Unknown fields are None.
+
+    The names are free text chosen by tenants, and may be out of date. Use explain/names.py to display them.
+    """
 
     server: str | None = None
     server_name: str | None = None
@@ -21,24 +24,25 @@ class Owner(Struct, frozen=True, array_like=True):
 
     @property
     def spellings(self) -> list[str]:
-        """The server as NAME and as PROJECT/NAME, with the project's ID or name."""
+        """The names by which a user can refer to the VM: NAME, PROJECT_ID/NAME and PROJECT_NAME/NAME. Empty if it has no known name."""
         name = self.server_name
         if not name:
             return []
         qualified = [f"{project}/{name}" for project in (self.project, self.project_name) if project]
-        # With a slash in its name, a server could pose as one of another project.
+        # A VM named "other/web" must not be mistaken for the VM "web" of the project "other".
         return qualified if "/" in name else [name, *qualified]
 
 
 class NameDirectory(Struct):
-    """The servers and projects whose names are known.
+    """A lookup table of VM and project names.
 
-    servers   by UUID
-    projects  names by ID
-    resolved  by a name that the run looked up, in lower case, the UUIDs of the servers that had it then
-    gaps      why that search may have missed a server, as phrases
-    absent    by the UUID of a server that was sought on all hosts, the UUIDs of the hosts that do not have it
-    states    by UUID, of the servers that Nova was asked about
+    Attributes:
+        vms: The VMs by UUID.
+        projects: The project names by ID.
+        resolved: For each lower-case name that the run looked up, the UUIDs of the VMs that had the name at that time.
+        gaps: Phrases that explain why that lookup may have missed a VM.
+        absent: For each VM that was searched for on all hosts, the hosts that do not have it. Both are given by UUID.
+        states: The state of each VM that was queried in Nova, by UUID.
     """
 
     vms: dict[str, Owner] = field(default_factory=dict)
@@ -49,7 +53,7 @@ class NameDirectory(Struct):
     states: dict[str, NovaState] = field(default_factory=dict)
 
     def add(self, owners: Iterable[Owner]) -> None:
-        """The first name of an ID stays, so add the best source first."""
+        """Register VM and project names. An ID keeps its first name, so add the most reliable source first."""
         for owner in owners:
             if owner.server and owner.server_name:
                 self.vms.setdefault(owner.server, owner)
@@ -57,17 +61,26 @@ class NameDirectory(Struct):
                 self.projects.setdefault(owner.project, owner.project_name)
 
     def owner(self, vm_id: str | None, project: str | None = None) -> Owner:
-        """These IDs with their names. A server's own project wins, because an administrator may have made its port."""
-        known = self.vms.get(vm_id or "", Owner())
-        project = known.project or project
-        return Owner(vm_id or None, known.server_name, project or None, self.projects.get(project or ""))
+        """Return an Owner for a port's VM and project IDs, with their names filled in where known.
+
+        The VM's own project overrides `project`, because an administrator may have created the port in another project.
+        """
+        vm = self.vms.get(vm_id or "", Owner())
+        project = vm.project or project
+        return Owner(vm_id or None, vm.server_name, project or None, self.projects.get(project or ""))
 
     def vms_named(self, text: str) -> list[str]:
-        """The UUIDs of the servers that NAME or PROJECT/NAME means. `text` is in lower case."""
+        """Return the UUIDs of the VMs that match `text`, a lower-case NAME or PROJECT/NAME.
+
+        If the run has looked up that exact name, the result of the lookup takes precedence.
+        """
         if text in self.resolved:
             return self.resolved[text]
         return sorted(uuid for uuid, vm in self.vms.items() if text in self._spellings(vm))
 
     def _spellings(self, vm: Owner) -> list[str]:
-        """A server's spellings in lower case, with both project names: libvirt keeps the one from when the server was created."""
+        """Return every NAME and PROJECT/NAME by which a user can refer to a VM, in lower case.
+
+        libvirt keeps the name that the project had when the VM was created, so both the VM's and the directory's project name are used.
+        """
         return [name.lower() for owner in (vm, self.owner(vm.server)) for name in owner.spellings]

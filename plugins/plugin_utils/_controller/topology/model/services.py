@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load balancers, service containers and trace requests."""
+"""Model classes for load balancers, service containers and trace requests."""
 
 from __future__ import annotations
 
@@ -10,15 +10,17 @@ from msgspec import Struct
 
 from .fields import ADMIN_STATE, Keys, lower, named
 
-_MAX_MESSAGE_LENGTH = 500  # characters; a VPN's is the whole output of `ipsec whack --status`
+_MAX_MESSAGE_LENGTH = 500  # characters; a VPN container's status message is the whole output of `ipsec whack --status`
 _NO_LIMIT = 2**63 - 1
 
 
-def _shortened(message: str) -> str | None:
+def _truncate_message(message: str) -> str | None:
+    """Truncate a container's status message, or return None if it is empty."""
     return message[:_MAX_MESSAGE_LENGTH] or None
 
 
-def _limit(packets: int) -> int | None:
+def _packet_limit(packets: int) -> int | None:
+    """Return a trace request's packet limit, or None for the value that MidoNet uses to mean unlimited."""
     return None if packets == _NO_LIMIT else packets
 
 
@@ -34,7 +36,7 @@ class LoadBalancer(Struct):
 
 
 class Pool(Struct):
-    """The servers behind a VIP."""
+    """The back ends of a VIP."""
 
     id: Annotated[str, "UUID.", named("id")]
     admin_up: Annotated[bool, "It is enabled.", ADMIN_STATE] = False
@@ -56,7 +58,7 @@ class Vip(_PoolEndpoint):
 
 
 class PoolMember(_PoolEndpoint):
-    """A server in a pool."""
+    """A back end in a pool."""
 
     weight: Annotated[int, "Its share of the connections.", named("weight")] = 0
     status: Annotated[str, "Its status in lower case: inactive if its health monitor fails.", named("status", lower)] = "active"
@@ -74,7 +76,7 @@ class Container(Struct):
         "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port.",
         Keys("status_code", "", "statusCode", lower),
     ] = None
-    message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _shortened)] = None
+    message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _truncate_message)] = None
 
 
 class TraceRequest(Struct):
@@ -89,5 +91,5 @@ class TraceRequest(Struct):
         "When it was created, in seconds since 1970-01-01 UTC.",
         Keys("create_timestamp_ms", "creationTimestampMs", "creationTimestampMs", _seconds),
     ] = None
-    limit: Annotated[int | None, "Maximum packets to trace (count); null: no limit.", named("limit", _limit)] = None
+    limit: Annotated[int | None, "Maximum packets to trace (count); null: no limit.", named("limit", _packet_limit)] = None
     enabled: Annotated[bool, "It is enabled.", Keys("enabled", "enabledRule", "enabled", bool)] = False

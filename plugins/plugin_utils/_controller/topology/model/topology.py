@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The whole virtual topology, and the questions that concern more than one object."""
+"""The Topology class: the root of the model, with the queries that involve more than one object."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
-from .neutron import NeutronObjects, NeutronResponse, is_neutrons_own
+from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutrons_own
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
@@ -24,7 +24,7 @@ from .services import Container, LoadBalancer, Pool, PoolMember, TraceRequest, V
 
 # Neutron's translation names a chain after its object: OS_SG_<id>_INGRESS, OS_PRE_ROUTING_<id>.
 _CHAIN_NAME = re.compile(r"(?P<prefix>[A-Z0-9_]+)_(?P<owner>[0-9a-f-]{36})(?P<suffix>_[A-Z_]+)?")
-_BALANCING = "the lists of load balancers"
+_BALANCER_LISTS = "the lists of load balancers"
 
 
 class Topology(Struct, eq=False, dict=True):
@@ -40,10 +40,10 @@ class Topology(Struct, eq=False, dict=True):
     address_groups: Annotated[OwnerCatalog[Group], "Address groups."] = catalog("the list of address groups", Group)
     port_groups: Annotated[OwnerCatalog[PortGroup], "Port groups."] = catalog("the list of port groups", PortGroup)
     port_bgp_peers: Annotated[PartialListing[BgpPeer], "The BGP peers of router ports (2015.06)."] = unread("the BGP peers of ports")
-    balancers: Annotated[PartialCatalog[LoadBalancer], "Load balancers."] = catalog(_BALANCING)
-    pools: Annotated[PartialCatalog[Pool], "Their pools."] = catalog(_BALANCING)
-    vips: Annotated[PartialCatalog[Vip], "Their virtual addresses."] = catalog(_BALANCING)
-    pool_members: Annotated[PartialCatalog[PoolMember], "The members of the pools."] = catalog(_BALANCING)
+    balancers: Annotated[PartialCatalog[LoadBalancer], "Load balancers."] = catalog(_BALANCER_LISTS)
+    pools: Annotated[PartialCatalog[Pool], "Their pools."] = catalog(_BALANCER_LISTS)
+    vips: Annotated[PartialCatalog[Vip], "Their virtual addresses."] = catalog(_BALANCER_LISTS)
+    pool_members: Annotated[PartialCatalog[PoolMember], "The members of the pools."] = catalog(_BALANCER_LISTS)
     containers: Annotated[PartialCatalog[Container], "Service containers (5.x)."] = catalog("the list of service containers")
     traces: Annotated[PartialCatalog[TraceRequest], "Trace requests."] = catalog("the list of trace requests")
     vteps: Annotated[PartialListing[Vtep], "Hardware VTEPs; only the API knows their state."] = unread("the list of VTEPs")
@@ -58,15 +58,16 @@ class Topology(Struct, eq=False, dict=True):
     changing: Annotated[Collection[str], "UUIDs of objects that changed each time that they were read."] = frozenset()
     # Rules are decoded on demand, so this list grows. all_broken() has its final state.
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
-    test_chains: Annotated[list[Chain], "One for each connectivity test. No other list has a test's objects."] = field(default_factory=list)
-    copy_ages_s: dict[str, int] = field(default_factory=dict)  # as in `changes`, for the copies of Neutron's objects
+    test_chains: Annotated[list[Chain], "One chain per connectivity test. Other lists omit test objects."] = field(default_factory=list)
+    copy_ages_s: dict[str, int] = field(default_factory=dict)  # by UUID, seconds since the copy of a Neutron object was last written
     versions: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
-    port_groups_failed: bool = False  # a request to the API for their list failed or was cut off
-    overlaps_writes: bool = True  # its objects may be of different moments
-    is_part: bool = False  # only what one question needs was read
-    searched_names: Collection[str] = ()  # the ends of that question, in lower case
-    history: History[Topology] | None = None  # if it was read from ZooKeeper's files
-    last_known: Topology | None = None  # if nothing could be read: the unconfirmed state of one server's files. No check may use it
+    port_groups_failed: bool = False  # the API request for the port groups failed or was cut off
+    overlaps_writes: bool = True  # writes may have happened during the read, so objects may be inconsistent
+    is_part: bool = False  # a partial snapshot, with only the objects that one query needs
+    searched_names: Collection[str] = ()  # the endpoints named in that query, in lower case
+    history: History[Topology] | None = None  # only if the topology was read from ZooKeeper's files
+    # If nothing could be read, the state in one ZooKeeper server's files. No quorum has confirmed it, so checks must not use it.
+    last_known: Topology | None = None
     directory: NameDirectory = field(default_factory=NameDirectory)
 
     _missing_chains: dict[str, list[str]] = field(default_factory=dict)
@@ -78,19 +79,25 @@ class Topology(Struct, eq=False, dict=True):
 
     @property
     def is_finished_part(self) -> bool:
-        """Whether it is a part that has arrived in full: with all hosts, zones and uplinks, and the ports of the hosts on the path."""
+        """Whether this is a partial snapshot, read for one query, in which every requested node arrived.
+
+        Such a snapshot has all hosts, tunnel zones and uplinks, and the ports of the hosts on the queried path.
+        """
         snapshot_info = self.origin.reading
         return self.is_part and self.ports.was_read and snapshot_info is not None and not snapshot_info.unread
 
     @cached_property
     def searched_hosts(self) -> set[str]:
-        """Return the UUIDs of the hosts whose ports this part was asked for. Only a confirmation names hosts."""
+        """The UUIDs of the hosts whose ports were requested for this partial snapshot. Only confirmation rounds request hosts."""
         return set(self.hosts).intersection(self.searched_names)
 
     # Building
 
     def link(self) -> None:
-        """Connect ports with their devices and peers. A source calls this once, when it has filled in all three."""
+        """Resolve each port's device and peer, and fill in the port lists of bridges and routers.
+
+        Call this once, after loading ports, bridges and routers. The port lists stay unread if the ports were not read.
+        """
         for port in self.ports.values():
             port.device = self.routers.resolve(port.device_id) if port.kind == "router" else self.bridges.resolve(port.device_id)
             port.peer = self.ports.get(port.peer_id or "")
@@ -104,14 +111,15 @@ class Topology(Struct, eq=False, dict=True):
             bridge.router_ports.fill(router_ports_by_bridge.get(bridge.id, ()), self.ports.is_whole)
 
     def note_malformed_port(self, port_id: str, device_id: str | None, has_routes: bool) -> None:
-        """Mark the lists that a malformed port makes incomplete. Call this after link().
+        """Mark the port lists that are incomplete because a port could not be decoded. Call this after link().
 
-        A VM's port matters only to that VM. But a router's port has routes and may be an uplink, and a bridge finds its routers by its
-        links. A port that no router, route or link points to is taken for a VM's.
-        For any other whose owner cannot be told, every router or bridge is marked.
+        A VM's port affects only that VM, so nothing is marked for it. A port counts as a VM's if no router, route or link refers to it.
+        Other ports affect their whole device: a router port has routes and may be an uplink, and a bridge finds its routers through linked
+        ports. If the device of such a port is unknown, all routers or all bridges are marked.
 
-        device_id   the port's bridge or router, if the source can still tell
-        has_routes  a route leads through the port, so it is a router's
+        Args:
+            device_id: The UUID of the port's bridge or router, or None if it is unknown.
+            has_routes: Whether a route uses the port, which shows that it is a router port.
         """
         if device_id is not None and device_id in self.routers:
             self.routers[device_id].ports.mark_incomplete()
@@ -121,7 +129,12 @@ class Topology(Struct, eq=False, dict=True):
         self._mark_bridge_on_link(port_id, device_id)
 
     def _mark_bridge_on_link(self, port_id: str, device_id: str | None) -> None:
-        """If the port is either end of a link between a bridge and a router, that bridge's list of routers is incomplete."""
+        """Mark a bridge's list of router ports as incomplete if a malformed port is either end of one of its links.
+
+        Args:
+            port_id: The UUID of the malformed port.
+            device_id: The UUID of its device, or None if unknown. If the bridge cannot be identified, all bridges are marked.
+        """
         other_end = next((port for port in self.ports.values() if port.peer_id == port_id), None)
         if other_end is None:
             return
@@ -131,75 +144,101 @@ class Topology(Struct, eq=False, dict=True):
                 bridge.router_ports.mark_incomplete()
 
     def assign_owners(self) -> None:
-        """Give each port its project and its server, which MidoNet stores only in its copy of Neutron's port."""
+        """Set each port's project and VM (`server`), which MidoNet stores only in its copy of the Neutron port.
+
+        The project defaults to that of the port's device. Ports of Neutron's services, such as DHCP, get no VM.
+        """
         for port in self.ports.values():
             neutron_port = self.neutron.ports.get(port.vif or port.id)
-            port.project = (neutron_port and neutron_port.project) or port.device.project
+            neutron_project = neutron_port.project if neutron_port else None
+            port.project = neutron_project or port.device.project
             if neutron_port and not is_neutrons_own(neutron_port):
                 port.server = neutron_port.device_id
 
     # Single objects
 
     def port(self, port_id: str | None) -> Port:
-        """Raises NotRead if the port is not listed."""
+        """Return the port with this UUID, or raise NotRead if it is not listed."""
         if port_id is None or port_id not in self.ports:
             raise NotRead(f"port {port_id} is not in the list of ports")
         return self.ports[port_id]
 
     def owner(self, port_id: str) -> Owner:
-        """The server and project of a port, even of one that only Neutron has. What is not known is None."""
+        """Return the VM and project that a port belongs to, even if the port exists only in Neutron.
+
+        Unknown fields are None. Ports of Neutron's services, such as DHCP, have no VM.
+        """
         port = self.ports.get(port_id)
         if port and port.server:
             return self.directory.owner(port.server, port.project)
-        neutron_id = (port and port.vif) or port_id
-        sides = (*(response.objects for response in self.neutron_answers), self.neutron)
-        neutron_port = next((side.ports[neutron_id] for side in sides if neutron_id in side.ports), None)
+        neutron_port = self._find_neutron_port(port.vif if port and port.vif else port_id)
         project = port.project if port else None
         if neutron_port is None or is_neutrons_own(neutron_port):
             return self.directory.owner(None, project)
         return self.directory.owner(neutron_port.device_id, neutron_port.project or project)
 
+    def _find_neutron_port(self, neutron_id: str) -> NeutronPort | None:
+        """Look up a port in the responses of Neutron's API, and then in MidoNet's copy of Neutron's objects."""
+        for response in self.neutron_answers:
+            if neutron_id in response.objects.ports:
+                return response.objects.ports[neutron_id]
+        return self.neutron.ports.get(neutron_id)
+
     def device(self, uuid: str) -> Device:
-        """A bridge or router. One that is neither listed nor named by a port has no ports, if all ports were read."""
-        candidates = (self.routers.get(uuid), self.bridges.get(uuid), self.routers.stubs.get(uuid), self.bridges.stubs.get(uuid))
-        for device in filter(None, candidates):
-            if device.ports.was_read:
+        """Return the bridge or router with this UUID, or a placeholder if it is not listed.
+
+        A device whose ports are known is preferred, even if it is only a stub that ports refer to. Otherwise, if all of the cloud's ports
+        were read, the device cannot have any, so it gets an empty port list.
+        """
+        router = self.routers.get(uuid)
+        bridge = self.bridges.get(uuid)
+        for device in (router, bridge, self.routers.stubs.get(uuid), self.bridges.stubs.get(uuid)):
+            if device and device.ports.was_read:
                 return device
-        portless = candidates[0] or candidates[1] or Device(uuid)
+        portless = router or bridge or Device(uuid)
         if self.ports.is_whole:
             portless.ports.fill([])
         return portless
 
     def addresses_in(self, group: str) -> frozenset[str]:
-        """The members of an address group. Raises NotSimulated."""
+        """Return the addresses in the address group with this UUID.
+
+        Raises:
+            NotSimulated: The group does not exist, or its members were not read in full.
+        """
         if self.is_missing_group(group):
             raise NotSimulated(f"address group {group} does not exist, so agents cannot load the rule that names it")
         return self.address_groups.resolve(group).member_set
 
     def extra_addresses(self, group: str) -> set[str]:
-        """The IPv4 addresses in a security group's list that none of its ports has."""
+        """Return the IPv4 addresses that MidoNet lists for a security group, but that none of the group's Neutron ports has."""
         return set(self.address_groups.resolve(group).known_ipv4_addresses) - self.neutron.addresses_by_group.get(group, set())
 
     @cached_property
     def leftover_addresses(self) -> dict[str, set[str]]:
-        """By remote group, the extra addresses that deleted ports may have left. A private subnet may have been deleted too."""
+        """The addresses that deleted ports may have left in each security group that rules use as a remote group, by group UUID.
+
+        An address counts if no port of the group has it, and it is in a Neutron subnet or in any private range, since a private subnet may
+        have been deleted too. Empty before MidoNet 5, or if Neutron's ports were not read in full.
+        """
         if self.is_before_5 or not self.neutron.ports.is_intact:
             return {}
         subnets = {subnet.prefix for subnet in self.neutron.subnets.values() if is_ipv4(subnet.prefix)}
         networks = (*PRIVATE_NETWORKS, *(prefix for prefix in subnets if not is_within(prefix, PRIVATE_NETWORKS)))
         remote_groups = {rule.remote_group for rule in self.neutron.security_group_rules.values()}
-        return {
-            group: {address for address in self.extra_addresses(group) - self.address_groups[group].claimed if is_within(address, networks)}
-            for group in sorted(self.address_groups)
-            if group in remote_groups
-        }
+        leftovers = {}
+        for group in sorted(self.address_groups):
+            if group in remote_groups:
+                without_port = self.extra_addresses(group) - self.address_groups[group].claimed
+                leftovers[group] = {address for address in without_port if is_within(address, networks)}
+        return leftovers
 
     @property
     def is_before_5(self) -> bool:
         """Whether MidoNet is 2015.06 or older. The API of those releases is recognised by its ports having no tunnel keys."""
         return self.origin.is_legacy_nsdb or not any(port.tunnel_key for port in self.ports.values())
 
-    # Lists across all owners
+    # Cloud-wide lists
 
     @cached_property
     def router_ports(self) -> list[Port]:
@@ -207,12 +246,12 @@ class Topology(Struct, eq=False, dict=True):
 
     @cached_property
     def uplinks(self) -> dict[str, list[Port]]:
-        """By router."""
+        """The uplink ports, by the UUID of their router."""
         return group_by((port for port in self.router_ports if port.is_uplink), lambda port: port.device_id)
 
     @cached_property
     def bindings(self) -> PartialListing[Binding]:
-        """According to the ports; if those were not read, according to the hosts."""
+        """All bindings of ports to host interfaces, taken from the ports or, if those were not read, from the hosts' own lists."""
         if not self.ports.was_read:
             return self.host_bindings
         bindings: PartialListing[Binding] = PartialListing("the list of bindings")
@@ -223,6 +262,7 @@ class Topology(Struct, eq=False, dict=True):
 
     @cached_property
     def host_bindings(self) -> PartialListing[Binding]:
+        """All port bindings, according to the hosts' own lists."""
         return self.hosts.concatenate("the hosts' bindings", lambda host: host.bindings)
 
     @cached_property
@@ -235,16 +275,18 @@ class Topology(Struct, eq=False, dict=True):
 
     @cached_property
     def bgp_peers(self) -> PartialListing[BgpPeer]:
-        """Of routers (5.x) and of ports (2015.06)."""
-        of_routers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
-        return concatenate(of_routers.label, [of_routers, self.port_bgp_peers], of_routers.is_whole or self.port_bgp_peers.is_whole)
+        """All BGP peers. They belong to routers in 5.x and to ports in 2015.06, so one complete list of the two is enough."""
+        router_peers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
+        return concatenate(router_peers.label, [router_peers, self.port_bgp_peers], router_peers.is_whole or self.port_bgp_peers.is_whole)
 
     @cached_property
     def subnets(self) -> PartialListing[Subnet]:
+        """The DHCP subnets of all bridges."""
         return self.bridges.concatenate("the DHCP settings", lambda bridge: bridge.subnets)
 
     @cached_property
     def leases(self) -> PartialListing[Lease]:
+        """The DHCP host entries of all subnets."""
         lists = [subnet.leases for subnet in self.subnets.known]
         return concatenate("the DHCP entries", lists, self.subnets.is_whole and all(leases.is_whole for leases in lists))
 
@@ -258,7 +300,7 @@ class Topology(Struct, eq=False, dict=True):
 
     @cached_property
     def rules(self) -> PartialListing[Rule]:
-        """This decodes every rule, which takes seconds in a large cloud."""
+        """The rules of all chains. The first access decodes every rule, which takes seconds in a large cloud."""
         return self.chains.concatenate("the rules", lambda chain: chain.rules)
 
     @cached_property
@@ -271,30 +313,39 @@ class Topology(Struct, eq=False, dict=True):
 
     @cached_property
     def pool_routers(self) -> dict[str | None, str]:
-        """By pool, the router of its load balancer."""
+        """A mapping from each pool's UUID to the UUID of the router that has its load balancer."""
         routers = {router.balancer_id: router.id for router in self.routers.values() if router.balancer_id}
         return {pool.id: routers[pool.balancer_id] for pool in self.pools.values() if pool.balancer_id in routers}
 
     @cached_property
     def last_changes(self) -> dict[str | None, Change]:
-        """By the UUID of the object."""
+        """The most recent write to each recently changed object, by the object's UUID."""
         return {change.id: change for change in reversed(self.changes)}
 
     def all_broken(self) -> list[BrokenObject]:
-        """Every broken object. This decodes every rule."""
+        """Return every object that is malformed or refers to a missing object, without duplicates.
+
+        Rules are decoded on demand, so this first decodes them all to find the broken ones.
+        """
         for chain in self.chains.with_stubs():
             chain.rules.load()
         return list(dict.fromkeys(self.broken))
 
     @property
     def neutrons_own(self) -> NeutronObjects:
-        """Neutron's own lists, from the first host that got its ports; all unread if none did."""
-        return next((response.objects for response in self.neutron_answers if response.objects.ports.was_read), NeutronObjects())
+        """The objects from Neutron's own API, taken from the first response that includes ports. All lists are unread if none does."""
+        for response in self.neutron_answers:
+            if response.objects.ports.was_read:
+                return response.objects
+        return NeutronObjects()
 
     # Chains
 
     def chain_owner(self, chain_id: str | None) -> tuple[str, str]:
-        """A chain's role, such as OS_SG_INGRESS, and the UUID of the object that it was made for. Both are empty for other chains."""
+        """Parse a chain's name into (role, UUID of the Neutron object that the chain was created for).
+
+        For example, OS_SG_<uuid>_INGRESS gives ("OS_SG_INGRESS", "<uuid>"). An unlisted chain or any other form of name gives ("", "").
+        """
         chain = self.chains.get(chain_id or "")
         match = _CHAIN_NAME.fullmatch(chain.name or "") if chain else None
         if match is None:
@@ -302,19 +353,20 @@ class Topology(Struct, eq=False, dict=True):
         return match["prefix"] + (match["suffix"] or ""), match["owner"]
 
     def chain_for(self, role: str, owner: str) -> str | None:
-        """The inverse of chain_owner()."""
+        """Return the UUID of the chain with a role, such as OS_SG_INGRESS, for the Neutron object with the UUID `owner`, or None."""
         return self._chains_by_owner.get((role, owner))
 
     @cached_property
     def _chains_by_owner(self) -> dict[tuple[str, str], str]:
+        """The UUIDs of the chains, by (role such as OS_SG_INGRESS, UUID of the Neutron object)."""
         return {self.chain_owner(chain): chain for chain in self.chains}
 
     def rules_of(self, chain: str) -> PartialListing[Rule]:
-        """The rules of the chain with this UUID. The chain may be gone: its rules then count as not read."""
+        """Return the rules of the chain with this UUID. If the chain no longer exists, the list counts as unread."""
         return self.chains.resolve(chain).rules
 
     def reachable_chains(self, chains: Iterable[str]) -> list[str]:
-        """These chains and all that they jump to, as far as their rules were read."""
+        """Return the UUIDs of `chains` and of every chain that they jump to, directly or indirectly. Unread rules are not followed."""
         reached = dict.fromkeys(chains)
         pending = list(reached)
         while pending:
@@ -324,28 +376,36 @@ class Topology(Struct, eq=False, dict=True):
         return list(reached)
 
     def rules_reached(self, chains: Iterable[str | None]) -> list[Rule]:
-        """The rules of these chains and of all that they jump to, as far as they were read."""
+        """Return the known rules of the chains with these UUIDs, and of every chain that they jump to. None entries are skipped."""
         return [rule for chain in self.reachable_chains(filter(None, chains)) for rule in self.rules_of(chain).known]
 
-    # What is known not to exist
+    # Objects that are known not to exist
 
     def is_missing_chain(self, chain: str) -> bool:
-        """Whether a chain is known not to exist. An unlisted one that has rules or is changing was made after the list was read."""
+        """Return whether the chain with this UUID is known not to exist.
+
+        An unlisted chain is not missing if its rules were read or it changed during the read: it was created after the chains were listed.
+        """
         return self.chains.lacks(chain) and chain not in self.changing and not self.rules_of(chain).is_whole
 
     def is_missing_group(self, group: str) -> bool:
-        """For an address group or a port group."""
+        """Return whether an address group or port group is known not to exist. A group that changed during the read does not count."""
         return self.address_groups.lacks(group) and self.port_groups.lacks(group) and group not in self.changing
 
     def is_missing_device(self, device: str) -> bool:
-        """Whether a bridge or router is known not to exist. Only NSDB proves that: the API's lists are from different moments."""
+        """Return whether a bridge or router is known not to exist.
+
+        Only NSDB can prove that, because the API's lists are fetched at different times. A device that changed during the read does not
+        count.
+        """
         is_unlisted = self.bridges.lacks(device) and self.routers.lacks(device)
         return is_unlisted and self.origin.source == "nsdb" and device not in self.changing
 
     def missing_chains(self, device: str) -> list[str]:
-        """The chains that an agent needs to load a device with all its ports, and that do not exist.
+        """Return the missing chains that prevent an agent from loading a bridge or router with all its ports.
 
-        They are given by UUID, or by name where only Neutron's security groups show that they are needed.
+        Returns:
+            The UUIDs of the chains. If no missing UUID is found, the names of the missing chains that the ports' security groups require.
         """
         if device not in self._missing_chains:
             by_uuid = list(filter(self.is_missing_chain, self._chains_to_load(device)))
@@ -354,14 +414,18 @@ class Topology(Struct, eq=False, dict=True):
         return self._missing_chains[device]
 
     def missing_groups(self, device: str) -> list[str]:
-        """Like missing_chains(), for the groups that any rule of those chains names, whether a packet gets as far as that rule or not."""
+        """Return the UUIDs of the missing address and port groups that prevent an agent from loading a bridge or router.
+
+        The agent needs every group that a rule of the device or of its ports refers to, even if no packet reaches that rule.
+        """
         if device not in self._missing_groups:
             conditions = dict.fromkeys(rule.condition for chain in self._chains_to_load(device) for rule in self.rules_of(chain).known)
-            named = dict.fromkeys(group for condition in conditions for group in condition.groups)
-            self._missing_groups[device] = list(filter(self.is_missing_group, named))
+            group_ids = dict.fromkeys(group for condition in conditions for group in condition.groups)
+            self._missing_groups[device] = list(filter(self.is_missing_group, group_ids))
         return self._missing_groups[device]
 
     def _chains_to_load(self, device_id: str) -> list[str]:
+        """Return the UUIDs of the chains that an agent loads with a device: its filters, its ports' filters, and their jump targets."""
         device = self.device(device_id)
         filters = device.filters
         for port in device.ports.known:
@@ -371,16 +435,17 @@ class Topology(Struct, eq=False, dict=True):
         return self.reachable_chains(filters)
 
     def _missing_group_chains(self, port: Port) -> list[str]:
-        """Infer missing chains where the rules of a port's filter were not read, so that its jumps cannot be seen.
+        """Return the names of the security group chains that a port needs but that do not exist.
 
-        The filter jumps to one chain for each of the port's security groups. Returns the names of those that are not listed.
-        An unbound port is passed over, because it may be half deleted.
+        This is a fallback for filters whose rules were not read, so that their jumps cannot be followed. A port's filter jumps to one chain
+        for each of its security groups, and the chain's name follows from the group's UUID. Unbound ports are skipped, because they may be
+        half deleted.
         """
         neutron_port = self.neutron.ports.get(port.id)
         if neutron_port is None or not self.chains.is_intact or not port.is_bound:
             return []
         names = []
-        # What enters the port leaves the VM.
+        # The port's inbound filter handles the VM's egress traffic.
         for chain, direction in ((port.in_filter, "EGRESS"), (port.out_filter, "INGRESS")):
             if not chain or self.rules_of(chain).is_whole:
                 continue
