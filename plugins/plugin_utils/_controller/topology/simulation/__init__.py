@@ -1,23 +1,26 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What MidoNet does with a packet, computed from the API's listings.
+"""Simulate how MidoNet handles one packet, from the topology alone. Start with simulate() in simulator.py.
 
     outcomes = simulate(topology_of(record), port_id, packet)
 
-A pure function: it needs no traffic and no host. Where the result is not determined, there are several outcomes, each with its conditions.
-What is not modelled, or was not read, ends as Disposition.NOT_SIMULATED. docs/reference/topology.md has the behaviour; the tests compare it
-with a real agent. For questions in the operator's terms ("can web reach db?"), see the package reachability.
+The simulation is a pure function that needs no traffic and no host. If the topology does not determine the result, there are several
+outcomes, each with the conditions under which it applies. Anything that is not modelled or was not read gives Disposition.NOT_SIMULATED.
+docs/reference/topology.md describes the behaviour, and the tests compare it with a real agent. For round trips between endpoints ("can web
+reach db?"), see the traceroute package.
 
-Sources in these files: a name such as RouterBase is a class of MidoNet 5.6.0, and "case healthy/43" is a packet that a real agent handled,
-in tests/recorded/neutron-topology-5.6.0/packets.json.
+Docstrings cite their sources: a name such as RouterBase is a class of MidoNet 5.6.0, and "case healthy/43" is a packet that a real agent
+handled, in tests/recorded/neutron-topology-5.6.0/packets.json.
 
-Three exceptions end a walk: Stop (dropped or answered), NotSimulated and MalformedAddress. simulate() turns each into an Ending.
+Three exceptions end a packet's path: Stop (dropped or answered), NotSimulated and MalformedAddress. simulate() converts each to a
+Termination.
 
-simulator   all outcomes of a packet, and of the packets that MidoNet generates in answer
-ports       into and out of a port; bridge, router and dhcp: the devices
-chains      filters, with conditions and nat; balancer: load balancers
-walk        the state of one packet on its path; outcome: what is returned
-revalidation  whether a flow that an agent has installed agrees with the simulation
+Modules:
+    simulator: Enumerates the outcomes of a packet, including the replies that MidoNet generates.
+    ports, bridge, router, balancer, dhcp: The devices and services on the path.
+    chains, conditions, value_sets, nat: Rule evaluation.
+    packet_context, outcome: The state during a simulation, and its result.
+    revalidation: Compares an agent's installed flows with the simulation.
 """
 
 from __future__ import annotations

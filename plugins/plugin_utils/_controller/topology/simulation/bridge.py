@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A virtual bridge: it answers ARP from its table, and forwards or floods by MAC address. Source: Bridge."""
+"""Simulate a virtual bridge, which answers ARP from its table and forwards or floods by MAC address. Source: MidoNet's Bridge."""
 
 from __future__ import annotations
 
@@ -13,25 +13,34 @@ from .packet_context import PacketContext
 
 
 def forward(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
-    """The ports by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
+    """Pass the packet through a bridge and its filters, and return the output port, or all output ports of a flood.
+
+    Raises:
+        Stop: The packet is dropped, or MidoNet answers it.
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
+    """
     if is_multicast_mac(context.packet.source_mac):
         context.drop(DropReason.MULTICAST_SOURCE)
     if bridge.admin_up is False:
         context.drop(DropReason.BRIDGE_DOWN)
     # The source is learned even if the inbound chain drops the frame (Bridge.dropIn).
     context.remember(macs={**context.state.macs, (bridge.id, context.packet.source_mac): in_port.id})
-    _filter(context, bridge.in_filter)
+    _apply_filter(context, bridge.in_filter)
     context.out_port = _port_for_destination(context, bridge, in_port)
     if context.out_port == in_port:
         context.drop(DropReason.SAME_PORT)
-    _filter(context, bridge.out_filter)
+    _apply_filter(context, bridge.out_filter)
     return [context.out_port] if context.out_port else _flood(context, bridge, in_port)
 
 
 def known_mac(context: PacketContext, bridge: Bridge, address: str) -> str | None:
-    """The MAC address that a bridge knows for an IP address: that of a linked router's port, or else from its ARP table.
+    """Return the MAC address that a bridge knows for an IP address, or None.
 
-    Raises NotSimulated.
+    Linked router ports come first, then gratuitous ARP seen earlier in the simulation, and then the bridge's ARP table.
+
+    Raises:
+        NotSimulated: The bridge's router ports or ARP table were not read in full.
     """
     router_port = bridge.router_port_with(address)
     if router_port:
@@ -40,18 +49,30 @@ def known_mac(context: PacketContext, bridge: Bridge, address: str) -> str | Non
 
 
 def arp_listeners(bridge: Device) -> list[Port]:
-    """The ports behind which somebody hears a flooded request. Raises NotSimulated."""
+    """Return a bridge's active, enabled ports, which receive a flooded ARP request.
+
+    Raises:
+        NotSimulated: The bridge's ports were not read in full.
+    """
     return [port for port in bridge.ports.all() if port.is_active and port.admin_up is not False]
 
 
 def fixed_addresses(topology: Topology, port_id: str | None) -> list[str]:
-    """A port's fixed addresses in Neutron. Their owner is assumed to answer ARP before a VM that is merely allowed to use them."""
+    """Return a port's fixed addresses in Neutron, or an empty list if they are unknown.
+
+    The simulation assumes that the owner of a fixed address answers ARP before any VM that is merely allowed to use it.
+    """
     neutron_port = topology.neutron.ports.get(port_id or "")
-    return (neutron_port and neutron_port.addresses) or []
+    if neutron_port is None:
+        return []
+    return neutron_port.addresses or []
 
 
 def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
-    """The (address or prefix, MAC address) pairs for which a port's VM is assumed to answer ARP: from Neutron, or else from DHCP."""
+    """Return the (IP address or prefix, MAC address) pairs for which the VM on a port is assumed to answer ARP.
+
+    These are the Neutron port's fixed addresses and allowed address pairs or, without a Neutron port, the port's DHCP entries.
+    """
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None:
         leases = topology.bridges.resolve(port.device_id).leases_by_port.get(port.id, [])
@@ -61,15 +82,28 @@ def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
 
 
 def takes_frame(topology: Topology, port: Port, packet: Packet) -> bool:
-    """Whether the VM on a port takes a frame that is delivered to it. Raises NotSimulated or MalformedAddress."""
+    """Return whether the VM on a port accepts a delivered frame, given the frame's destination MAC and IP addresses.
+
+    Raises:
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
+    """
     prefixes = accepted_destinations(topology, port, packet.destination_mac)
     return prefixes is None or any(contains(prefix, packet.destination) for prefix in prefixes)
 
 
 def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str] | None:
-    """The addresses for which the VM on a port takes frames to a MAC address; None: all. Raises NotSimulated.
+    """Return the destination IP prefixes that the VM on a port accepts in frames sent to `mac`.
 
-    With allowed pairs or without port security, a VM may have further MAC addresses, such as VRRP's virtual one.
+    A VM accepts all frames for its own MAC address, and broadcasts. With allowed address pairs or without port security it may use other
+    MAC addresses too, such as VRRP's virtual MAC. The bridge's MAC table shows whether it does. If the table does not have such a MAC
+    address on this port, the VM is assumed to use it only for its allowed pairs, and not at all if another port owns it.
+
+    Returns:
+        The prefixes, an empty list if the VM ignores such frames, or None if it accepts any destination.
+
+    Raises:
+        NotSimulated: The bridge's MAC table is needed but was not read.
     """
     neutron_port = topology.neutron.ports.get(port.id)
     if neutron_port is None or port.kind != "bridge" or mac in (neutron_port.mac, BROADCAST_MAC):
@@ -83,15 +117,25 @@ def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str]
     return None if was_learned_here else pairs
 
 
-def _filter(context: PacketContext, chain: str | None) -> None:
-    """Run a bridge's chain, unless the frame is tagged (Bridge.areChainsApplicable). "reject" only drops: a bridge has no address."""
-    rule = run_filters(context, [chain]) if context.packet.vlan is None else None
+def _apply_filter(context: PacketContext, chain: str | None) -> None:
+    """Run a bridge's filter chain, and drop the frame if a rule drops or rejects it.
+
+    VLAN-tagged frames bypass the chain (MidoNet's Bridge.areChainsApplicable). A reject sends no ICMP error, because a bridge has no
+    address.
+    """
+    if context.packet.vlan is not None:
+        return
+    rule = run_filters(context, [chain])
     if rule is not None:
         context.drop(DropReason.RULE, rule)
 
 
 def _port_for_destination(context: PacketContext, bridge: Bridge, in_port: Port) -> Port | None:
-    """The port to which the bridge forwards the frame; None if it floods it."""
+    """Return the port to which the bridge forwards the frame, or None if it floods the frame.
+
+    A unicast MAC address is looked up among the linked router ports, then among the addresses learned earlier in the simulation, and then
+    in the bridge's MAC table.
+    """
     packet = context.packet
     if packet.ether_type == ARP and packet.destination_mac == BROADCAST_MAC and packet.vlan is None:
         return _handle_arp(context, bridge, in_port)
@@ -100,13 +144,19 @@ def _port_for_destination(context: PacketContext, bridge: Bridge, in_port: Port)
     router_port = bridge.router_port_with(packet.destination_mac)
     if router_port:
         return router_port.peer
-    learned = context.state.macs.get((context.device, packet.destination_mac))
-    port_id = learned or _listed_port(context, bridge, packet.destination_mac)
+    learned_port_id = context.state.macs.get((context.device, packet.destination_mac))
+    port_id = learned_port_id or _look_up_mac_table(context, bridge, packet.destination_mac)
     return context.topology.port(port_id) if port_id else None
 
 
-def _listed_port(context: PacketContext, bridge: Bridge, mac: str) -> str | None:
-    """The UUID of the port that the MAC table lists for `mac`. If the table was not read, assume that it agrees with Neutron."""
+def _look_up_mac_table(context: PacketContext, bridge: Bridge, mac: str) -> str | None:
+    """Return the UUID of the port that the bridge's MAC table has for `mac`, or None if there is no entry.
+
+    If the table was not read, use the port that has this MAC address in Neutron, and record that as an assumption.
+
+    Raises:
+        NotSimulated: The table was not read, and Neutron's ports do not identify the port either.
+    """
     topology = context.topology
     try:
         return bridge.port_of_mac(mac)
@@ -119,10 +169,14 @@ def _listed_port(context: PacketContext, bridge: Bridge, mac: str) -> str | None
 
 
 def _handle_arp(context: PacketContext, bridge: Bridge, in_port: Port) -> Port | None:
-    """The port for a broadcast ARP packet; None: flood.
+    """Answer a broadcast ARP packet from the bridge's table, or else return its output port (None means flood).
 
-    The bridge answers for every address that it knows, even for a disabled router (case router-down/2). So a gratuitous request for a
-    known address changes nothing, whereas a gratuitous reply replaces the entry (Bridge.handleArpRequest, handleArpGeneric).
+    The bridge answers for every address that it knows, even that of a disabled router (case router-down/2). A gratuitous request for a
+    known address therefore changes nothing, whereas a gratuitous reply replaces the entry (MidoNet's Bridge.handleArpRequest and
+    handleArpGeneric).
+
+    Raises:
+        Stop: The bridge has answered the request.
     """
     packet = context.packet
     if packet.protocol == ARP_REQUEST:
@@ -139,12 +193,15 @@ def _handle_arp(context: PacketContext, bridge: Bridge, in_port: Port) -> Port |
 
 
 def _flood(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
-    """To all other bound ports, and never to routers (Bridge.floodAction; case healthy/39)."""
+    """Return the ports to which a frame is flooded, or drop the frame if there are none.
+
+    MidoNet floods to all other ports that are bound to a host, and never to routers (Bridge.floodAction; case healthy/39).
+    """
     ports = bridge.ports.all()
     if any(port.peer and port.peer.kind == "bridge" for port in ports):
         raise NotSimulated("flooding between linked bridges (VLANs) is not modelled")
-    others = [port for port in ports if port.is_bound and port != in_port]
-    if not others:
+    other_ports = [port for port in ports if port.is_bound and port != in_port]
+    if not other_ports:
         context.drop(DropReason.NO_OTHER_PORT)
     context.note(StepKind.FLOOD)
-    return others
+    return other_ports

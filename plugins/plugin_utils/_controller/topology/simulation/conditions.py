@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a rule matches. Source: Condition. compile_condition() declares it for the simulator and for the symbolic engine alike.
+"""Compile rule conditions, for both the simulator and the symbolic engine, and match them against a packet.
 
-The ports of ICMP are its type and code (case chains-by-hand/5), and the protocol of ARP is its opcode (chains-by-hand/6).
+For ICMP, the source and destination ports hold the type and code (case chains-by-hand/5). For ARP, the protocol holds the opcode
+(chains-by-hand/6). Source: MidoNet's Condition.
 """
 
 from __future__ import annotations
@@ -30,67 +31,80 @@ FRAGMENT_POLICIES = {
 
 
 class GroupReference(Struct, frozen=True):
-    """It is looked up only when a packet gets as far as its test, because the group may be unread or gone."""
+    """A reference to an address group or, if `holds_ports` is set, a port group.
+
+    The group may be unread or deleted, so it is looked up only when a packet reaches the test that uses it.
+    """
 
     id: str
     holds_ports: bool = False
 
 
 class Test(Struct, frozen=True, gc=False):
-    """An attribute of the packet or of its path must have one of some values; if the test is inverted, none of them."""
+    """A requirement that an attribute of the packet or its path is in a set of values or, if inverted, is not."""
 
     attribute: str
     wanted: Values | GroupReference
     is_inverted: bool
 
     def values(self, topology: Topology) -> Values:
-        """Raises NotSimulated."""
+        """Return the set of values to test against, looking up the members if the test refers to a group.
+
+        Raises:
+            NotSimulated: The group does not exist, or its members were not read in full.
+        """
         wanted = self.wanted
         if not isinstance(wanted, GroupReference):
             return wanted
-        return topology.port_groups.resolve(wanted.id).member_set if wanted.holds_ports else topology.addresses_in(wanted.id)
+        if wanted.holds_ports:
+            return topology.port_groups.resolve(wanted.id).member_set
+        return topology.addresses_in(wanted.id)
 
 
 class Match(Struct, frozen=True, gc=False, cache_hash=True):
-    """A rule matches if its fragment policy admits the packet, and all tests hold; if the match is inverted, if one fails.
+    """A compiled rule condition.
 
-    Inversions do not affect the policy, and the inversion of an empty field means nothing (Condition.matches; case chains-by-hand/4).
+    A packet matches if the fragment policy admits it and all tests pass or, with `is_inverted`, at least one test fails. Inversion never
+    applies to the fragment policy, and inverting an unset field has no effect (MidoNet's Condition.matches; case chains-by-hand/4).
     """
 
     fragment_policy: str
     tests: tuple[Test, ...]
     is_inverted: bool
-    unmodelled: str = ""  # why it is unknown whether the rule matches what passes the tests
+    unmodelled: str = ""  # if set, the reason why a packet that passes all tests cannot be simulated
 
 
 @lru_cache(maxsize=1024)
-def _only(value: object) -> Values:
+def _singleton(value: object) -> Values:
+    """Return a set that contains only `value`. The cache lets rules share these sets."""
     return frozenset([value])
 
 
 def port_range(bounds: list[int | None]) -> range:
+    """Convert inclusive [first, last] port bounds to a range. None leaves that end unrestricted."""
     first, last = bounds
     return range(first or 0, (_HIGHEST_PORT if last is None else last) + 1)
 
 
 _port_group = partial(GroupReference, holds_ports=True)
 
-# By field of a Condition, in the order in which the agent tests them: the attribute, and how the field gives its values.
+# Condition field -> (packet or path attribute that it tests, function that converts the field to a set of values).
+# The fields are in the order in which the agent tests them.
 _FIELDS: dict[str, tuple[str, Callable[[Any], Values | GroupReference]]] = {
-    "forward_flow": ("is_return", lambda _is_set: _only(False)),
-    "return_flow": ("is_return", _only),
-    "untagged": ("vlan", lambda _is_set: _only(None)),
-    "vlan": ("vlan", _only),
+    "forward_flow": ("is_return", lambda _is_set: _singleton(False)),
+    "return_flow": ("is_return", _singleton),
+    "untagged": ("vlan", lambda _is_set: _singleton(None)),
+    "vlan": ("vlan", _singleton),
     "port_group": ("first_port", _port_group),
     "in_port_group": ("in_port", _port_group),
     "out_port_group": ("out_port", _port_group),
     "in_ports": ("in_port", frozenset),
     "out_ports": ("out_port", frozenset),
-    "ether_type": ("ether_type", _only),
+    "ether_type": ("ether_type", _singleton),
     "source_mac": ("source_mac", MaskedMac),
     "destination_mac": ("destination_mac", MaskedMac),
-    "tos": ("tos", _only),
-    "protocol": ("protocol", _only),
+    "tos": ("tos", _singleton),
+    "protocol": ("protocol", _singleton),
     "source": ("source", Prefix),
     "destination": ("destination", Prefix),
     "source_ports": ("source_port", port_range),
@@ -100,32 +114,42 @@ _FIELDS: dict[str, tuple[str, Callable[[Any], Values | GroupReference]]] = {
     "traversed_device": ("passed", PathsThrough),
     "quoted_source": ("quoted_source", Prefix),
     "quoted_destination": ("quoted_destination", Prefix),
-    "destination_rewritten": ("destination_rewritten", _only),
+    "destination_rewritten": ("destination_rewritten", _singleton),
 }
-_values_of = attrgetter(*_FIELDS)
+_get_field_values = attrgetter(*_FIELDS)
 
 
 def set_fields(condition: Condition) -> dict[str, Any]:
-    """The fields by which a rule matches, in the order in which the agent tests them. Zero is a value."""
-    values = zip(_FIELDS, _values_of(condition), strict=True)
+    """Return the match fields that a condition sets, as {name: value}, in the order in which the agent tests them.
+
+    None, False and empty values count as unset, but the number 0 is a real value.
+    """
+    values = zip(_FIELDS, _get_field_values(condition), strict=True)
     return {name: value for name, value in values if value is not None and value is not False and (value or value == 0)}
 
 
 @lru_cache(maxsize=65536)
 def compile_condition(condition: Condition) -> Match:
-    """The result is kept, because to work it out is a third of a simulation."""
+    """Compile a rule's condition into one test for each field that it sets.
+
+    The result is cached, because compiling would otherwise take a third of a simulation's time.
+    """
     tests = []
     for name, value in set_fields(condition).items():
-        attribute, values_from = _FIELDS[name]
-        tests.append(Test(attribute, values_from(value), name in condition.inverted))
-    # No policy is stored both for a rule without a condition and for a condition with the default policy.
-    # Neutron's SNAT rule is one of the latter, so fragments miss it (case healthy/45).
+        attribute, make_value_set = _FIELDS[name]
+        tests.append(Test(attribute, make_value_set(value), name in condition.inverted))
+    # A missing fragment policy means "any" for a rule without a condition, and the default "unfragmented" otherwise.
+    # Neutron's SNAT rule has the default, so it does not match fragments (case healthy/45).
     default_policy = "unfragmented" if tests else "any"
     return Match(condition.fragments or default_policy, tuple(tests), "all" in condition.inverted)
 
 
 def compile_rule(rule: Rule, condition: Condition) -> Match:
-    """Like compile_condition(), with what is not modelled of it. condition: the rule's own, or one that an experiment puts in its place."""
+    """Compile a rule's condition, and set Match.unmodelled if it has an unknown fragment policy or unknown fields.
+
+    Args:
+        condition: The rule's own condition, or its replacement in a what-if simulation.
+    """
     match = compile_condition(condition)
     if match.fragment_policy not in FRAGMENT_POLICIES:
         return Match("any", (), False, f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled")
@@ -134,55 +158,71 @@ def compile_rule(rule: Rule, condition: Condition) -> Match:
     return match
 
 
-# One packet
+# Matching a single packet
 
 
 def matches(rule: Rule, context: PacketContext) -> bool:
-    """Raises NotSimulated if the answer depends on a field that is not modelled or a group that was not read, and MalformedAddress."""
+    """Return whether a rule matches the current packet. A what-if simulation may override the rule's condition.
+
+    Raises:
+        NotSimulated: The result depends on a field that is not modelled, or a group that was not read.
+        MalformedAddress: An address cannot be parsed.
+    """
     match = compile_rule(rule, context.assumptions.conditions.get(rule, rule.condition))
     if context.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
         return False
     for test in match.tests:
-        if _has_value(context, test) == test.is_inverted:
+        test_fails = _attribute_in_values(context, test) == test.is_inverted
+        if test_fails:
             return match.is_inverted
     if match.unmodelled:
         raise NotSimulated(match.unmodelled)
     return not match.is_inverted
 
 
-def _has_value(context: PacketContext, test: Test) -> bool:
+def _attribute_in_values(context: PacketContext, test: Test) -> bool:
+    """Return whether the tested attribute of the packet or its path is among the test's values, ignoring inversion.
+
+    After dynamic SNAT the source port may be anywhere in the range `context.any_ports`, so the whole range is compared.
+    """
     values = test.values(context.topology)
     if test.attribute == "source_port" and context.any_ports and isinstance(values, range):
-        return _snat_picks(context, context.any_ports, values)
-    of_path = _PATH_ATTRIBUTES.get(test.attribute)
-    value = of_path(context) if of_path else getattr(context.packet, test.attribute)
+        return _snat_port_matches(context, context.any_ports, values)
+    get_from_context = _PATH_ATTRIBUTES.get(test.attribute)
+    value = get_from_context(context) if get_from_context else getattr(context.packet, test.attribute)
     return value in values
 
 
-def _snat_picks(context: PacketContext, possible: range, wanted: range) -> bool:
-    """Whether the source port that SNAT picks from `possible` is in `wanted`. If that depends on chance, each answer gets a walk."""
-    if possible[0] in wanted and possible[-1] in wanted:
+def _snat_port_matches(context: PacketContext, snat_ports: range, rule_ports: range) -> bool:
+    """Return whether the source port that SNAT picks from `snat_ports` is in `rule_ports`.
+
+    If only some of SNAT's ports match, the simulation branches, and each case becomes a separate outcome.
+    """
+    if snat_ports[0] in rule_ports and snat_ports[-1] in rule_ports:
         return True
-    if possible[-1] < wanted.start or possible[0] >= wanted.stop:
+    if snat_ports[-1] < rule_ports.start or snat_ports[0] >= rule_ports.stop:
         return False
-    ports = f"{wanted.start} to {wanted.stop - 1}"
+    ports = f"{rule_ports.start} to {rule_ports.stop - 1}"
     return context.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
 
 
 def _is_return(context: PacketContext) -> bool:
-    """Whether the packet is a reply. This test turns on connection tracking, even if its rule fails (ConnTrackState.isForwardFlow)."""
+    """Return whether the packet is a reply, and turn on connection tracking.
+
+    MidoNet tracks a connection once any rule tests its direction, even if that rule does not match (ConnTrackState.isForwardFlow).
+    """
     context.direction_was_asked = True
     return context.is_return
 
 
-# All other attributes are fields of Packet.
+# Getters for the attributes that are not plain fields of Packet.
 _PATH_ATTRIBUTES: dict[str, Callable[[PacketContext], object]] = {
     "is_return": _is_return,
-    "first_port": lambda context: context.first_port and context.first_port.id,
-    "in_port": lambda context: context.in_port and context.in_port.id,
-    "out_port": lambda context: context.out_port and context.out_port.id,
+    "first_port": lambda context: context.first_port.id if context.first_port else None,
+    "in_port": lambda context: context.in_port.id if context.in_port else None,
+    "out_port": lambda context: context.out_port.id if context.out_port else None,
     "passed": lambda context: context.passed,
-    "quoted_source": lambda context: context.packet.quoted and context.packet.quoted.source,
-    "quoted_destination": lambda context: context.packet.quoted and context.packet.quoted.destination,
+    "quoted_source": lambda context: context.packet.quoted.source if context.packet.quoted else None,
+    "quoted_destination": lambda context: context.packet.quoted.destination if context.packet.quoted else None,
     "destination_rewritten": lambda context: context.destination_rewritten,
 }

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the agent answers before any filter: DHCP, and metadata if it is told to. Source: DhcpImpl and MetadataServiceWorkflow."""
+"""Simulate the services that the agent provides before any filter runs: DHCP and, if enabled, metadata.
+
+Source: MidoNet's DhcpImpl and MetadataServiceWorkflow.
+"""
 
 from __future__ import annotations
 
@@ -20,10 +23,17 @@ _SERVER_MAC = "02:a8:9c:de:39:27"  # the same in every cloud (DhcpImpl; case hea
 
 
 def answer_metadata(context: PacketContext, port: Port) -> None:
-    """Raises Stop if the agent takes the packet for its own metadata proxy."""
+    """End the simulation if the agent's metadata proxy intercepts a packet that enters at `port`.
+
+    The proxy handles HTTP and ARP for the metadata address. If it is unknown whether the proxy is enabled, both cases are simulated.
+
+    Raises:
+        Stop: The proxy intercepts the packet.
+    """
     packet = context.packet
     is_http = packet.ether_type == IPV4 and (packet.protocol, packet.destination_port) == (TCP, METADATA_PORT)
-    if port.kind != "bridge" or packet.destination != METADATA_ADDRESS or not (is_http or packet.ether_type == ARP):
+    is_for_metadata = packet.destination == METADATA_ADDRESS and (is_http or packet.ether_type == ARP)
+    if port.kind != "bridge" or not is_for_metadata:
         return
     serves_metadata = context.assumptions.agent_metadata
     if serves_metadata is None:
@@ -33,9 +43,14 @@ def answer_metadata(context: PacketContext, port: Port) -> None:
 
 
 def answer_dhcp(context: PacketContext, port: Port) -> None:
-    """End the walk if the agent answers a DHCP request or fails on it. Otherwise it is an ordinary broadcast (case dhcp-disabled/1).
+    """End the simulation if the packet is a DHCP request that the agent answers or fails to process.
 
-    Raises Stop, NotSimulated or MalformedAddress.
+    If the client has no DHCP entry or DHCP is disabled, the request continues as an ordinary broadcast (case dhcp-disabled/1).
+
+    Raises:
+        Stop: The packet is dropped, or MidoNet answers it.
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
     """
     request = context.packet
     is_udp = request.ether_type == IPV4 and request.protocol == UDP
@@ -43,7 +58,7 @@ def answer_dhcp(context: PacketContext, port: Port) -> None:
     if not is_request or port.kind != "bridge" or not port.is_bound:
         return
     context.load(context.device)
-    # The agent reads all subnets of the bridge as IPv4, and fails (tests/recorded/neutron-real).
+    # The agent parses every subnet of the bridge as IPv4, so an IPv6 subnet makes it fail (tests/recorded/neutron-real).
     if context.topology.bridges.resolve(context.device).ipv6_subnets():
         context.drop(DropReason.DHCP_BESIDE_IPV6)
     for subnet in context.topology.bridges.resolve(context.device).subnets.all():
@@ -52,11 +67,15 @@ def answer_dhcp(context: PacketContext, port: Port) -> None:
             continue
         if subnet.enabled is False:  # the first subnet with an entry decides (DhcpImpl.getHostAndAssignedSubnet)
             return
-        context.answer_with(_reply(request, settings_for(subnet, lease)), port.id)
+        context.answer_with(_build_reply(request, settings_for(subnet, lease)), port.id)
 
 
 def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
-    """The subnet's settings, overridden by the port's extra options. Raises MalformedAddress."""
+    """Return the settings that a DHCP client gets: those of the subnet, overridden by its port's extra DHCP options.
+
+    Raises:
+        MalformedAddress: An address cannot be parsed.
+    """
     routes = [(route.destination, str(route.gateway)) for route in subnet.routes]
     # A client that gets option 121 ignores the router option, so the agent repeats it there (DhcpImpl).
     if routes and subnet.gateway:
@@ -76,7 +95,12 @@ def settings_for(subnet: Subnet, lease: Lease) -> DhcpAnswer:
 
 
 def _with_option(answer: DhcpAnswer, name: str, value: str) -> DhcpAnswer:
-    """Apply an extra DHCP option, given by its code or by the agent's name, which may not be dnsmasq's (DhcpValueParser, DHCPOption)."""
+    """Return the DHCP settings with one extra option applied. Unrecognised options are ignored.
+
+    Args:
+        name: The option's code, or the agent's name for it, which may differ from dnsmasq's (MidoNet's DhcpValueParser and DHCPOption).
+        value: Comma-separated values. For static routes, destinations and gateways alternate.
+    """
     option = name.strip().lower().replace("_", "-")
     values = value.replace(" ", "").split(",")
     if option in ("3", "router"):
@@ -90,7 +114,8 @@ def _with_option(answer: DhcpAnswer, name: str, value: str) -> DhcpAnswer:
     return answer
 
 
-def _reply(request: Packet, answer: DhcpAnswer) -> Packet:
+def _build_reply(request: Packet, answer: DhcpAnswer) -> Packet:
+    """Build the agent's DHCP reply: an offer for a discover, and for a request an ack, or a nak if the client wants another address."""
     if request.dhcp != "request":
         message = "offer"
     elif request.dhcp_requested in (None, answer.address):

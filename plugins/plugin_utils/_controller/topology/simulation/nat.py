@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Static NAT swaps one address for another. Dynamic NAT leaves a binding on its device, which a reverse rule there undoes.
+"""Apply NAT rules to one packet.
 
-Source: StaticForwardNatRule and NatState.
+Static NAT replaces one address with another. Dynamic NAT also stores a binding on its device, which a reverse NAT rule there uses to
+translate replies back. Source: MidoNet's StaticForwardNatRule and NatState.
 """
 
 from __future__ import annotations
@@ -19,13 +20,18 @@ TYPES = ("dnat", "snat", "rev_dnat", "rev_snat")
 
 
 def is_static(rule: Rule) -> bool:
+    """Return whether a rule does static NAT, which means DNAT or SNAT to targets without a port range."""
     return rule.type in ("dnat", "snat") and not any(target.first_port or target.last_port for target in rule.nat_targets)
 
 
 def apply(context: PacketContext, rule: Rule) -> bool:
-    """Rewrite the packet as a matching NAT rule says. False if the rule cannot be applied to it.
+    """Translate the packet according to a NAT rule that has matched, and return whether the rule could be applied.
 
-    Raises NotSimulated or MalformedAddress.
+    Dynamic NAT does not apply to unsupported protocols, and reverse NAT needs a binding from an earlier request.
+
+    Raises:
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
     """
     if rule.type == "rev_snat":
         return reverse_snat(context)
@@ -47,16 +53,24 @@ def apply(context: PacketContext, rule: Rule) -> bool:
 
 
 def require_targets(rule: Rule) -> None:
-    """Raises NotSimulated without one. The API of 2015.06 shows none for any DNAT rule (RuleDataConverter.fromData)."""
+    """Raise NotSimulated if a NAT rule has no target.
+
+    The API of MidoNet 2015.06 omits the targets of all DNAT rules (RuleDataConverter.fromData).
+    """
     if not rule.nat_targets:
         raise NotSimulated(f"the API shows no target for NAT rule {rule.id}")
 
 
 def ports_of(target: NatTarget) -> range:
+    """Return a NAT target's port range, which always includes at least its first port."""
     return range(target.first_port, max(target.first_port, target.last_port) + 1)
 
 
 def _choose_target(context: PacketContext, rule: Rule) -> tuple[str, range]:
+    """Choose one of a dynamic NAT rule's targets, and return (address, port range).
+
+    Each target is simulated as a separate outcome. If a target is an address range, NAT is assumed to pick the first address.
+    """
     target = context.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
     if target.addresses != target.first_address:
         context.assume(f"NAT picks the first address of {target.addresses}")
@@ -64,14 +78,22 @@ def _choose_target(context: PacketContext, rule: Rule) -> tuple[str, range]:
 
 
 def _supports_dynamic_nat(packet: Packet) -> bool:
-    """Only TCP, UDP, pings and ICMP errors (NatState.isNatSupported), so GRE cannot use a router's SNAT (case healthy/44)."""
+    """Return whether dynamic NAT can translate a packet.
+
+    MidoNet supports only TCP, UDP, pings and ICMP errors (NatState.isNatSupported), so GRE cannot use a router's SNAT (case healthy/44).
+    For ICMP, `source_port` holds the type, and `quoted` the packet embedded in an error.
+    """
     if packet.is_icmp:
         return packet.source_port in (ECHO_REQUEST, ECHO_REPLY) or packet.quoted is not None
     return packet.is_trackable
 
 
 def _apply_static_dnat(context: PacketContext, rule: Rule, address: str) -> None:
-    """A rule that matches on the quoted packet rewrites only that (StaticForwardNatRule.applyDnat)."""
+    """Rewrite the packet's destination to `address`, and translate the original packet that an ICMP error quotes.
+
+    The quoted packet travelled in the opposite direction, so its source is translated, unless the rule matches on its destination. A rule
+    that matches on the quoted packet leaves the outer header unchanged (MidoNet's StaticForwardNatRule.applyDnat).
+    """
     if not rule.condition.quoted_source and not rule.condition.quoted_destination:
         context.rewrite(destination=address)
         context.destination_rewritten = True
@@ -82,63 +104,92 @@ def _apply_static_dnat(context: PacketContext, rule: Rule, address: str) -> None
 
 
 def _apply_static_snat(context: PacketContext, rule: Rule, address: str) -> None:
+    """Rewrite the packet's source to `address`. In an ICMP error, also translate the destination of the quoted original packet."""
     context.rewrite(source=address)
     _rewrite_quoted(context, "destination", rule.condition.source, address)
 
 
-def _rewrite_quoted(context: PacketContext, field: str, old: str | None, new: str) -> None:
-    """In the packet that an ICMP error quotes, change the "source" or "destination" from `old` to `new`.
+def _rewrite_quoted(context: PacketContext, field: str, rule_prefix: str | None, new_address: str) -> None:
+    """Replace an address in the original packet that an ICMP error quotes. Other packets are left unchanged.
 
-    The quoted address must equal the rule's own: the prefix length is ignored (StaticForwardNatRule, NatState.snatOnICMPData).
+    Args:
+        field: "source" or "destination".
+        rule_prefix: The prefix that the NAT rule matches, if any. The quoted address is replaced only if it equals the address before the
+            slash, because MidoNet ignores the prefix length here (StaticForwardNatRule, NatState.snatOnICMPData).
     """
     quoted = context.packet.quoted
-    if quoted is not None and old and contains(old.partition("/")[0], getattr(quoted, field)):
-        context.rewrite(quoted=_with_end(quoted, field, Binding(new, getattr(quoted, f"{field}_port"))))
+    if quoted is not None and rule_prefix and contains(rule_prefix.partition("/")[0], getattr(quoted, field)):
+        context.rewrite(quoted=_with_endpoint(quoted, field, Binding(new_address, getattr(quoted, f"{field}_port"))))
 
 
-def _with_end(packet: Packet, field: str, end: Binding) -> Packet:
-    """A packet with another source or destination. ICMP has no ports, and pings keep their identifier (case healthy/13)."""
+def _with_endpoint(packet: Packet, field: str, endpoint: Binding) -> Packet:
+    """Return a copy of a packet with the address and port of `field` ("source" or "destination") replaced.
+
+    For ICMP only the address changes: there are no ports, and pings keep their identifier (case healthy/13).
+    """
     if field == "source":
-        return replace(packet, source=end.address, source_port=packet.source_port if packet.is_icmp else end.port)
-    return replace(packet, destination=end.address, destination_port=packet.destination_port if packet.is_icmp else end.port)
+        return replace(packet, source=endpoint.address, source_port=packet.source_port if packet.is_icmp else endpoint.port)
+    return replace(packet, destination=endpoint.address, destination_port=packet.destination_port if packet.is_icmp else endpoint.port)
 
 
 def apply_dynamic_dnat(context: PacketContext, device: str, address: str, port: int) -> None:
-    """Rewrite the destination, and store a binding for the reply. device: the binding's owner, a load balancer or the current device."""
+    """Rewrite the packet's destination address and port, and store a NAT binding for the reply.
+
+    Args:
+        device: The UUID of the binding's owner, which is a load balancer or the current device.
+    """
     original = Binding(context.packet.destination, context.packet.destination_port)
-    context.packet = _with_end(context.packet, "destination", Binding(address, port))
+    context.packet = _with_endpoint(context.packet, "destination", Binding(address, port))
     context.destination_rewritten = True
-    _bind(context, NatKey("rev_dnat", device, context.packet.flow.reversed()), original)
+    _store_binding(context, NatKey("rev_dnat", device, context.packet.flow.reversed()), original)
 
 
 def _apply_dynamic_snat(context: PacketContext, address: str, ports: range) -> None:
+    """Rewrite the packet's source to `address` and one of `ports`, and store a NAT binding for the reply.
+
+    The port is the one in the simulation's assumptions if that is in range, and otherwise the first. If no port is assumed, the range is
+    saved in `context.any_ports`, so that later rules are tested against every port that SNAT might pick.
+    """
     original = Binding(context.packet.source, context.packet.source_port)
-    wanted = context.assumptions.snat_port
-    port = wanted if wanted is not None and wanted in ports else ports[0]
-    context.packet = _with_end(context.packet, "source", Binding(address, port))
+    assumed_port = context.assumptions.snat_port
+    port = assumed_port if assumed_port is not None and assumed_port in ports else ports[0]
+    context.packet = _with_endpoint(context.packet, "source", Binding(address, port))
     if context.assumptions.snat_port is None and not context.packet.is_icmp:
         context.any_ports = ports
-    _bind(context, NatKey("rev_snat", context.device, context.packet.flow.reversed()), original)
+    _store_binding(context, NatKey("rev_snat", context.device, context.packet.flow.reversed()), original)
 
 
-def _bind(context: PacketContext, key: NatKey, original: Binding) -> None:
+def _store_binding(context: PacketContext, key: NatKey, original: Binding) -> None:
+    """Store the address and port from before NAT, so that a reply that matches `key` can be translated back."""
     context.remember(bindings={**context.state.bindings, key: original})
 
 
 def reverse_snat(context: PacketContext) -> bool:
-    """Undo the current device's SNAT; False without a binding. That counts as a new destination (NatState.reverseSnatTransformation)."""
-    was_reversed = _reverse(context, "rev_snat", context.device, "destination", "source")
+    """Undo the current device's SNAT on a reply, and return whether a NAT binding was found.
+
+    Later rules then see the destination as rewritten (MidoNet's NatState.reverseSnatTransformation).
+    """
+    was_reversed = _reverse_nat(context, "rev_snat", context.device, "destination", "source")
     context.destination_rewritten |= was_reversed
     return was_reversed
 
 
 def reverse_dnat(context: PacketContext, device: str) -> bool:
-    """Undo the DNAT of a device or load balancer; False without a binding."""
-    return _reverse(context, "rev_dnat", device, "source", "destination")
+    """Undo the DNAT of a device or load balancer on a reply, and return whether a NAT binding was found."""
+    return _reverse_nat(context, "rev_dnat", device, "source", "destination")
 
 
-def _reverse(context: PacketContext, kind: str, device: str, field: str, quoted_field: str) -> bool:
-    """Give a reply its original `field`. An ICMP error belongs to the connection of the packet that it quotes (NatKey.processIcmp)."""
+def _reverse_nat(context: PacketContext, kind: str, device: str, field: str, quoted_field: str) -> bool:
+    """Restore the pre-NAT address and port in a reply, and return whether a NAT binding was found.
+
+    An ICMP error is looked up by the connection of the packet that it quotes (MidoNet's NatKey.processIcmp).
+
+    Args:
+        kind: "rev_snat" or "rev_dnat".
+        device: The UUID of the device or load balancer that owns the binding.
+        field: The side of the reply to restore, "source" or "destination".
+        quoted_field: The opposite side, which is restored in the packet that an ICMP error quotes.
+    """
     packet = context.packet
     if not _supports_dynamic_nat(packet):
         return False
@@ -148,7 +199,7 @@ def _reverse(context: PacketContext, kind: str, device: str, field: str, quoted_
         return False
     # An error can come from a router on the path, whose address was never translated (NatState.reverseDnatTransformation).
     if getattr(packet, field) == getattr(flow, field):
-        context.packet = _with_end(packet, field, original)
+        context.packet = _with_endpoint(packet, field, original)
     if packet.quoted:
-        context.rewrite(quoted=_with_end(packet.quoted, quoted_field, original))
+        context.rewrite(quoted=_with_endpoint(packet.quoted, quoted_field, original))
     return True

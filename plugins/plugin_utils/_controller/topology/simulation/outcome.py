@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a simulation returns."""
+"""The result types of a simulation."""
 
 from __future__ import annotations
 
@@ -14,20 +14,23 @@ from ..model import Route, Rule
 
 
 class StepKind(Enum):
+    """The kinds of event on a packet's path."""
+
     INTO_PORT = "into port"
     OUT_OF_PORT = "out of port"
-    RULE = "rule"  # it matched and was applied
+    RULE = "rule"  # a rule matched and was applied
     ROUTE = "route"
     FLOOD = "flood"
     BALANCE = "balance"  # a load balancer picked a member, or undid that for a reply
 
 
 class Step(Struct, frozen=True):
-    """One decision on a packet's path.
+    """One event on a packet's path.
 
-    device  UUID of the bridge or router
-    packet  the headers after the step
-    port    UUID of the port that the packet is passing; None inside the device
+    Attributes:
+        device: The UUID of the bridge or router.
+        packet: The headers after the step.
+        port: The UUID of the port that the packet is passing through, or None inside the device.
     """
 
     kind: StepKind
@@ -39,6 +42,8 @@ class Step(Struct, frozen=True):
 
 
 class Disposition(Enum):
+    """The final fate of a packet."""
+
     DELIVERED = "delivered"  # to the host of a bound port
     ANSWERED = "answered"  # by MidoNet itself
     DROPPED = "dropped"
@@ -74,11 +79,12 @@ class DropReason(Enum):
 
 
 class Termination(Struct, frozen=True):
-    """Where a packet, or one copy of a flooded packet, ends.
+    """The end of the path of a packet, or of one copy of a flooded packet.
 
-    port    UUID of the port that it was passing; None inside a device
-    rule    the rule that dropped it
-    detail  what the reason is about (the missing chain, the next hop), or why it was not simulated
+    Attributes:
+        port: The UUID of the port that the packet was passing through, or None inside a device.
+        rule: The rule that dropped the packet, if any.
+        detail: The object that `reason` refers to, such as the missing chain or the next hop, or why the packet was not simulated.
     """
 
     disposition: Disposition
@@ -91,24 +97,28 @@ class Termination(Struct, frozen=True):
 
 
 class Binding(Struct, frozen=True):
-    """The address and port that a reply gets back."""
+    """The address and port from before NAT, which are restored in replies."""
 
     address: str
     port: int
 
 
 class NatKey(Struct, frozen=True):
-    kind: str  # the rule type that undoes it: rev_snat or rev_dnat
+    """The lookup key of a NAT binding, made of the reverse rule's type, the owning device and the expected reply."""
+
+    kind: str  # the rule type that reverses the translation: rev_snat or rev_dnat
     device: str
     reply: Flow
 
 
 class State(Struct, frozen=True):
-    """What agents remember of earlier packets.
+    """The state that agents keep from earlier packets.
 
-    connections  (device at which the reply enters, the reply)
-    macs         (bridge, MAC address) → port
-    addresses    (bridge, IP address) → MAC address, from gratuitous ARP
+    Attributes:
+        connections: The tracked connections, as (UUID of the device at which the reply enters, the reply's flow).
+        bindings: The bindings of dynamic NAT.
+        macs: The port UUID learned for each (bridge UUID, MAC address).
+        addresses: The MAC address learned from gratuitous ARP for each (bridge UUID, IP address).
     """
 
     connections: frozenset[tuple[str, Flow]] = frozenset()
@@ -118,13 +128,14 @@ class State(Struct, frozen=True):
 
 
 class Outcome(Struct, frozen=True):
-    """One path that a packet can take.
+    """One possible path of a packet.
 
-    endings     one, or one for each copy of a flooded packet
-    answer      what became of the ARP, ping or DHCP reply or the ICMP error that MidoNet made
-    conditions  what must be so for this outcome, each a clause such as "10.0.0.2 answers ARP"
-    state       to simulate the reply with
-    chains      UUIDs of the chains that it entered; no other rule has any say in this outcome
+    Attributes:
+        terminations: Where the path ends. A flooded packet has one entry for each copy.
+        answer: The outcome of the ARP, ping or DHCP reply or ICMP error that MidoNet generated, if any.
+        conditions: The assumptions under which this outcome applies, as clauses such as "10.0.0.2 answers ARP".
+        state: The agents' state afterwards. Pass it to simulate() for the reply.
+        chains: The UUIDs of the chains that the packet entered. Rules in other chains do not affect this outcome.
     """
 
     steps: tuple[Step, ...]
@@ -136,11 +147,12 @@ class Outcome(Struct, frozen=True):
 
     @property
     def deliveries(self) -> list[Termination]:
+        """The ends of the path at which the packet, or a flooded copy, is delivered to a host."""
         return [termination for termination in self.terminations if termination.disposition is Disposition.DELIVERED]
 
     @property
     def disposition(self) -> Disposition:
-        """Of a flooded packet: delivered if any copy is, and dropped only if all are."""
-        found = {termination.disposition for termination in self.terminations}
+        """The packet's overall fate. A flooded packet counts as delivered if any copy is, and as dropped only if all copies are."""
+        dispositions = {termination.disposition for termination in self.terminations}
         precedence = (Disposition.DELIVERED, Disposition.ANSWERED, Disposition.NOT_SIMULATED, Disposition.DROPPED)
-        return next(disposition for disposition in precedence if disposition in found)
+        return next(disposition for disposition in precedence if disposition in dispositions)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One packet on its path: its headers, where it is, and what has happened to it."""
+"""The state of one simulated packet: its current headers, its position and the path so far."""
 
 from __future__ import annotations
 
@@ -19,17 +19,16 @@ T = TypeVar("T")
 
 
 class Assumptions(Struct, frozen=True):
-    """What decides a packet's outcome and is not in the API.
+    """Inputs that affect a packet's outcome but are not stored in the topology.
 
-    arp_answers     port → IP address → MAC address of all who answer a router's ARP request. None: the holders of Neutron's ports and
-                    the neighbours of uplinks are assumed to answer, and the outcome names that as a condition.
-    agent_metadata  the agent serves metadata itself (agent.openstack.metadata.enabled); None: unknown
-    snat_port       the port that dynamic SNAT picks if its rule allows that, and else it picks its first; None: any
-    routed_upstream the upstream routers are assumed to have a route to every address, whatever BGP announces
-
-    To ask what would happen after a change:
-    ignored         a rule or route that is taken to be gone
-    conditions      for some rules, what they are taken to match
+    Attributes:
+        arp_answers: All neighbours that answer a router's ARP requests, as {port UUID: {IP address: MAC address}}. If None, the owners of
+            Neutron ports and the neighbours of uplinks are assumed to answer, and the outcome lists that as a condition.
+        agent_metadata: Whether the agent serves metadata itself (agent.openstack.metadata.enabled), or None if unknown.
+        snat_port: The port that dynamic SNAT picks. A rule whose range excludes it uses its first port. None means any port.
+        routed_upstream: Whether to assume that the upstream routers have a route to every address, whatever BGP announces.
+        ignored: For what-if simulations, a rule or route to treat as deleted.
+        conditions: For what-if simulations, replacement conditions by rule.
     """
 
     arp_answers: Mapping[str, Mapping[str, str]] | None = None
@@ -41,7 +40,7 @@ class Assumptions(Struct, frozen=True):
 
 
 class Stop(Exception):
-    """The packet goes no further."""
+    """The end of a packet's path, raised when the packet is dropped or MidoNet answers it."""
 
     def __init__(self, termination: Termination) -> None:
         super().__init__(termination.disposition.value)
@@ -49,41 +48,59 @@ class Stop(Exception):
 
 
 class Choices:
-    """Decides what MidoNet leaves to chance. Walking again with each of alternatives() gives every outcome once."""
+    """The options that one simulation run takes at its branch points, such as a random choice among equal routes.
 
-    def __init__(self, given: Sequence[int]) -> None:
-        self._given = given
-        self._counts: list[int] = []
+    Repeating the simulation with each result of alternatives() produces every outcome exactly once.
+    """
+
+    def __init__(self, preset: Sequence[int]) -> None:
+        """Start a run that takes the option indexes in `preset` at its first branch points, and option 0 at all later ones."""
+        self._preset = preset
+        self._option_counts: list[int] = []
 
     def pick(self, count: int) -> int:
-        """One of `count` options: the given one, or the first when all that were given are used up."""
-        depth = len(self._counts)
-        self._counts.append(count)
-        return self._given[depth] if depth < len(self._given) else 0
+        """Return which of `count` options to take at the simulation's next branch point: the preset index, or 0 if none is left."""
+        depth = len(self._option_counts)
+        self._option_counts.append(count)
+        return self._preset[depth] if depth < len(self._preset) else 0
 
     def alternatives(self) -> list[list[int]]:
-        """The choices that differ from this walk's at a point where none was given."""
-        taken = [*self._given, *[0] * len(self._counts)]
-        open_depths = range(len(self._given), len(self._counts))
-        return [[*taken[:depth], option] for depth in open_depths for option in range(1, self._counts[depth])]
+        """Return the presets (lists of option indexes) for the branches that this simulation run left unexplored.
+
+        After using up its own preset, the run took option 0 at every branch point. Each result follows the run up to one of those points,
+        and takes another option there. For example, the preset [1] followed by a three-way branch gives [[1, 1], [1, 2]].
+        """
+        alternatives = []
+        taken = list(self._preset)
+        for option_count in self._option_counts[len(self._preset) :]:
+            for option in range(1, option_count):
+                alternatives.append([*taken, option])
+            taken.append(0)
+        return alternatives
 
 
 class GeneratedPacket(Struct, frozen=True):
-    """A packet that MidoNet makes itself. It leaves by `port`; without one, the router that made it routes it."""
+    """A packet that MidoNet generates. It leaves by the port with the UUID `port` or, if that is None, is routed by its router."""
 
     packet: Packet
     port: str | None
 
 
 class PacketContext(Struct):
-    """The only thing that changes during a simulation.
+    """All mutable state of one simulation run.
 
-    first_port     where the packet came from a host; None for one that MidoNet made
-    passing        the port whose filter it is in; None inside a device
-    passed         the ports and devices so far
-    chains         the chains so far
-    before_router  its headers when it entered the current router
-    any_ports      the range from which SNAT picked its source port
+    Attributes:
+        first_port: The port at which the packet arrived from a host, or None if MidoNet generated it.
+        device: The UUID of the current bridge or router.
+        passing: The UUID of the port that the packet is passing through, or None inside a device.
+        is_return: Whether the packet counts as a reply for connection tracking.
+        direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
+        before_router: The packet as it entered the current router, for quoting in ICMP errors.
+        any_ports: The range from which SNAT picked the source port, if the exact port is unknown.
+        answer: The reply or ICMP error that MidoNet has generated, if any.
+        passed: The UUIDs of the ports and devices traversed so far.
+        chains: The UUIDs of the chains entered so far.
+        conditions: The assumptions made so far, as clauses.
     """
 
     topology: Topology
@@ -109,63 +126,87 @@ class PacketContext(Struct):
     conditions: list[str] = field(default_factory=list)
 
     def rewrite(self, **headers: Any) -> None:
+        """Replace header fields of the current packet."""
         self.packet = replace(self.packet, **headers)
 
     def remember(self, **state: Any) -> None:
+        """Replace fields of the State that agents keep for later packets, such as `bindings` or `macs`."""
         self.state = replace(self.state, **state)
 
     def note(self, kind: StepKind, rule: Rule | None = None, route: Route | None = None) -> None:
+        """Append a step to the packet's path, with the current device, port and headers."""
         self.steps.append(Step(kind, self.device, self.packet, self.passing, rule, route))
 
     def assume(self, condition: str) -> None:
+        """Record an assumption on which the outcome depends, as a clause such as "10.0.0.2 answers ARP"."""
         if condition not in self.conditions:
             self.conditions.append(condition)
 
-    def choose(self, options: Sequence[T], condition: Callable[[T], str]) -> T:
-        """One of the options. Other walks take the others."""
+    def choose(self, options: Sequence[T], describe: Callable[[T], str]) -> T:
+        """Return the option that this simulation run takes. simulate() repeats the run for each of the other options.
+
+        Args:
+            describe: A function that phrases the chosen option as an assumption, such as "DNAT picks port 80".
+        """
         if len(options) == 1:
             return options[0]
         chosen = options[self.choices.pick(len(options))]
-        self.assume(condition(chosen))
+        self.assume(describe(chosen))
         return chosen
 
-    def either(self, this: str, otherwise: str) -> bool:
-        """Whether the first of two conditions holds. The decision stands for the rest of the walk."""
-        if this in self.conditions or otherwise in self.conditions:
-            return this in self.conditions
-        return self.choose((this, otherwise), str) == this
+    def either(self, condition: str, opposite: str) -> bool:
+        """Branch on a fact that is unknown, and return whether this simulation run assumes `condition` rather than `opposite`.
+
+        Both arguments are clauses for the operator. The choice holds for the rest of the run, and another run covers the other case.
+        """
+        if condition in self.conditions or opposite in self.conditions:
+            return condition in self.conditions
+        return self.choose((condition, opposite), str) == condition
 
     def termination(
         self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = ""
     ) -> Termination:
+        """Build a Termination that ends the path at the current device and port, with the current headers."""
         return Termination(disposition, self.packet, self.device, self.passing, reason, rule, detail)
 
     def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:
-        """End the walk with a drop. Raises Stop."""
+        """Drop the packet at its current position, by raising Stop."""
         raise Stop(self.termination(Disposition.DROPPED, reason, rule, detail))
 
     def answer_with(self, packet: Packet, port: str | None) -> NoReturn:
-        """End the walk with a packet that MidoNet generates. Raises Stop."""
+        """Queue a reply that MidoNet generates itself, and end the request's path by raising Stop.
+
+        Args:
+            port: The UUID of the port by which the reply leaves, or None if the current router routes it.
+        """
         self.answer = GeneratedPacket(packet, port)
         raise Stop(self.termination(Disposition.ANSWERED))
 
-    def send_error(self, error: IcmpError, about: Packet | None) -> None:
-        """Send an ICMP error back through the router port by which the packet entered, if such a packet may get one.
+    def send_error(self, error: IcmpError, original: Packet | None) -> None:
+        """Queue an ICMP error, to be sent back through the router port by which the packet entered.
 
-        Raises MalformedAddress.
+        Nothing is sent without an input port that has an address, or for packets that must not trigger errors, such as broadcasts.
+
+        Args:
+            original: The packet to quote in the error. If None, nothing is sent.
+
+        Raises:
+            MalformedAddress: An address cannot be parsed.
         """
         port = self.in_port
-        if about is None or port is None or not port.address or not _may_get_error(about, port):
+        if original is None or port is None or not port.address or not _may_trigger_icmp_error(original, port):
             return
-        packet = Packet(str(port.mac), about.source_mac, port.address, about.source, ICMP, error.type, error.code, quoted=about)
+        packet = Packet(str(port.mac), original.source_mac, port.address, original.source, ICMP, error.type, error.code, quoted=original)
         self.answer = GeneratedPacket(packet, port.id)
 
     def load(self, device: str) -> None:
-        """Drop the packet if the agent cannot load a device, which needs all its ports, chains and groups (case chain-deleted/2).
+        """Drop the packet if the agent cannot load the bridge or router with this UUID.
 
-        An agent that has already loaded the device does not notice a deleted chain (seen with a real agent; docs/behaviour.md).
+        Loading a device requires all its ports, chains and groups (case chain-deleted/2). However, an agent that has already loaded the
+        device does not notice a deleted chain (seen with a real agent; docs/behaviour.md), so both cases are simulated.
 
-        Raises Stop.
+        Raises:
+            Stop: A chain or group is missing, and this run assumes that the agent started after the deletion.
         """
         missing = self.topology.missing_chains(device)
         if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
@@ -175,8 +216,11 @@ class PacketContext(Struct):
             raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
 
 
-def _may_get_error(packet: Packet, port: Port) -> bool:
-    """No error is sent about an error, a later fragment, a broadcast or a multicast (Icmp.IPv4Icmp)."""
+def _may_trigger_icmp_error(packet: Packet, port: Port) -> bool:
+    """Return whether a router may send an ICMP error about a packet that entered at `port`.
+
+    MidoNet sends errors only for IPv4, and never for ICMP errors, non-first fragments, broadcasts or multicasts (Icmp.IPv4Icmp).
+    """
     if packet.ether_type != IPV4 or packet.is_icmp_error or packet.fragment == "later":
         return False
     if is_multicast_mac(packet.destination_mac) or parse_network(packet.destination).is_multicast():

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A virtual router: inbound chains, route, TTL, outbound chains, next hop. Source: RouterBase and Router."""
+"""Simulate a virtual router: inbound chains, route lookup, TTL, outbound chains and next hop. Source: MidoNet's RouterBase and Router."""
 
 from __future__ import annotations
 
@@ -25,58 +25,74 @@ from .chains import run_filters
 from .outcome import DropReason, StepKind
 from .packet_context import PacketContext
 
-# Stands for the MAC address of a neighbour outside the cloud, which no listing has.
+# A placeholder for the MAC address of a neighbour outside the cloud, which the topology does not store.
 UNKNOWN_MAC = "00:00:00:00:00:00"
 _BGP_PORT = 179
 
 
 def forward(context: PacketContext, router: Router, in_port: Port) -> Port:
-    """The port by which the packet leaves. Raises Stop, NotSimulated or MalformedAddress."""
+    """Route the packet through a router, updating its headers, and return the output port.
+
+    A load-balanced request skips the router's inbound chains, and its reply skips the outbound chains.
+
+    Raises:
+        Stop: The packet is dropped, or MidoNet answers it.
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
+    """
     context.before_router = context.packet
-    _admit(context, router, in_port)
+    _require_routable(context, router, in_port)
     if not balancer.balance(context, router.balancer_id):
         _filter_inbound(context, router)
-    route = _look_up(context, router)
+    route = _look_up_route(context, router)
     out_port = _follow_route(context, route, in_port)
-    _count_down_ttl(context, in_port, out_port)
-    if context.packet.destination in own_addresses(context.topology, out_port):  # but no local route led here (RouterBase.postRouting)
+    _decrement_ttl(context, in_port, out_port)
+    # A packet for the output port's own address is dropped if no local route has matched it (RouterBase.postRouting).
+    if context.packet.destination in own_addresses(context.topology, out_port):
         context.drop(DropReason.FOR_ROUTER)
     context.out_port = out_port
     if not balancer.restore_vip(context, router.balancer_id):
-        _drop_if(context, run_filters(context, router.out_filters))
-    _address_to_next_hop(context, route, out_port)
+        _drop_if_denied(context, run_filters(context, router.out_filters))
+    _rewrite_macs(context, route, out_port)
     return out_port
 
 
 def send(context: PacketContext, router: Router) -> Port:
-    """The port by which a ping reply of the router itself leaves.
+    """Route a ping reply that the router itself has generated, and return the output port.
 
-    It passes the outbound chains only, and keeps its TTL (Router.sendIpPacket).
+    The reply passes only the outbound chains, and keeps its TTL (MidoNet's Router.sendIpPacket).
 
-    Raises Stop, NotSimulated or MalformedAddress.
+    Raises:
+        Stop: The packet is dropped, or MidoNet answers it.
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
     """
-    route = _look_up(context, router)
+    route = _look_up_route(context, router)
     if route.type != "normal":
         context.drop(DropReason.NO_ROUTE)
     context.out_port = context.topology.port(route.port_id)
-    _address_to_next_hop(context, route, context.out_port)
-    _drop_if(context, run_filters(context, router.out_filters))
+    _rewrite_macs(context, route, context.out_port)
+    _drop_if_denied(context, run_filters(context, router.out_filters))
     return context.out_port
 
 
 def own_addresses(topology: Topology, port: Port) -> list[str | None]:
-    """The addresses of a router port.
+    """Return the IP addresses of a router port. The first entry is None if the port has no address.
 
-    The API shows a load balancer's port with its subnet's address; only the linked Neutron port has the real one
-    (seen in tests/recorded/neutron-real).
+    For a load balancer's port, the API shows the subnet's address, and only the linked Neutron port has the real one (seen in
+    tests/recorded/neutron-real).
     """
-    linked = topology.neutron.ports.get(port.peer_id or "")
-    is_balancer = linked is not None and str(linked.kind).startswith("neutron:LOADBALANCER")
-    return [port.address, *(linked.addresses or ())] if linked and is_balancer else [port.address]
+    neutron_peer = topology.neutron.ports.get(port.peer_id or "")
+    if neutron_peer is not None and str(neutron_peer.kind).startswith("neutron:LOADBALANCER"):
+        return [port.address, *(neutron_peer.addresses or ())]
+    return [port.address]
 
 
-def _admit(context: PacketContext, router: Router, in_port: Port) -> None:
-    """Only IPv4 that is addressed to the port's MAC address is routed."""
+def _require_routable(context: PacketContext, router: Router, in_port: Port) -> None:
+    """Raise Stop unless the router is enabled and the packet is untagged IPv4 for the input port's MAC address.
+
+    ARP is answered or dropped here. A disabled router sends an ICMP "administratively prohibited" error.
+    """
     packet = context.packet
     if packet.vlan is not None or packet.ether_type not in (IPV4, ARP):
         context.drop(DropReason.NOT_IPV4)
@@ -90,7 +106,10 @@ def _admit(context: PacketContext, router: Router, in_port: Port) -> None:
 
 
 def _answer_arp(context: PacketContext, port: Port) -> None:
-    """Only for the port's own address, and only to a sender in its subnet (Router.processArpRequest)."""
+    """Answer or drop an ARP packet at a router port, raising Stop in both cases.
+
+    MidoNet answers only requests for the port's own address from a sender in the port's subnet (Router.processArpRequest).
+    """
     packet = context.packet
     asks_for_port = packet.protocol == ARP_REQUEST and packet.destination == port.address
     if asks_for_port and contains(str(port.network), packet.source):
@@ -99,14 +118,18 @@ def _answer_arp(context: PacketContext, port: Port) -> None:
 
 
 def _filter_inbound(context: PacketContext, router: Router) -> None:
-    """A dropped first fragment gets "fragmentation needed", whichever rule drops it (RouterBase.dropIn)."""
+    """Run a router's inbound chains, and drop the packet if a rule drops or rejects it.
+
+    MidoNet answers a dropped first fragment with ICMP "fragmentation needed", whichever rule dropped it (RouterBase.dropIn).
+    """
     rule = run_filters(context, router.in_filters)
     if rule is not None and rule.type == "drop" and context.packet.fragment == "first":
         context.send_error(FRAGMENTATION_NEEDED, context.before_router)
-    _drop_if(context, rule)
+    _drop_if_denied(context, rule)
 
 
-def _drop_if(context: PacketContext, rule: Rule | None) -> None:
+def _drop_if_denied(context: PacketContext, rule: Rule | None) -> None:
+    """Drop the packet if the router's filters returned a drop or reject rule. A reject also sends an ICMP error."""
     if rule is None:
         return
     if rule.type == "reject":
@@ -114,16 +137,18 @@ def _drop_if(context: PacketContext, rule: Rule | None) -> None:
     context.drop(DropReason.RULE, rule)
 
 
-def _look_up(context: PacketContext, router: Router) -> Route:
-    """Pick the route: the longest destination, then the lowest weight. Equal routes share the flows (RoutingTable, RouteBalancer).
+def _look_up_route(context: PacketContext, router: Router) -> Route:
+    """Return the best route for the packet, or drop the packet with ICMP "network unreachable" if there is none.
 
-    A longer source gives no precedence (case routes-by-hand/1), and if no source fits, a shorter destination is tried (routes-by-hand/3).
+    The longest destination prefix wins, then the lowest weight. Equal routes share the traffic, so each becomes a separate outcome
+    (MidoNet's RoutingTable and RouteBalancer). A route's source prefix must match, but its length gives no precedence (case
+    routes-by-hand/1). If no source matches, a shorter destination prefix is tried (routes-by-hand/3).
     """
     packet = context.packet
-    fitting = [
+    matching = [
         route for route in router.routes.all() if contains(route.destination, packet.destination) and contains(route.source, packet.source)
     ]
-    usable = [route for route in fitting if route is not context.assumptions.ignored and _is_in_table(context, route)]
+    usable = [route for route in matching if route is not context.assumptions.ignored and _is_in_routing_table(context, route)]
     if not usable:
         context.send_error(NETWORK_UNREACHABLE, context.before_router)
         context.drop(DropReason.NO_ROUTE)
@@ -135,18 +160,24 @@ def _look_up(context: PacketContext, router: Router) -> Route:
 
 
 def _rank(route: Route) -> tuple[int, int]:
+    """Return a sort key that puts the best route first: longest destination prefix, then lowest weight."""
     return -parse_network(route.destination).prefixlen, route.weight
 
 
 def is_plugged(port: Port) -> bool:
-    """Whether a router port is linked, or bound and not known to be inactive. The API lists the routes of other ports all the same."""
+    """Return whether a router port is linked to a peer, or is bound to a host and not known to be inactive.
+
+    Agents use only the routes of such ports, although the API lists the routes of all ports.
+    """
     return bool(port.peer_id) or port.is_active
 
 
-def _is_in_table(context: PacketContext, route: Route) -> bool:
-    """A port's routes count only while it is plugged and enabled (RouterMapper.isPublishingRoutes; case uplink-inactive/1).
+def _is_in_routing_table(context: PacketContext, route: Route) -> bool:
+    """Return whether the agent has a route in its routing table.
 
-    A real agent that had loaded the router before the port was disabled kept them, so agents can disagree. No recording shows that.
+    A route through a port is used only while the port is plugged and enabled (MidoNet's RouterMapper.isPublishingRoutes; case
+    uplink-inactive/1). However, a real agent kept the routes of a port that was disabled after it had loaded the router (observed, but not
+    recorded). Agents can therefore disagree, and both cases are simulated.
     """
     if route.type not in ("normal", "local"):
         return True
@@ -159,9 +190,14 @@ def _is_in_table(context: PacketContext, route: Route) -> bool:
 
 
 def _follow_route(context: PacketContext, route: Route, in_port: Port) -> Port:
-    """Raises Stop unless the route forwards."""
+    """Return the output port of a forwarding route, or end the packet's path for any other route.
+
+    Raises:
+        Stop: The route leads to the router itself, or is a blackhole or reject route.
+        NotSimulated: The route's type or the traffic is not modelled, or the route's port was not read.
+    """
     if is_local(context.topology, route):
-        _receive(context, in_port)
+        _receive_locally(context, in_port)
     if route.type == "blackhole":
         context.drop(DropReason.BLACKHOLE_ROUTE)
     if route.type == "reject":
@@ -173,14 +209,24 @@ def _follow_route(context: PacketContext, route: Route, in_port: Port) -> Port:
 
 
 def is_local(topology: Topology, route: Route) -> bool:
-    """Whether a route leads to the router's own address. The API of 2015.06 shows such a route as "normal" (its RouteDataConverter)."""
+    """Return whether a route leads to one of the router's own addresses.
+
+    The API of MidoNet 2015.06 shows local routes as "normal" (RouteDataConverter), so they are also recognised by their destination.
+
+    Raises:
+        NotRead: The port of a normal route is not listed.
+    """
     if route.type != "normal":
         return route.type == "local"
     return route.destination == f"{topology.port(route.port_id).address}/32" and not route.gateway
 
 
-def _receive(context: PacketContext, in_port: Port) -> None:
-    """A router answers pings (case healthy/42), and drops all else without an error (RouterBase.continueIn)."""
+def _receive_locally(context: PacketContext, in_port: Port) -> None:
+    """Handle a packet that is addressed to the router itself. This always raises Stop or NotSimulated.
+
+    A router answers pings (case healthy/42), and silently drops everything else (MidoNet's RouterBase.continueIn). The exception is BGP on
+    an uplink, which is not modelled.
+    """
     packet = context.packet
     if packet.is_echo_request:
         context.answer_with(packet.reply(), None)
@@ -189,8 +235,11 @@ def _receive(context: PacketContext, in_port: Port) -> None:
     context.drop(DropReason.FOR_ROUTER)
 
 
-def _count_down_ttl(context: PacketContext, in_port: Port, out_port: Port) -> None:
-    """A service container counts as part of its router, so its packets keep their TTL (RouterBase.continueIn)."""
+def _decrement_ttl(context: PacketContext, in_port: Port, out_port: Port) -> None:
+    """Decrement the packet's TTL, or drop the packet with ICMP "time exceeded" if the TTL runs out.
+
+    A service container, such as a VPN, counts as part of its router, so its packets keep their TTL (MidoNet's RouterBase.continueIn).
+    """
     if in_port.container_id or out_port.container_id:
         return
     if context.packet.ttl <= 1:
@@ -199,21 +248,26 @@ def _count_down_ttl(context: PacketContext, in_port: Port, out_port: Port) -> No
     context.rewrite(ttl=context.packet.ttl - 1)
 
 
-def _address_to_next_hop(context: PacketContext, route: Route, port: Port) -> None:
+def _rewrite_macs(context: PacketContext, route: Route, port: Port) -> None:
+    """Set the frame's source MAC address to that of the output port, and its destination MAC address to that of the next hop."""
     next_hop = route.gateway or context.packet.destination
     mac = _resolve_next_hop(context, str(next_hop), port, is_gateway=next_hop == route.gateway)
     context.packet = replace(context.packet, source_mac=str(port.mac), destination_mac=mac)
 
 
 def _resolve_next_hop(context: PacketContext, next_hop: str, port: Port, is_gateway: bool) -> str:
-    """The next hop's MAC address. Without an answer to ARP, the packet is dropped silently (case healthy/20).
+    """Return the MAC address of the next hop behind an output port, or drop the packet if it cannot be resolved.
 
-    Only a next hop outside a bound port's subnet gets an error (Router.getMacForIp, RouterBase.continueOut).
+    If ARP gets no answer, the drop is silent (case healthy/20). MidoNet sends an ICMP error only if the next hop is outside the subnet of a
+    port that is bound to a host (Router.getMacForIp, RouterBase.continueOut).
+
+    Args:
+        is_gateway: Whether `next_hop` is the route's gateway, rather than the packet's final destination.
     """
     if port.peer_id:
         mac = _mac_behind_link(context, next_hop, context.topology.port(port.peer_id))
     elif contains(str(port.network), next_hop):
-        mac = _mac_outside(context, next_hop, port)
+        mac = _mac_behind_bound_port(context, next_hop, port)
     else:
         context.send_error(NETWORK_UNREACHABLE if is_gateway else HOST_UNREACHABLE, context.before_router)
         context.drop(DropReason.NEXT_HOP_OFF_LINK, detail=next_hop)
@@ -223,27 +277,42 @@ def _resolve_next_hop(context: PacketContext, next_hop: str, port: Port, is_gate
 
 
 def _mac_behind_link(context: PacketContext, next_hop: str, peer: Port) -> str | None:
-    """The MAC address of a linked router, whatever the next hop; on a bridge, the next hop's, by table or else ARP (Router.getPeerMac)."""
+    """Return the next hop's MAC address for a router port that is linked to `peer`, or None if ARP gets no answer.
+
+    A link to another router always uses the peer's MAC address. On a bridge, MidoNet consults the bridge's tables first, and then sends an
+    ARP request (Router.getPeerMac).
+    """
     if peer.kind == "router":
         return peer.mac
     bridge_id = peer.device_id
     context.load(bridge_id)
-    return bridge.known_mac(context, context.topology.bridges.resolve(bridge_id), next_hop) or _ask_on_bridge(context, next_hop, bridge_id)
+    known_mac = bridge.known_mac(context, context.topology.bridges.resolve(bridge_id), next_hop)
+    return known_mac or _arp_on_bridge(context, next_hop, bridge_id)
 
 
-def _mac_outside(context: PacketContext, next_hop: str, port: Port) -> str | None:
+def _mac_behind_bound_port(context: PacketContext, next_hop: str, port: Port) -> str | None:
+    """Return the MAC address of a next hop behind a bound router port, such as an uplink, or None if it does not answer ARP.
+
+    Unless the simulation was given explicit ARP answers, the next hop is assumed to answer, and gets the placeholder UNKNOWN_MAC.
+    """
     if context.assumptions.arp_answers is not None:
         return context.assumptions.arp_answers.get(port.id, {}).get(next_hop)
     context.assume(f"{next_hop} answers ARP")
     return UNKNOWN_MAC
 
 
-def _ask_on_bridge(context: PacketContext, next_hop: str, bridge_id: str) -> str | None:
-    """Flood an ARP request to the active ports. Returns the MAC address that answers, if any, and the bridge learns its port."""
+def _arp_on_bridge(context: PacketContext, next_hop: str, bridge_id: str) -> str | None:
+    """Simulate a router's ARP request on a bridge, and return the MAC address that answers, or None.
+
+    The port that has `next_hop` as a fixed address is tried first. The bridge learns the port from which the answer comes.
+
+    Raises:
+        NotSimulated: The simulation has no explicit ARP answers, and a port that Neutron does not know might have the address.
+    """
     listeners = bridge.arp_listeners(context.topology.device(bridge_id))
     owner_first = sorted(listeners, key=lambda port: next_hop not in bridge.fixed_addresses(context.topology, port.id))
     for port in owner_first:
-        mac = _answer_from(context, port, next_hop)
+        mac = _arp_answer_from(context, port, next_hop)
         if mac:
             context.remember(macs={**context.state.macs, (bridge_id, mac): port.id})
             return mac
@@ -255,7 +324,11 @@ def _ask_on_bridge(context: PacketContext, next_hop: str, bridge_id: str) -> str
     return None
 
 
-def _answer_from(context: PacketContext, port: Port, address: str) -> str | None:
+def _arp_answer_from(context: PacketContext, port: Port, address: str) -> str | None:
+    """Return the MAC address with which the VM on a port answers ARP for `address`, or None if it does not answer.
+
+    Unless the simulation was given explicit ARP answers, the VM is assumed to answer for the addresses that Neutron or DHCP gives it.
+    """
     if context.assumptions.arp_answers is not None:
         return context.assumptions.arp_answers.get(port.id, {}).get(address)
     for prefix, mac in bridge.claimed_addresses(context.topology, port):

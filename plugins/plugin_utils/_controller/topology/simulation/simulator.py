@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""All outcomes of a packet."""
+"""The simulator's entry points, which follow a packet through the whole topology or through one port filter."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from .packet_context import Assumptions, Choices, GeneratedPacket, PacketContext
 MAX_OUTCOMES = 64
 # After these drops the agent discards the NAT bindings that the packet made, so an ICMP error cannot return through them
 # (ErrorDrop in PacketWorkflow; case healthy/50).
-_FORGETTING = (
+_DROPS_THAT_DISCARD_NAT = (
     DropReason.TTL,
     DropReason.NEXT_HOP_OFF_LINK,
     DropReason.BLACKHOLE_ROUTE,
@@ -28,12 +28,16 @@ _FORGETTING = (
 def simulate(
     topology: Topology, port_id: str, packet: Packet, state: State | None = None, assumptions: Assumptions | None = None
 ) -> list[Outcome]:
-    """Everything that can become of a packet that enters at a port. Never empty, and never raises for a broken topology.
+    """Return every possible outcome for a packet that a host sends into a port.
 
-    state  from the outcome of an earlier packet, such as the request that this one replies to
-    world  what is known beyond the API
+    The simulation is repeated for each combination of random choices and unknown facts. A broken topology raises no exception.
 
-    If there are more than MAX_OUTCOMES, the rest stand as one that is not simulated.
+    Args:
+        state: The agents' state from an earlier outcome, such as that of the request to which this packet replies.
+        assumptions: Known facts that are not stored in the topology.
+
+    Returns:
+        At least one outcome. All outcomes beyond MAX_OUTCOMES are represented by a single NOT_SIMULATED outcome.
     """
     state = state or State()
     outcomes: list[Outcome] = []
@@ -43,43 +47,55 @@ def simulate(
         outcomes.append(_simulate_from_host(context, port_id))
         pending += context.choices.alternatives()
     if pending:
-        rest = Termination(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
-        outcomes.append(Outcome((), (rest,), None, (), state))
+        overflow = Termination(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
+        outcomes.append(Outcome((), (overflow,), None, (), state))
     return outcomes
 
 
 def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Rule | None:
-    """The rule with which one filter of a port accepts or drops the first packet of a connection; None if it passes without one.
+    """Return the rule in a port's filter that accepts or drops a connection's first packet, or None if the packet passes by default.
 
-    is_inbound  the packet goes from the port into its device
+    Args:
+        is_inbound: Whether the packet goes from the port into its device, which is egress for a VM.
 
-    Raises NotSimulated or MalformedAddress.
+    Raises:
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
     """
     outcome = filter_outcome(topology, port, packet, is_inbound)
-    accepting = (step.rule for step in outcome.steps if step.rule and step.rule.type == "accept")
-    return outcome.terminations[0].rule or next(accepting, None)
+    accepting_rules = (step.rule for step in outcome.steps if step.rule and step.rule.type == "accept")
+    return outcome.terminations[0].rule or next(accepting_rules, None)
 
 
 def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
-    """The walk behind deciding_rule(). A packet that passes counts as delivered. Raises NotSimulated or MalformedAddress."""
+    """Simulate a connection's first packet through a single filter of a port. A packet that passes counts as delivered.
+
+    Args:
+        is_inbound: Whether the packet goes from the port into its device, which is egress for a VM.
+
+    Raises:
+        NotSimulated: The result depends on something that was not read or is not modelled.
+        MalformedAddress: An address cannot be parsed.
+    """
     context = PacketContext(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
     if is_inbound:
         context.first_port = context.in_port = port
     else:
         context.out_port = port
-    dropping = run_filters(context, [port.in_filter if is_inbound else port.out_filter])
-    if dropping:
-        return _finish(context, [Termination(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping)])
-    return _finish(context, [context.termination(Disposition.DELIVERED)])
+    dropping_rule = run_filters(context, [port.in_filter if is_inbound else port.out_filter])
+    if dropping_rule:
+        return _build_outcome(context, [Termination(Disposition.DROPPED, packet, port.device_id, port.id, DropReason.RULE, dropping_rule)])
+    return _build_outcome(context, [context.termination(Disposition.DELIVERED)])
 
 
 def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
-    """Walk a packet that a host sends into a port. Only its first headers and device decide whether it is a reply (ConnTrackState).
+    """Run one simulation of a packet that a host sends into a port.
 
-    Metadata comes first, then DHCP, then the port (PacketWorkflow).
+    The agent tries its metadata proxy first, then DHCP, and then normal forwarding (MidoNet's PacketWorkflow). Whether the packet is a
+    reply depends only on its original headers and its first device (ConnTrackState).
     """
 
-    def go() -> list[Termination]:
+    def simulate_path() -> list[Termination]:
         port = context.topology.port(port_id)
         context.first_port = port
         context.device = port.device_id
@@ -88,29 +104,33 @@ def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
         dhcp.answer_dhcp(context, port)
         return ports.enter(context, port)
 
-    before = context.state
-    terminations = ports.run_to_end(context, go)
-    if all(termination.reason in _FORGETTING for termination in terminations):
-        context.remember(bindings=before.bindings)
-    return _finish(context, terminations)
+    initial_state = context.state
+    terminations = ports.run_to_end(context, simulate_path)
+    if all(termination.reason in _DROPS_THAT_DISCARD_NAT for termination in terminations):
+        context.remember(bindings=initial_state.bindings)
+    return _build_outcome(context, terminations)
 
 
 def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outcome:
-    """Walk a packet that MidoNet generated. It is filtered from its first port on, and counts as return traffic (ConnTrackState)."""
+    """Simulate a reply or ICMP error that MidoNet generated while handling the packet in `origin`.
+
+    The generated packet is filtered from its first port onwards, and counts as return traffic (MidoNet's ConnTrackState).
+    """
     topology = origin.topology
     context = PacketContext(
         topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions
     )
     context.is_return = answer.packet.is_trackable
 
-    def go() -> list[Termination]:
+    def simulate_path() -> list[Termination]:
         port = topology.port(answer.port) if answer.port else router.send(context, topology.routers[origin.device])
         return ports.leave(context, port)
 
-    return _finish(context, ports.run_to_end(context, go))
+    return _build_outcome(context, ports.run_to_end(context, simulate_path))
 
 
-def _finish(context: PacketContext, terminations: list[Termination]) -> Outcome:
-    # This ends, because only a request is answered and an error gets no error.
+def _build_outcome(context: PacketContext, terminations: list[Termination]) -> Outcome:
+    """Build the outcome of a finished simulation run, after simulating any reply or ICMP error that MidoNet generated."""
+    # The recursion is finite: only requests are answered, and an ICMP error never triggers another error.
     answer = _simulate_generated(context, context.answer) if context.answer else None
     return Outcome(tuple(context.steps), tuple(terminations), answer, tuple(context.conditions), context.state, frozenset(context.chains))
