@@ -1,12 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From one host's evidence to the model. This package is a builder in the sense of module_utils/_host/facts.
+"""Build the topology model from one host's collected output. Start with build(), a fact builder like those of _host/facts.
 
-nsdb      ZooKeeper's nodes, with nsdb_v5 and nsdb_legacy for the two layouts, and nodes for what they share
-undo_log  the writes that led to those nodes
-api       the responses of MidoNet's REST API
-neutron   Neutron's own lists, and MidoNet's copy of them
-decoding  one object of any source, validated; rules: what is special about a rule
+Modules:
+    nsdb: Reads a ZooKeeper snapshot. nsdb_v5 and nsdb_legacy handle the two layouts, and nodes has their base class.
+    undo_log: Reconstructs the writes that led to a snapshot.
+    api: Reads the responses of MidoNet's REST API.
+    neutron: Reads Neutron's own lists, and MidoNet's copy of them.
+    decoding, rules: Validate and decode single objects and rules from any source.
 """
 
 from __future__ import annotations
@@ -22,14 +23,22 @@ SUBSYSTEM = "topology"
 
 @subsystem(SUBSYSTEM, [nsdb.COMMAND, *rest.COMMANDS, neutron.COMMAND, neutron.COPY_COMMAND], groups=["api"])
 def build(evidence: Evidence) -> Topology:
-    """The topology from ZooKeeper, or else from the API. Raises Missing if the host has read neither."""
+    """Build the topology from a host's ZooKeeper snapshot, or else from its API responses.
+
+    Raises:
+        Missing: The host has usable output from neither source.
+    """
     topology = _from_nsdb(evidence) if _prefers_nsdb(evidence) else _from_api(evidence)
     topology.assign_owners()
     return topology
 
 
 def _prefers_nsdb(evidence: Evidence) -> bool:
-    """Whether to use NSDB's output. The API wins over an empty one if it answered at all, and over a partial one if it gave the rules."""
+    """Return whether to build the topology from the host's NSDB output rather than from its API responses.
+
+    Complete NSDB output always wins. Incomplete output wins unless the API returned the rules. Empty output is chosen only if the APIs
+    returned nothing either, so that NSDB's failure is reported.
+    """
     if not evidence.was_collected(nsdb.COMMAND):
         return False
     if not _has_output(evidence, nsdb.COMMAND):
@@ -39,17 +48,23 @@ def _prefers_nsdb(evidence: Evidence) -> bool:
 
 
 def _has_output(evidence: Evidence, command_id: str) -> bool:
+    """Return whether a command printed more than whitespace, without recording any missing data in `evidence`."""
     text = evidence.without_gaps().stdout(command_id)
     return bool(text) and not text.isspace()
 
 
 def _note_failure(evidence: Evidence, command_id: str) -> None:
-    """If the command was run and failed, add the reason to the evidence's gaps."""
+    """Record why a command failed, if it ran and did fail. Reading its output adds the reason to the evidence's gaps (missing data)."""
     if evidence.was_collected(command_id):
         evidence.text_optional(command_id)
 
 
 def _from_nsdb(evidence: Evidence) -> Topology:
+    """Build the topology from the host's ZooKeeper snapshot, and add Neutron's lists and the VTEPs, whose state only the API knows.
+
+    Raises:
+        Missing: The host has no usable snapshot.
+    """
     topology = nsdb.read(evidence)
     if topology is None:
         # Either source would do, so the reason names what is wrong with both.
@@ -62,6 +77,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
 
 
 def _from_api(evidence: Evidence) -> Topology:
+    """Build the topology from the host's MidoNet API and Neutron responses, or raise Missing if none is usable."""
     topology = Topology()
     source = api.ApiSource(evidence, topology)
     source.read_all()
@@ -74,10 +90,13 @@ def _from_api(evidence: Evidence) -> Topology:
 
 
 def _why_nothing_was_read(evidence: Evidence) -> str:
-    """Why NSDB and the API both gave nothing. NSDB's reason comes first, because the API fails when its database does."""
-    of_nsdb = evidence.without_gaps()
-    _note_failure(of_nsdb, nsdb.COMMAND)
-    # The anonymous request comes first. If it hangs, no others are sent.
+    """Explain why neither NSDB nor the API returned a topology. NSDB's reason comes first, because the API depends on NSDB."""
+    nsdb_evidence = evidence.without_gaps()
+    _note_failure(nsdb_evidence, nsdb.COMMAND)
+    # The collector sends an unauthenticated request first. If that hangs, it does not request the lists.
     api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None
-    of_api = "the API does not respond" if api_hangs else evidence.describe_gaps() or "the API returned nothing"
-    return "; ".join(filter(None, (of_nsdb.describe_gaps(), of_api)))
+    if api_hangs:
+        api_reason = "the API does not respond"
+    else:
+        api_reason = evidence.describe_gaps() or "the API returned nothing"
+    return "; ".join(filter(None, (nsdb_evidence.describe_gaps(), api_reason)))

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The topology from the responses of MidoNet's REST API. Only this file knows their paths; {} in one stands for an owner's UUID."""
+"""Build the topology from the responses of MidoNet's REST API.
+
+Only this module knows the API's paths. In a path template, {} is the UUID of the parent object.
+"""
 
 from __future__ import annotations
 
@@ -65,20 +68,30 @@ _GROUP_PORTS = "/port_groups/{}/ports"
 _RULE_KEYS = frozenset("id chainId position type uri properties meterName action flowAction natTargets jumpChainId jumpChainName".split())
 
 
-class _Body(Struct, frozen=True):
-    """A list as the API returned it. malformed: the UUIDs of the objects that could not be decoded. is_whole: nothing else was lost."""
+class _DecodedList(Struct, frozen=True):
+    """The decoded objects of one API response.
+
+    Attributes:
+        malformed: The UUIDs of the objects that could not be decoded.
+        is_whole: Whether the list is complete apart from those objects.
+    """
 
     entries: list[Any]
     malformed: set[str]
     is_whole: bool
 
 
-def _decoder(model_class: Callable[..., T], **given: Any) -> Callable[[Raw], T]:
-    return partial(decode, model_class, "api", **given)
+def _decoder(model_class: Callable[..., T], **extra_fields: Any) -> Callable[[Raw], T]:
+    """Return a function that decodes one API object into `model_class`, and also sets `extra_fields` on it."""
+    return partial(decode, model_class, "api", **extra_fields)
 
 
 class ApiSource:
-    """Fills a topology from one host's responses. A request that failed is noted as a gap of the evidence."""
+    """A loader that fills a topology from one host's API responses. Failed requests are recorded as gaps in the evidence.
+
+    Attributes:
+        has_read_any: Whether at least one response was usable.
+    """
 
     def __init__(self, evidence: Evidence, topology: Topology) -> None:
         self._responses = Responses(evidence)
@@ -87,6 +100,7 @@ class ApiSource:
         self.has_read_any = False
 
     def read_all(self) -> None:
+        """Decode all collected responses into the topology, and link its objects. Lists without a usable response stay unread."""
         topology = self._topology
         self._fill_catalog(topology.ports, _PORTS, "Port", Port)
         self._read_hosts_and_zones()
@@ -96,76 +110,87 @@ class ApiSource:
         self._fill_catalog(topology.traces, "/traces", "TraceRequest", TraceRequest)
         self.read_vteps()
         self._read_bgp()
-        for router, path in self._requested(topology.routers, _ROUTES):
-            self._fill(router.routes, path, "Route", _decoder(Route, router_id=router.id))
-        for host, path in self._requested(topology.hosts, "/hosts/{}/interfaces"):
-            self._fill(host.interfaces, path, "Interface", _decoder(Interface))
+        for router, path in self._requested_paths(topology.routers, _ROUTES):
+            self._fill_listing(router.routes, path, "Route", _decoder(Route, router_id=router.id))
+        for host, path in self._requested_paths(topology.hosts, "/hosts/{}/interfaces"):
+            self._fill_listing(host.interfaces, path, "Interface", _decoder(Interface))
         self._read_bridge_details()
         self._read_rules()
         self._read_groups()
         self._read_services()
         topology.link()
         self._mark_owners_of_malformed_ports()
-        _note_locations(topology)
+        _set_api_paths(topology)
 
     def _mark_owners_of_malformed_ports(self) -> None:
+        """Mark the port lists that lack a malformed port as incomplete, using the routes to find each such port's router."""
         routers_by_port = {route.port_id: route.router_id for route in self._topology.routes.known}
         for uuid in self._topology.ports.malformed:
             self._topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def read_vteps(self) -> None:
-        self._fill(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
+        """Fill in the topology's hardware VTEPs."""
+        self._fill_listing(self._topology.vteps, "/vteps", "Vtep", _decoder(Vtep))
 
     def _read_hosts_and_zones(self) -> None:
+        """Fill in the hosts with their port bindings, and the tunnel zones with their members."""
         topology = self._topology
         self._fill_catalog(topology.hosts, "/hosts", "Host", Host)
         self._fill_catalog(topology.zones, "/tunnel_zones", "TunnelZone", Zone)
-        for zone, path in self._requested(topology.zones, "/tunnel_zones/{}/hosts"):
-            self._fill(zone.members, path, "ZoneMember", _decoder(ZoneMember, zone_id=zone.id))
-        for host, path in self._requested(topology.hosts, "/hosts/{}/ports"):
-            self._fill(host.bindings, path, "Binding", _decoder(Binding, host_id=host.id))
+        for zone, path in self._requested_paths(topology.zones, "/tunnel_zones/{}/hosts"):
+            self._fill_listing(zone.members, path, "ZoneMember", _decoder(ZoneMember, zone_id=zone.id))
+        for host, path in self._requested_paths(topology.hosts, "/hosts/{}/ports"):
+            self._fill_listing(host.bindings, path, "Binding", _decoder(Binding, host_id=host.id))
 
     def _read_bgp(self) -> None:
-        for router, path in self._requested(self._topology.routers, "/routers/{}/bgp_peers"):
-            self._fill(router.bgp_peers, path, "BgpPeer", _decoder(BgpPeer, router_id=router.id))
-        for router, path in self._requested(self._topology.routers, "/routers/{}/bgp_networks"):
-            self._fill(router.bgp_networks, path, "BgpNetwork", _decoder(BgpNetwork))
+        """Fill in the BGP peers and advertised networks, which belong to routers in 5.x and to ports up to 2015.06."""
+        for router, path in self._requested_paths(self._topology.routers, "/routers/{}/bgp_peers"):
+            self._fill_listing(router.bgp_peers, path, "BgpPeer", _decoder(BgpPeer, router_id=router.id))
+        for router, path in self._requested_paths(self._topology.routers, "/routers/{}/bgp_networks"):
+            self._fill_listing(router.bgp_networks, path, "BgpNetwork", _decoder(BgpNetwork))
         self._read_legacy_bgp()
 
     def _read_legacy_bgp(self) -> None:
-        """Read the BGP peers of ports and their networks, as stored up to 2015.06. Only bound ports were asked for their peers."""
+        """Fill in the per-port BGP peers of MidoNet up to 2015.06, and their advertised networks. Only bound ports were queried."""
         label = self._topology.port_bgp_peers.label
         lists: list[PartialListing[BgpPeer]] = []
         for port_id, path in self._responses.paths_like("/ports/{}/bgps").items():
-            lists.append(PartialListing(label))
-            self._fill(lists[-1], path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
+            port_peers: PartialListing[BgpPeer] = PartialListing(label)
+            self._fill_listing(port_peers, path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
+            lists.append(port_peers)
         self._topology.port_bgp_peers = concatenate(label, lists, all(peers.is_whole for peers in lists))
         for peer in self._topology.port_bgp_peers.known:
-            self._fill(peer.bgp_networks, f"/bgps/{peer.id}/ad_routes", "BgpNetwork", _decoder(BgpNetwork))
+            self._fill_listing(peer.bgp_networks, f"/bgps/{peer.id}/ad_routes", "BgpNetwork", _decoder(BgpNetwork))
 
     def _read_bridge_details(self) -> None:
+        """Fill in each bridge's DHCP subnets, DHCP host entries, ARP table and MAC table."""
         bridges = self._topology.bridges
-        for bridge, path in self._requested(bridges, _SUBNETS):
-            self._fill(bridge.subnets, path, "Dhcp", _decoder(Subnet, bridge_id=bridge.id))
+        for bridge, path in self._requested_paths(bridges, _SUBNETS):
+            self._fill_listing(bridge.subnets, path, "Dhcp", _decoder(Subnet, bridge_id=bridge.id))
         for subnet in self._topology.subnets.known:
             subnet.leases.location = f"/bridges/{subnet.bridge_id}/dhcp/{subnet.network.replace('/', '_')}/hosts"
-            self._fill(subnet.leases, subnet.leases.location, "Lease", _decoder(Lease, bridge_id=subnet.bridge_id))
-        for bridge, path in self._requested(bridges, _ARP_TABLE):
-            self._fill(bridge.arp_table, path, "ArpEntry", _decoder(ArpEntry, bridge_id=bridge.id))
-        for bridge, path in self._requested(bridges, _MAC_TABLE):
-            self._fill(bridge.mac_table, path, "MacEntry", _decoder(MacEntry, bridge_id=bridge.id))
+            self._fill_listing(subnet.leases, subnet.leases.location, "Lease", _decoder(Lease, bridge_id=subnet.bridge_id))
+        for bridge, path in self._requested_paths(bridges, _ARP_TABLE):
+            self._fill_listing(bridge.arp_table, path, "ArpEntry", _decoder(ArpEntry, bridge_id=bridge.id))
+        for bridge, path in self._requested_paths(bridges, _MAC_TABLE):
+            self._fill_listing(bridge.mac_table, path, "MacEntry", _decoder(MacEntry, bridge_id=bridge.id))
 
     def _read_rules(self) -> None:
-        for chain, path in self._requested(self._topology.chains, _RULES):
-            self._fill(chain.rules, path, "Rule", partial(self._rule, chain.id))
+        """Fill in each chain's rules, sorted by position."""
+        for chain, path in self._requested_paths(self._topology.chains, _RULES):
+            self._fill_listing(chain.rules, path, "Rule", partial(self._decode_rule, chain.id))
             chain.rules.known.sort(key=lambda rule: rule.position)
 
-    def _rule(self, chain_id: str, raw: Raw) -> Rule:
-        matches = {key: value for key, value in raw.items() if key not in _RULE_KEYS}
-        return self._rules.rule(raw, raw.get("type"), matches, chain_id=chain_id)
+    def _decode_rule(self, chain_id: str, raw: Raw) -> Rule:
+        """Decode a rule from the API, which puts the fields of the condition next to the rule's own fields."""
+        condition_fields = {key: value for key, value in raw.items() if key not in _RULE_KEYS}
+        return self._rules.rule(raw, raw.get("type"), condition_fields, chain_id=chain_id)
 
     def _read_groups(self) -> None:
-        """Read the port groups, and the members of each group that is stateful or named by a rule. 404 means that it is absent."""
+        """Fill in the port groups, and the members of address groups and port groups.
+
+        Members were requested only for groups that are stateful or used by a rule. HTTP 404 shows that such a group does not exist.
+        """
         topology = self._topology
         absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
         topology.address_groups.absent = topology.port_groups.absent = absent
@@ -175,15 +200,25 @@ class ApiSource:
         self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, "portId")
 
     def _read_members(self, groups: PartialCatalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
+        """Fill in the members of each group for which they were requested.
+
+        A group whose members were returned is added to `groups`, and a group that gave HTTP 404 is removed.
+
+        Args:
+            template: The API path of a group's members, with {} for the group's UUID.
+            make_group: A function that creates a group from its UUID, if it is not in `groups` yet.
+            member_key: The JSON key that holds a member's address or port UUID.
+        """
         for uuid, path in self._responses.paths_like(template).items():
             group = groups.get(uuid) or make_group(uuid)
-            self._fill(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
+            self._fill_listing(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
             if group.members.was_read:
                 groups.fill([group], groups.is_whole)
             elif uuid in groups.absent:
                 groups.pop(uuid, None)
 
     def _read_services(self) -> None:
+        """Fill in the load balancers, their pools, VIPs and members, and the service containers."""
         topology = self._topology
         self._fill_catalog(topology.balancers, "/load_balancers", "LoadBalancer", LoadBalancer)
         self._fill_catalog(topology.pools, "/pools", "Pool", Pool)
@@ -191,25 +226,44 @@ class ApiSource:
         self._fill_catalog(topology.pool_members, "/pool_members", "PoolMember", PoolMember)
         self._fill_catalog(topology.containers, "/service_containers", "ServiceContainer", Container)
 
-    # One response. `kind` is the class in NSDB, by which a malformed object is reported.
+    # Reading a single response
 
-    def _requested(self, owners: OwnerCatalog[T], template: str) -> Iterator[tuple[T, str]]:
-        """Each owner for which such a path was requested, with that path."""
+    def _requested_paths(self, owners: OwnerCatalog[T], template: str) -> Iterator[tuple[T, str]]:
+        """Yield (parent object, API path) for each request that matches a template such as "/routers/{}/routes"."""
         return ((owners.resolve(uuid), path) for uuid, path in self._responses.paths_like(template).items())
 
     def _fill_catalog(self, catalog: PartialCatalog[T], path: str, kind: str, model_class: Callable[..., T]) -> None:
-        body = self._read(path, kind, _decoder(model_class))
+        """Fill a catalog from the response for an API path. Without a usable response, the catalog stays unread.
+
+        Args:
+            kind: The NSDB class, such as "Port", under which malformed objects are reported.
+        """
+        body = self._decode_response(path, kind, _decoder(model_class))
         if body:
             catalog.fill(body.entries, body.is_whole)
             catalog.malformed = body.malformed
 
-    def _fill(self, listing: PartialListing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
-        body = self._read(path, kind, convert)
+    def _fill_listing(self, listing: PartialListing[T], path: str, kind: str, convert: Callable[[Raw], T]) -> None:
+        """Fill a list from the response for an API path, decoding each object with `convert`.
+
+        Without a usable response, the list stays unread. A malformed object makes it incomplete.
+
+        Args:
+            kind: The NSDB class, such as "Port", under which malformed objects are reported.
+        """
+        body = self._decode_response(path, kind, convert)
         if body:
             listing.fill(body.entries, body.is_whole and not body.malformed)
 
-    def _read(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _Body | None:
-        """Decode the list at a path, moving broken and test objects out of it. None if it was not requested, or the request failed."""
+    def _decode_response(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _DecodedList | None:
+        """Decode each object in the response for an API path, or return None if the request failed or was never sent.
+
+        Malformed objects go to `topology.broken`. The temporary objects of connectivity tests are left out too, and their chains go to
+        `topology.test_chains`.
+
+        Args:
+            kind: The NSDB class, such as "Port", under which malformed objects are reported.
+        """
         results = self._responses.read_object(path, lambda text: read_objects(text, partial(_decode_or_report, kind, convert)))
         if results is None:
             return None
@@ -218,11 +272,14 @@ class ApiSource:
         self._topology.broken += broken
         self._topology.test_chains += [result for result in results if isinstance(result, Chain) and is_test_object(result)]
         entries = [result for result in results if not isinstance(result, BrokenObject) and not is_test_object(result)]
-        return _Body(entries, {entry.id for entry in broken}, path in self._responses.complete_paths)
+        return _DecodedList(entries, {entry.id for entry in broken}, path in self._responses.complete_paths)
 
 
 def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:
-    """The decoded object, or a BrokenObject if it is malformed. None, meaning unparsed output, if it has no UUID to report it by."""
+    """Decode an API object with `convert`, or return a BrokenObject of the NSDB class `kind` if it is malformed.
+
+    A malformed object without a UUID gives None, which the caller counts as unparsed output.
+    """
     try:
         return convert(raw)
     except Malformed:
@@ -230,8 +287,8 @@ def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | B
         return BrokenObject(kind, uuid) if uuid else None
 
 
-def _note_locations(topology: Topology) -> None:
-    """Give the lists that a simulation needs their paths, so that a message about an unread one can say which request is missing."""
+def _set_api_paths(topology: Topology) -> None:
+    """Store the API path on each list that simulations use, so that an error about an unread list can name the missing request."""
     for router in topology.routers.with_stubs():
         router.ports.location = _PORTS
         router.routes.location = _ROUTES.format(router.id)

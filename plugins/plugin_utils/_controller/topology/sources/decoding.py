@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The door of the model: one object of a source is validated and decoded, as its class declares (model/fields.py)."""
+"""Validate raw objects from any source and decode them into model classes, following the declarations of model/fields.py."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .....module_utils._host.connectivity.probe_resources import has_test_id
 from ..model.fields import Dialect, Keys, declared_fields, inner_type
 
 T = TypeVar("T")
-Raw = dict[str, Any]  # an object as its source has it
+Raw = dict[str, Any]  # an undecoded object from NSDB or an API
 
 
 class Malformed(ValueError):
@@ -23,7 +23,14 @@ class Malformed(ValueError):
 
 
 class FieldReader(Struct, frozen=True):
-    """How to read one field of the model from the source's key `key`. inner_key and length_key are the b of "a.b" and "a/b" in Keys."""
+    """A reader that extracts one model field from a raw object.
+
+    Attributes:
+        field: The field's name in the model class.
+        key: The key in the raw object.
+        inner_key: For a declaration "a.b", the key b inside the nested object a. Otherwise empty.
+        length_key: For a declaration "a/b", the key b that holds the prefix length of the address a. Otherwise empty.
+    """
 
     field: str
     key: str
@@ -34,7 +41,14 @@ class FieldReader(Struct, frozen=True):
     validate: Callable[[Any], Any]
 
     def read(self, raw: Raw) -> Any:
-        """The field's value; None if it is not set. Raises ValueError or TypeError."""
+        """Extract, normalise and validate the field's value, or return None if it is not set.
+
+        The value may be inside a nested object (`inner_key`), or be an address whose prefix length has its own key (`length_key`).
+
+        Raises:
+            ValueError: The value is invalid.
+            TypeError: The value has a type that the normaliser cannot handle.
+        """
         value = raw[self.key]
         if value is not None and self.inner_key:
             value = checked(dict, value).get(self.inner_key)
@@ -42,11 +56,21 @@ class FieldReader(Struct, frozen=True):
             value = f"{value}/{checked(int, raw.get(self.length_key))}"
         if value is not None and self.normalise:
             value = self.normalise(value)
-        return value if value is None or value.__class__ is self.value_type else self.validate(value)
+        if value is None or value.__class__ is self.value_type:
+            return value
+        return self.validate(value)
 
 
-def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **given: Any) -> T:
-    """An object of the model. given: fields that the source knows from elsewhere, such as from a node's path. Raises Malformed."""
+def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra_fields: Any) -> T:
+    """Validate a raw object and convert it to an instance of `model_class`. Unknown keys and null values are ignored.
+
+    Args:
+        dialect: The source whose key names apply: "v5" or "legacy" for NSDB, or "api".
+        extra_fields: Model fields that the caller knows from elsewhere, such as a node's path. They override the decoded values.
+
+    Raises:
+        Malformed: A required field is missing, or a value is invalid.
+    """
     readers = readers_by_key(model_class, dialect)
     fields = {}
     try:
@@ -55,43 +79,61 @@ def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **given
                 value = reader.read(raw)
                 if value is not None:
                     fields[reader.field] = value
-        fields.update(given)
+        fields.update(extra_fields)
         return model_class(**fields)
     except (ValueError, TypeError, LookupError, OverflowError) as error:
         raise Malformed(str(error)) from error
 
 
 def checked(expected: type[T], value: object) -> T:
-    """The value, if it is of this type. True is no number here. Raises Malformed."""
+    """Return `value` if it has the expected type, and otherwise raise Malformed. A bool does not count as an int."""
     if not isinstance(value, expected) or (expected is int and isinstance(value, bool)):
         raise Malformed(f"{type(value).__name__} in place of {expected.__name__}")
     return value
 
 
 def list_in(raw: Raw, key: str, element_type: type[T]) -> list[T]:
-    """A list that is no field of the model; empty if it is not set. Raises Malformed."""
+    """Return the list under `key` in a raw object, or an empty list if the key is missing or null.
+
+    Raises:
+        Malformed: The value is not a list of `element_type`.
+    """
     if raw.get(key) is None:
         return []
     return [checked(element_type, element) for element in checked(list, raw[key])]
 
 
 def is_test_object(entry: object) -> bool:
-    """Whether a connectivity test has made this object, or the port that it is about. No check may take it for a part of the cloud."""
+    """Return whether an object, or the port that it refers to, was created by this collection's connectivity test.
+
+    Checks must not treat these temporary objects as part of the cloud.
+    """
     return has_test_id(getattr(entry, "id", None) or getattr(entry, "port_id", None) or "")
 
 
 @cache
 def readers_by_key(model_class: Any, dialect: Dialect) -> dict[str, list[FieldReader]]:
-    """A class's field readers, by the source's key. Objects set few fields, so decode() loops over their keys, not over all readers."""
+    """Return the readers for a model class's fields, indexed by the key that they read in one source format (`dialect`).
+
+    Most objects set only a few fields, so decode() loops over an object's keys rather than over all readers.
+    """
     readers: dict[str, list[FieldReader]] = {}
     for field, (hint, _description, *markers) in declared_fields(model_class).items():
-        for reader in _readers_of(field, hint, markers[0], dialect) if markers else ():
+        if not markers:  # the field has no Keys annotation, so it is not read from the raw object
+            continue
+        for reader in _readers_of(field, hint, markers[0], dialect):
             readers.setdefault(reader.key, []).append(reader)
     return readers
 
 
 def _readers_of(field: str, hint: Any, keys: Keys, dialect: Dialect) -> Iterator[FieldReader]:
-    """One for each alternative name that the field has in this source."""
+    """Yield a reader for each key that can hold a model field in one source format (`dialect`).
+
+    Args:
+        hint: The field's type annotation.
+        keys: The field's keys in each format. "a|b" lists alternatives, "a.b" is a nested key, and "a/b" is an address with a separate
+            prefix length. An empty string means that the format does not have the field.
+    """
     alternatives = getattr(keys, dialect).split("|")
     value_type = inner_type(hint) if get_origin(hint) in (Union, UnionType) else hint
     for name in filter(None, alternatives):
@@ -101,7 +143,10 @@ def _readers_of(field: str, hint: Any, keys: Keys, dialect: Dialect) -> Iterator
 
 
 def _validator(hint: Any, dialect: Dialect) -> Callable[[Any], Any]:
-    """A function that returns a value of this type, with nested objects decoded, and raises Malformed for any other."""
+    """Build a function that validates a raw value against a type annotation.
+
+    That function returns the value, with nested objects decoded from the source format `dialect`, or raises Malformed.
+    """
     if get_origin(hint) in (Union, UnionType):
         validate = _validator(inner_type(hint), dialect)
         return lambda value: None if value is None else validate(value)

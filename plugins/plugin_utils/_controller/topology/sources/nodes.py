@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the sources for both layouts of NSDB share. A node's "at" lists the variable parts of its path, such as [UUID]."""
+"""The base class and helpers for decoding both layouts of NSDB.
+
+A node is a dict with the fields of one ZooKeeper node. Its key "at" lists the variable parts of its path, such as [UUID]. A node's kind is
+its class in NSDB, such as "Port".
+"""
 
 from __future__ import annotations
 
@@ -30,22 +34,26 @@ from .rules import RuleDecoder
 
 T = TypeVar("T")
 
-PERSISTENT = 2**31 - 1  # the version of a table entry that was configured, and not learned
+PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
 
 
 def uuid_of(node: Node) -> str:
-    """The UUID of the node's object, or of its parent for a child node."""
+    """Return the first UUID in a ZooKeeper node's path, which identifies its object or, for a child node, the parent object."""
     uuid: str = node["at"][0]
     return uuid
 
 
 def path_part(node: Node, index: int) -> str:
-    """One of the variable parts of the node's path. Raises Malformed if it is missing."""
+    """Return a variable part of a ZooKeeper node's path, such as a UUID or an address.
+
+    Raises:
+        Malformed: The part is missing or is not a string.
+    """
     return checked(str, node["at"][index] if index < len(node["at"]) else None)
 
 
 class NodeSource:
-    """Fills a topology from the nodes of a reading. A malformed node is noted in `topology.broken`, and left out."""
+    """A loader that fills a topology from a ZooKeeper snapshot. Malformed nodes are skipped and recorded in `topology.broken`."""
 
     dialect: Dialect
 
@@ -55,42 +63,55 @@ class NodeSource:
         self.rules = RuleDecoder(self.dialect)
         self._by_uuid: dict[str, dict[str, Node]] = {}
 
-    # What was read
+    # Access to the snapshot
 
     def nodes(self, kind: str) -> list[Node]:
+        """Return the snapshot's nodes of one kind, such as "Port". The list is empty if none were read."""
         return self.tree.nodes.get(kind, [])
 
     def by_uuid(self, kind: str) -> dict[str, Node]:
+        """Return the snapshot's nodes of one kind, such as "Port", indexed by UUID."""
         if kind not in self._by_uuid:
             self._by_uuid[kind] = {uuid_of(node): node for node in self.nodes(kind)}
         return self._by_uuid[kind]
 
     def have_arrived(self, *kinds: str) -> bool:
-        """Whether the output has all nodes of these kinds that the reader set out to read."""
+        """Return whether the snapshot has as many nodes of each of these kinds as its header announces, so that none were cut off."""
         return all(kind in self.tree.listed and len(self.nodes(kind)) >= self.tree.listed[kind] for kind in kinds)
 
     def covers_all(self, kind: str) -> bool:
-        """Whether the reader set out to read every node of this kind, and not only those that a question leads to."""
+        """Return whether every node of this kind was requested. A partial snapshot (`tree.part`) requests only some kinds in full."""
         return self.tree.part is None or kind in self.tree.part.whole
 
     def is_absent(self, kind: str, uuid: str) -> bool:
-        """Whether a node that the output lacks is known not to exist."""
+        """Return whether a node that is missing from the snapshot is known not to exist in ZooKeeper.
+
+        The node must have been requested, no nodes of its kind may have been cut off, and it must not have changed during the read.
+        """
         was_looked_for = self.covers_all(kind) or (self.tree.part is not None and uuid in self.tree.part.absent)
         return was_looked_for and self.have_arrived(kind) and uuid not in self.topology.changing
 
     # Decoding
 
-    def decoded(self, model_class: Callable[..., T], node: Node, **given: Any) -> T:
-        """An object whose UUID is its node's name. Raises Malformed."""
-        return decode(model_class, self.dialect, node, id=uuid_of(node), **given)
+    def decoded(self, model_class: Callable[..., T], node: Node, **extra_fields: Any) -> T:
+        """Decode a node into `model_class`, taking its `id` from the node's path and also setting `extra_fields`.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
+        return decode(model_class, self.dialect, node, id=uuid_of(node), **extra_fields)
 
     def copied(self, model_class: Callable[..., T], node: Node) -> T:
-        """Like decoded(), for MidoNet's copy of one of Neutron's objects."""
+        """Decode a node that holds MidoNet's copy of a Neutron object, taking its `id` from the node's path.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
         return copied_object(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
     def try_decode(self, kind: str, node: Node, convert: Callable[..., T], *arguments: object) -> T | None:
-        """The result of convert(node, *arguments); None for a malformed node, which is noted in `topology.broken`."""
-        if "malformed" in node:  # nsdb.read() has noted it
+        """Return convert(node, *arguments), or None if the node is malformed, in which case it is recorded in `topology.broken`."""
+        if "malformed" in node:  # the host could not decode it, and nsdb.read() has already recorded that
             return None
         try:
             return convert(node, *arguments)
@@ -101,7 +122,14 @@ class NodeSource:
     # Filling
 
     def fill_catalog(self, catalog: PartialCatalog[T], kind: str, convert: Callable[[Node], T], also_needs: Sequence[str] = ()) -> None:
-        """Fill a catalog with all objects of a kind. It stays unread if nodes of that kind, or of `also_needs`, were cut off."""
+        """Decode all nodes of one kind into a catalog, unless the snapshot is missing some of them.
+
+        The catalog also records which UUIDs are malformed, and which a partial snapshot found not to exist. The temporary objects of
+        connectivity tests are left out.
+
+        Args:
+            also_needs: Other kinds of node that the objects depend on. If any of those were cut off, the catalog also stays unread.
+        """
         if not self.have_arrived(kind, *also_needs):
             return
         objects = {uuid_of(node): self.try_decode(kind, node, convert) for node in self.nodes(kind)}
@@ -117,10 +145,14 @@ class NodeSource:
         convert: Callable[[Node], T],
         owner_of: Callable[[Node], str | None] = uuid_of,
     ) -> None:
-        """Give each owner the nodes of a kind that belong to it.
+        """Decode all nodes of one kind into the lists of their owners, such as routes into each router's list.
 
-        lists     the lists to fill, by the UUID of their owner
-        owner_of  None for a node that does not tell. If that node is malformed, any of the lists may lack it
+        The lists stay unread if some nodes were cut off. A malformed node makes its owner's list incomplete, or all lists if its owner is
+        unknown.
+
+        Args:
+            lists: The lists to fill, by the UUID of their owner.
+            owner_of: A function that returns the UUID of a node's owner, or None if it is unknown.
         """
         if not self.have_arrived(kind):
             return
@@ -133,13 +165,21 @@ class NodeSource:
                 listing.mark_incomplete()
 
     def listed_nodes(self, owner_kind: str, owner: str, kind: str, uuids: Collection[str]) -> list[Node] | None:
-        """The nodes `uuids` that `owner` lists; None if any was not read. Notes the owner as broken if one is known not to exist."""
-        at_hand = self.by_uuid(kind)
-        lacking = [uuid for uuid in uuids if uuid not in at_hand]
-        if not lacking:
-            return [at_hand[uuid] for uuid in uuids]
+        """Return the nodes that an object refers to, such as a chain's rules, or None if any is missing from the snapshot.
+
+        A reference to a node that is known not to exist is recorded in `topology.broken`, unless the object changed during the read.
+
+        Args:
+            owner_kind: The referring object's kind, such as "Chain".
+            owner: The referring object's UUID.
+            kind: The kind of the nodes in `uuids`, such as "Rule".
+        """
+        nodes_by_uuid = self.by_uuid(kind)
+        missing_ids = [uuid for uuid in uuids if uuid not in nodes_by_uuid]
+        if not missing_ids:
+            return [nodes_by_uuid[uuid] for uuid in uuids]
         if owner not in self.topology.changing:
-            self.topology.broken += [BrokenObject(owner_kind, owner, uuid) for uuid in lacking if self.is_absent(kind, uuid)]
+            self.topology.broken += [BrokenObject(owner_kind, owner, uuid) for uuid in missing_ids if self.is_absent(kind, uuid)]
         return None
 
     def fill_balancers(self) -> None:
@@ -151,17 +191,26 @@ class NodeSource:
     # Chains
 
     def chain(self, node: Node) -> Chain:
-        """Decode a chain without its rules. A connectivity test's chain is also noted in `test_chains`. Raises Malformed."""
+        """Decode a chain without its rules. A chain created by a connectivity test is also added to `topology.test_chains`.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
         chain = self.decoded(Chain, node)
         if is_test_object(chain):
             self.topology.test_chains.append(chain)
         return chain
 
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
-        """Raises Malformed."""
+        """Decode the rule at a position in a chain, counting from 1. Each NSDB layout implements this.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
         raise NotImplementedError
 
     def fill_rules(self, chain: Chain, rule_ids: list[str]) -> None:
+        """Decode the rules with these UUIDs into a chain, in order. The chain's rules stay unread if any is missing from the snapshot."""
         nodes = self.listed_nodes("Chain", chain.id, "Rule", rule_ids)
         if nodes is None:
             return
@@ -171,7 +220,11 @@ class NodeSource:
     # The tables of bridges
 
     def fill_tables(self, mac_kinds: Sequence[str]) -> None:
-        """Fill each bridge's MAC and ARP table. mac_kinds: the kinds of node that hold MAC entries."""
+        """Fill in each bridge's MAC and ARP tables, unless some of their nodes were cut off.
+
+        Args:
+            mac_kinds: The kinds of node that hold MAC entries in this layout.
+        """
         if not self.have_arrived(*mac_kinds, "ArpEntry"):
             return
         mac_nodes = group_by((node for kind in mac_kinds for node in self.nodes(kind)), uuid_of)
@@ -181,20 +234,27 @@ class NodeSource:
             fill_well_formed(bridge.arp_table, list(self._current_entries(ArpEntry, arp_nodes.get(bridge.id, ()))))
 
     def _current_entries(self, entry_class: type[T], nodes: Sequence[Node]) -> Iterator[T | None]:
-        """The entries of one table that agents use, and None for each malformed one.
+        """Yield the effective entries of one MAC or ARP table, and None for each malformed entry.
 
-        A key can have several entries: the last that was learned wins, over a persistent one too.
+        ZooKeeper can hold several entries for the same VLAN and key. Agents use the most recently learned entry (the highest version),
+        which also overrides a configured (PERSISTENT) one.
         """
         rows = [self.try_decode(entry_class.__name__, node, _table_row) for node in nodes]
         yield from (None for row in rows if row is None)
-        weakest_first = sorted(filter(None, rows), key=lambda row: (row["version"] != PERSISTENT, row["version"]))
-        winners = {(row["vlan"], row["key"]): row for row in weakest_first}
+        by_rising_priority = sorted(filter(None, rows), key=lambda row: (row["version"] != PERSISTENT, row["version"]))
+        winners = {(row["vlan"], row["key"]): row for row in by_rising_priority}
         for row in winners.values():
             yield self.try_decode(entry_class.__name__, row, partial(decode, entry_class, self.dialect, bridge_id=uuid_of(row)))
 
 
 def _table_row(node: Node) -> Node:
-    """From {"at": [bridge] or [bridge, VLAN], "entry": [key, value], "version": N}. Raises Malformed."""
+    """Validate a MAC or ARP table node, and flatten it into a dict with the keys at, key, value, vlan and version.
+
+    The node has the form {"at": [bridge] or [bridge, VLAN], "entry": [key, value], "version": N}. The VLAN defaults to 0.
+
+    Raises:
+        Malformed: A required field is missing, or a value is invalid.
+    """
     entry = list_in(node, "entry", str)
     if len(entry) != 2:
         raise Malformed("a table entry that is not a key and a value")
@@ -203,6 +263,9 @@ def _table_row(node: Node) -> Node:
 
 
 def fill_well_formed(listing: PartialListing[T], entries: Collection[T | None]) -> None:
-    """Fill a list with results of try_decode(), except test objects. A None (malformed) is left out, and makes the list incomplete."""
+    """Fill a list with decoded entries, leaving out the temporary objects of connectivity tests.
+
+    A None entry represents a malformed node. It is skipped, and makes the list incomplete.
+    """
     well_formed = [entry for entry in entries if entry is not None]
     listing.fill((entry for entry in well_formed if not is_test_object(entry)), is_whole=len(well_formed) == len(entries))

@@ -1,12 +1,11 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The topology from a reading of ZooKeeper (docs/internals/topology-code.md)."""
+"""Build the topology and its history from a ZooKeeper snapshot (docs/internals/topology-code.md)."""
 
 from __future__ import annotations
 
 import zlib
 from collections.abc import Iterator
-from contextlib import suppress
 from functools import cache
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
@@ -25,16 +24,20 @@ COMMAND = "topology.nsdb"
 FILES_COMMAND = "topology.nsdb_files"
 
 _SOURCES: dict[str, type[V5Source | LegacySource]] = {"v5": V5Source, "legacy": LegacySource}
-# MidoNet's ZoomChange.
+# The flags of MidoNet's ZoomChange, which record what a write changed.
 _DATA = 1
 _BACK_REFERENCE = 2
 _WRITTEN = {_DATA: "settings", _BACK_REFERENCE: "reference", _DATA | _BACK_REFERENCE: "either"}
-# Agents do not read Neutron's copies, which have the same UUIDs as the objects that were made of them.
+# Class name prefixes of MidoNet's copies of Neutron objects. Their changes are kept apart, because agents do not read the copies,
+# and a copy has the same UUID as the MidoNet object that was translated from it.
 _NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
 
 
 def read(evidence: Evidence) -> Topology | None:
-    """Build the topology from one host's reading of ZooKeeper; None without a usable one. What is missing is noted in `evidence`."""
+    """Build the topology from one host's ZooKeeper snapshot, or return None if the host has no usable snapshot.
+
+    If nodes are missing or the snapshot is partial, the reason is recorded in `evidence`, and the output is marked as truncated.
+    """
     tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, empty_is_known=False)
     if tree is None:
         return None
@@ -48,21 +51,31 @@ def read(evidence: Evidence) -> Topology | None:
         evidence.note_gap("only the part that one question needs was read")
     if snapshot_info.unread or tree.part:
         evidence.truncated.add(COMMAND)
-    return _topology(tree, evidence.stdout(COMMAND))
+    return _build_topology(tree, evidence.stdout(COMMAND))
 
 
 def last_known(text: str) -> Topology | None:
-    """The topology in the output of FILES_COMMAND, which a record has only if it is unconfirmed; None unless it is whole."""
+    """Build the last known topology from one ZooKeeper server's data files, or return None if its nodes or history are incomplete.
+
+    Args:
+        text: The output of FILES_COMMAND. A record has this output only if no quorum confirmed the state in the files.
+    """
     tree = nsdb_nodes.parse(text).data
-    topology = _topology(tree, text) if tree.generation in _SOURCES else None
-    if topology is None or topology.history is None:
+    if tree.generation not in _SOURCES:
+        return None
+    topology = _build_topology(tree, text)
+    if topology.history is None:
         return None
     topology.assign_owners()
     return topology
 
 
-def _topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
-    """text: what the tree was parsed from, if it may have a history."""
+def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
+    """Build a topology from a parsed ZooKeeper snapshot, including its recent changes and, if no node is missing, its history.
+
+    Args:
+        text: The output from which `tree` was parsed. It is needed only if the tree has a history.
+    """
     snapshot_info = _snapshot_info(tree)
     topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing), is_part=bool(tree.part))
     topology.overlaps_writes = tree.overlaps_writes
@@ -75,47 +88,62 @@ def _topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
-    _SOURCES[str(tree.generation)](tree, topology).read_all()
-    topology.history = None if snapshot_info.unread else _history(tree, text, topology)
+    source_class = _SOURCES[str(tree.generation)]
+    source_class(tree, topology).read_all()
+    topology.history = None if snapshot_info.unread else _build_history(tree, text, topology)
     return topology
 
 
-def _history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[Topology] | None:
-    found = undo_log.transactions(tree)
-    if found is None:
+def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> History[Topology] | None:
+    """Build a topology's history from the snapshot's undo log, or return None if there is no usable log.
+
+    Args:
+        text: The output from which `tree` was parsed. It is parsed again when an earlier topology is first requested.
+    """
+    parsed_history = undo_log.transactions(tree)
+    if parsed_history is None:
         return None
-    span, transactions = found
-    # The parsed nodes take hundreds of megabytes, and few runs go back in time.
-    packed = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
-    present = cache(lambda: nsdb_nodes.parse(zlib.decompress(packed).decode("utf-8", "surrogatepass")).data)
+    span, transactions = parsed_history
+    # The parsed nodes take hundreds of megabytes, and few runs need an earlier topology. Keep only the compressed text.
+    compressed_text = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
+    current_tree = cache(lambda: nsdb_nodes.parse(zlib.decompress(compressed_text).decode("utf-8", "surrogatepass")).data)
     source = _SOURCES[str(tree.generation)](tree._replace(nodes={}), topology)
 
     def before(zxid: int) -> Topology:
-        earlier = _topology(undo_log.rewound(present(), transactions, zxid))
+        """Build the topology as it was just before the transaction with this zxid."""
+        earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid))
         earlier.assign_owners()
         earlier.directory = topology.directory
         return earlier
 
     def rule_of(node: nsdb_nodes.Node) -> Rule | None:
-        with suppress(Malformed):
-            return None if "malformed" in node else source.rule(node, chain_id="", position=0)
-        return None
+        """Decode a rule's node independently of any chain, or return None if it is malformed."""
+        if "malformed" in node:
+            return None
+        try:
+            return source.rule(node, chain_id="", position=0)
+        except Malformed:
+            return None
 
     return History(span.since, span.until, span.reach, span.searched, transactions, before, rule_of)
 
 
 def _snapshot_info(tree: nsdb_nodes.Tree) -> SnapshotInfo:
+    """Summarise a snapshot: its ZooKeeper server, how many nodes its header announces, and how many of those are missing."""
     unread = sum(max(0, count - len(tree.nodes.get(kind, ()))) for kind, count in tree.listed.items())
     return SnapshotInfo(tree.server, tree.mode, sum(tree.listed.values()), unread)
 
 
 def _undecodable(tree: nsdb_nodes.Tree) -> list[BrokenObject]:
-    """The nodes that the reader could not decode, whether or not anything refers to them."""
+    """Return a BrokenObject for each node that the host could not decode, whether or not another object refers to it."""
     return [BrokenObject(kind, uuid_of(node)) for kind, nodes in tree.nodes.items() for node in nodes if "malformed" in node]
 
 
 def _changes(tree: nsdb_nodes.Tree) -> Iterator[tuple[Change, int]]:
-    """The last writes to objects, newest first, each with its time in seconds by ZooKeeper's clock."""
+    """Yield (change, write time in seconds by ZooKeeper's clock) for the most recently written objects, newest first.
+
+    Incomplete entries and the temporary objects of connectivity tests are skipped.
+    """
     for node in tree.nodes.get("changes", ()):
         written_s = get_int(node, "mtime")
         kind = get_str(node, "type")

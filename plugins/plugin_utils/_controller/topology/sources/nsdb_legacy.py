@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The topology from the nodes of MidoNet up to 2015.06, in which relations are children: bridges/ID/dhcp/SUBNET/hosts/MAC."""
+"""Decode the NSDB layout of MidoNet up to 2015.06, which stores relations as child nodes, as in bridges/ID/dhcp/SUBNET/hosts/MAC."""
 
 from __future__ import annotations
 
@@ -44,16 +44,17 @@ _RULE_KEYS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToC
 
 
 class LegacySource(NodeSource):
-    """Fills a topology from a reading of /midonet/v1."""
+    """A loader that fills a topology from a snapshot of /midonet/v1."""
 
     dialect = "legacy"
 
     def read_all(self) -> None:
+        """Decode the whole snapshot into the topology, and link its objects. Lists whose nodes were cut off stay unread."""
         topology = self.topology
         self._fill_hosts()
         self.fill_catalog(topology.zones, "TunnelZone", partial(self.decoded, Zone))
-        self.fill_children({zone.id: zone.members for zone in topology.zones.values()}, "ZoneMember", _zone_member)
-        self.fill_catalog(topology.ports, "Port", self._port, also_needs=["PortActive"])
+        self.fill_children({zone.id: zone.members for zone in topology.zones.values()}, "ZoneMember", _decode_zone_member)
+        self.fill_catalog(topology.ports, "Port", self._decode_port, also_needs=["PortActive"])
         self.fill_catalog(topology.bridges, "Network", partial(self.decoded, Bridge))
         self.fill_catalog(topology.routers, "Router", partial(self.decoded, Router))
         topology.link()
@@ -68,53 +69,67 @@ class LegacySource(NodeSource):
         self._fill_neutron_copy()
 
     def _fill_hosts(self) -> None:
+        """Fill in the hosts with their interfaces and port bindings. A host is alive if it has a "HostAlive" node."""
         hosts = self.topology.hosts
         alive = self.by_uuid("HostAlive")
         self.fill_catalog(hosts, "Host", lambda node: self.decoded(Host, node, alive=uuid_of(node) in alive), also_needs=["HostAlive"])
         self.fill_children({host.id: host.interfaces for host in hosts.values()}, "Interface", partial(decode, Interface, "legacy"))
-        self.fill_children({host.id: host.bindings for host in hosts.values()}, "Binding", _binding)
+        self.fill_children({host.id: host.bindings for host in hosts.values()}, "Binding", _decode_binding)
 
-    def _port(self, node: Node) -> Port:
+    def _decode_port(self, node: Node) -> Port:
+        """Decode a port, which is active if it has a "PortActive" node."""
         return self.decoded(Port, node, active=uuid_of(node) in self.by_uuid("PortActive"))
 
     def _mark_owners_of_malformed_ports(self) -> None:
-        """Mark the port lists that lack a malformed port. Devices do not list their ports here, so routes are used to find the router."""
+        """Mark the port lists that lack a malformed port as incomplete.
+
+        Devices do not list their ports in this layout, so the routes are used to find the port's router.
+        """
         routers_by_port = {get_str(route, "nextHopPort"): get_str(route, "routerId") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
             self.topology.note_malformed_port(uuid, routers_by_port.get(uuid), has_routes=uuid in routers_by_port)
 
     def _fill_routes(self) -> None:
-        """Give each router its configured routes, then those from BGP. "LearnedRoute" nodes also repeat the configured ones."""
+        """Fill in each router's configured routes, followed by the routes learned through BGP.
+
+        "LearnedRoute" nodes also repeat the configured routes, so only those flagged as learned are added. A malformed node might be a
+        learned route, so it makes the router's list incomplete.
+        """
         if not self.have_arrived("Route", "LearnedRoute"):
             return
         routers = self.topology.routers.values()
-        self.fill_children({router.id: router.routes for router in routers}, "Route", _configured_route, partial(get_str, name="routerId"))
+        self.fill_children({router.id: router.routes for router in routers}, "Route", _decode_configured_route, partial(get_str, name="routerId"))
         learned_nodes = group_by((node for node in self.nodes("LearnedRoute") if node.get("learned") or "malformed" in node), uuid_of)
         for router in routers:
-            learned = [self.try_decode("LearnedRoute", node, _learned_route) for node in learned_nodes.get(router.id, ())]
+            learned = [self.try_decode("LearnedRoute", node, _decode_learned_route) for node in learned_nodes.get(router.id, ())]
             is_whole = router.routes.is_whole and None not in learned
             router.routes.fill([*router.routes.known, *filter(None, learned)], is_whole)
 
     def _fill_bgp(self) -> None:
+        """Fill in the BGP peers of router ports and the networks advertised to each peer, unless some of their nodes were cut off."""
         if not self.topology.router_ports or not self.have_arrived("BgpPeer", "BgpStatus", "BgpNetwork"):
             return
         peers = self.topology.port_bgp_peers
-        fill_well_formed(peers, [self.try_decode("BgpPeer", node, self._bgp_peer) for node in self.nodes("BgpPeer")])
+        fill_well_formed(peers, [self.try_decode("BgpPeer", node, self._decode_bgp_peer) for node in self.nodes("BgpPeer")])
         networks = {peer.id: peer.bgp_networks for peer in peers.known}
         self.fill_children(networks, "BgpNetwork", partial(self.decoded, BgpNetwork), partial(get_str, name="bgpId"))
 
-    def _bgp_peer(self, node: Node) -> BgpPeer:
+    def _decode_bgp_peer(self, node: Node) -> BgpPeer:
+        """Decode a BGP peer together with its separate status node. Without that node, the session counts as down."""
         state = self.by_uuid("BgpStatus").get(uuid_of(node), {})
         return self.decoded(BgpPeer, {"bgpStatus": "DOWN", **state, **node})
 
     def _fill_dhcp(self) -> None:
-        """Fill in DHCP subnets and their entries. A subnet has no UUID here, so both are matched by [bridge, network] in their paths."""
-        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _subnet)
+        """Fill in the DHCP subnets and their host entries.
+
+        Subnets have no UUID in this layout, so an entry is matched to its subnet by the [bridge, network] at the start of its path.
+        """
+        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet)
         leases = {str([subnet.bridge_id, subnet.network]): subnet.leases for subnet in self.topology.subnets.known}
-        self.fill_children(leases, "Lease", _lease, lambda node: str(node["at"][:2]))
+        self.fill_children(leases, "Lease", _decode_lease, lambda node: str(node["at"][:2]))
 
     def _fill_chains(self) -> None:
-        """Fill in the chains. A separate "RuleList" node has each one's rules in order; they are decoded on first use."""
+        """Fill in the chains. A separate "RuleList" node lists each chain's rules in order, and they are decoded on first use."""
         chains = self.topology.chains
         self.fill_catalog(chains, "Chain", self.chain)
         for node in self.nodes("RuleList"):
@@ -124,25 +139,35 @@ class LegacySource(NodeSource):
                 chain.rules.fill_on_demand(partial(self.fill_rules, chain, rule_ids))
 
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
-        matches = matches_of_node(node, _RULE_KEYS)
-        return self.rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
+        """Decode the rule at a position in a chain, counting from 1.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
+        condition_fields = matches_of_node(node, _RULE_KEYS)
+        return self.rules.rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
 
     def _fill_groups(self) -> None:
         """Fill in address groups and port groups. Each member is the name of a child node of its group."""
-        address_groups, port_groups = self.topology.address_groups, self.topology.port_groups
+        address_groups = self.topology.address_groups
+        port_groups = self.topology.port_groups
         self.fill_catalog(address_groups, "IPAddrGroup", lambda node: Group(uuid_of(node)))
         self.fill_catalog(port_groups, "PortGroup", partial(self.decoded, PortGroup))
         self.fill_children({group.id: group.members for group in address_groups.values()}, "GroupAddress", partial(path_part, index=1))
         self.fill_children({group.id: group.members for group in port_groups.values()}, "GroupPort", partial(path_part, index=1))
 
     def _fill_services(self) -> None:
+        """Fill in the load balancers, their pools, VIPs and members, and the trace requests."""
         topology = self.topology
         self.fill_balancers()
         self.fill_catalog(topology.pool_members, "PoolMember", partial(self.decoded, PoolMember))
         self.fill_catalog(topology.traces, "TraceRequest", partial(self.decoded, TraceRequest))
 
     def _fill_neutron_copy(self) -> None:
-        """Fill in MidoNet's copy of Neutron's objects. Rules come from their own nodes: a group's node has only its initial ones."""
+        """Fill in MidoNet's copy of Neutron's objects.
+
+        Security group rules are read from their own nodes, because a group's node has only the rules that it was created with.
+        """
         copy = self.topology.neutron
         self.fill_catalog(copy.networks, "NeutronNetwork", partial(self.copied, NeutronNetwork))
         self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.copied, NeutronSubnet))
@@ -153,32 +178,44 @@ class LegacySource(NodeSource):
         self.fill_catalog(copy.security_group_rules, "SecurityGroupRule", partial(self.copied, GroupRule), also_needs=["SecurityGroup"])
 
 
-def _zone_member(node: Node) -> ZoneMember:
+def _decode_zone_member(node: Node) -> ZoneMember:
+    """Decode a tunnel zone member, whose path holds the UUIDs of the zone and the host."""
     return decode(ZoneMember, "legacy", node, zone_id=uuid_of(node), host_id=path_part(node, 1))
 
 
-def _binding(node: Node) -> Binding:
+def _decode_binding(node: Node) -> Binding:
+    """Decode a port binding, whose path holds the UUIDs of the host and the port."""
     return decode(Binding, "legacy", node, host_id=uuid_of(node), port_id=path_part(node, 1))
 
 
-def _configured_route(node: Node) -> Route:
+def _decode_configured_route(node: Node) -> Route:
+    """Decode a static route, whose path holds its own UUID and whose data names its router."""
     return decode(Route, "legacy", node, id=uuid_of(node), router_id=checked(str, node.get("routerId")))
 
 
-def _learned_route(node: Node) -> Route:
+def _decode_learned_route(node: Node) -> Route:
+    """Decode a route learned through BGP, whose path holds the UUID of its router."""
     return decode(Route, "legacy", node, router_id=uuid_of(node))
 
 
-def _subnet(node: Node) -> Subnet:
+def _decode_subnet(node: Node) -> Subnet:
+    """Decode a DHCP subnet, whose path holds the bridge's UUID and the subnet's prefix."""
     return decode(Subnet, "legacy", {**node, "subnetAddr": path_part(node, 1)}, bridge_id=uuid_of(node))
 
 
-def _lease(node: Node) -> Lease:
+def _decode_lease(node: Node) -> Lease:
+    """Decode a DHCP host entry, whose path starts with the bridge's UUID."""
     return decode(Lease, "legacy", node, bridge_id=uuid_of(node))
 
 
 def _rule_type(node: Node) -> str:
-    """In the API's words, such as accept, jump or rev_snat. Raises Malformed."""
+    """Return a rule node's type under the name that the API uses, such as accept, jump or rev_snat. The case is not normalised.
+
+    A literal rule has only a fixed action, which the API uses as its type.
+
+    Raises:
+        Malformed: A required field is missing, or a value is invalid.
+    """
     kind = checked(str, node.get("type"))
     if kind == "Literal":
         return checked(str, node.get("action"))

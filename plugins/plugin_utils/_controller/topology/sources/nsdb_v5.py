@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The topology from the nodes of MidoNet 5.x: topology.proto, commons.proto and neutron.proto.
+"""Decode the NSDB layout of MidoNet 5.x, which is defined by topology.proto, commons.proto and neutron.proto.
 
-Protobuf leaves out a field that has its default, so `{"admin_state_up": False, **node}` puts it back. An object's state is not in
-its own node, but in one that a host writes, at [host, object].
+Protobuf omits fields that have their default value, so expressions like `{"admin_state_up": False, **node}` restore them. An object's
+runtime state is in a separate node that a host writes, whose path holds [host UUID, object UUID].
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ T = TypeVar("T")
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
 _RULE_KEYS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
 _RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
-# These are not modelled. They go by the names that an operator sees in the API.
+# The fields of L2 transform rules are not modelled. Messages name them as the API does, since operators see them there.
 _TRANSFORM_KEYS = {"pop_vlan": "popVlan", "push_vlan": "pushVlan", "target_port_id": "targetPortId", "fail_open": "failOpen"}
 _TRACED_DEVICES = {"port_id": "port", "network_id": "bridge", "router_id": "router"}
 _NEUTRON_PORT_DEFAULTS = {"admin_state_up": False, "port_security_enabled": True, "security_groups": [], "fixed_ips": []}
@@ -72,54 +72,65 @@ _DEVICE_OWNERS = {
 
 
 class V5Source(NodeSource):
-    """Fills a topology from a reading of /midonet/zoom/0."""
+    """A loader that fills a topology from a snapshot of /midonet/zoom/0."""
 
     dialect = "v5"
 
     def __init__(self, tree: Tree, topology: Topology) -> None:
+        """Index the runtime state nodes by (kind, UUID of the reporting host, UUID of the object)."""
         super().__init__(tree, topology)
         self._states = {(kind, uuid_of(node), str(node["at"][-1])): node for kind in _STATE_KINDS for node in self.nodes(kind)}
         self._route_ids: dict[str, list[str]] = {}  # by the router or port that lists them
 
     def read_all(self) -> None:
+        """Decode the whole snapshot into the topology, and link its objects. Lists whose nodes were cut off stay unread."""
         topology = self.topology
-        self.fill_catalog(topology.hosts, "Host", self._host, also_needs=("HostAlive", "HostState"))
-        self.fill_catalog(topology.zones, "TunnelZone", _zone)
-        self.fill_catalog(topology.ports, "Port", self._port, also_needs=("PortActive", "BgpStatus"))
-        self.fill_catalog(topology.bridges, "Network", partial(self._device, Bridge))
-        self.fill_catalog(topology.routers, "Router", partial(self._device, Router))
+        self.fill_catalog(topology.hosts, "Host", self._decode_host, also_needs=("HostAlive", "HostState"))
+        self.fill_catalog(topology.zones, "TunnelZone", _decode_zone)
+        self.fill_catalog(topology.ports, "Port", self._decode_port, also_needs=("PortActive", "BgpStatus"))
+        self.fill_catalog(topology.bridges, "Network", partial(self._decode_device, Bridge))
+        self.fill_catalog(topology.routers, "Router", partial(self._decode_device, Router))
         topology.link()
-        self._complete_devices_of_part()
+        self._mark_complete_port_lists()
         self._mark_owners_of_malformed_ports()
         self._fill_routes()
         self._fill_bgp()
         self._fill_dhcp()
         self.fill_tables(["MacEntry"])
         self.fill_catalog(topology.chains, "Chain", self.chain)
-        self.fill_catalog(topology.address_groups, "IPAddrGroup", _address_group)
-        self.fill_catalog(topology.port_groups, "PortGroup", _port_group)
+        self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
+        self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
         self._fill_services()
         self._fill_neutron_copy()
 
-    def _state(self, kind: str, host_id: str | None, uuid: str) -> Node:
-        """What a host has written about an object; empty if nothing."""
+    def _state_node(self, kind: str, host_id: str | None, uuid: str) -> Node:
+        """Return the runtime state node of a kind, such as "PortActive", that a host wrote for an object, or {} if there is none."""
         return self._states.get((kind, host_id or "", uuid), {})
 
-    def _listing_owner(self, owner_kind: str, back_reference: str, uuid: str) -> str | None:
-        """The UUID of the object whose field `back_reference` lists `uuid`, to find a malformed node's owner. None in older records."""
-        return next((uuid_of(owner) for owner in self.nodes(owner_kind) if uuid in get_strings(owner, back_reference)), None)
+    def _find_owner(self, owner_kind: str, back_reference: str, uuid: str) -> str | None:
+        """Return the UUID of the object whose field `back_reference`, such as a router's "port_ids", contains `uuid`, or None.
+
+        This finds the owner of a node that is too malformed to name it. Older records do not have these fields.
+        """
+        for owner in self.nodes(owner_kind):
+            if uuid in get_strings(owner, back_reference):
+                return uuid_of(owner)
+        return None
 
     # Hosts
 
-    def _host(self, node: Node) -> Host:
-        """Decode a host with the interfaces that it reports. A dead host has none; they stay unread if a partial reading skipped them."""
+    def _decode_host(self, node: Node) -> Host:
+        """Decode a host, with the interfaces and addresses that its agent reports.
+
+        A dead host has no state node, and so no interfaces. If a partial snapshot skipped that node, the interfaces stay unread.
+        """
         uuid = uuid_of(node)
-        host = self.decoded(Host, node, alive=bool(self._state("HostAlive", host_id=uuid, uuid=uuid)))
-        state = self._state("HostState", host_id=uuid, uuid=uuid)
+        host = self.decoded(Host, node, alive=bool(self._state_node("HostAlive", host_id=uuid, uuid=uuid)))
+        state = self._state_node("HostState", host_id=uuid, uuid=uuid)
         is_state_known = bool(state) or self.covers_all("HostState")
         if not is_state_known:
             return host
-        interfaces = self.try_decode("HostState", state, _interfaces)
+        interfaces = self.try_decode("HostState", state, _decode_interfaces)
         if interfaces is not None:
             host.interfaces.fill(interfaces)
             host.addresses = [address for interface in interfaces for address in interface.addresses]
@@ -127,21 +138,25 @@ class V5Source(NodeSource):
 
     # Devices and ports
 
-    def _device(self, device_class: Callable[..., T], node: Node) -> T:
+    def _decode_device(self, device_class: Callable[..., T], node: Node) -> T:
+        """Decode a bridge or router, and save its route UUIDs for _fill_routes(). Protobuf omits admin_state_up if it is false."""
         self._route_ids[uuid_of(node)] = list_in(node, "route_ids", str)
         return self.decoded(device_class, {"admin_state_up": False, **node})
 
-    def _port(self, node: Node) -> Port:
-        uuid, host_id = uuid_of(node), get_str(node, "host_id")
+    def _decode_port(self, node: Node) -> Port:
+        """Decode a port with the active state and BGP status that its host reports, and save its route UUIDs for _fill_routes()."""
+        uuid = uuid_of(node)
+        host_id = get_str(node, "host_id")
         self._route_ids[uuid] = list_in(node, "route_ids", str)
-        is_active = bool(self._state("PortActive", host_id, uuid))
-        bgp_status = get_str(self._state("BgpStatus", host_id, uuid), "bgpStatus")
+        is_active = bool(self._state_node("PortActive", host_id, uuid))
+        bgp_status = get_str(self._state_node("BgpStatus", host_id, uuid), "bgpStatus")
         return self.decoded(Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node))
 
-    def _complete_devices_of_part(self) -> None:
-        """In a partial reading, mark as complete the ports of each device that was read in full, and each bridge's router ports.
+    def _mark_complete_port_lists(self) -> None:
+        """Mark the port lists that are complete even though the snapshot is partial.
 
-        Such a reading lacks most ports, so link() left all these lists incomplete. But it has the next hops on each of its bridges.
+        A partial snapshot lacks most ports, so Topology.link() has marked every list as incomplete. However, it has all ports of the
+        devices in `part.opened`, and the router ports of each of its bridges. Refilling a list with its own entries marks it as complete.
         """
         if self.tree.part is None or not self.topology.ports.was_read:
             return
@@ -151,40 +166,53 @@ class V5Source(NodeSource):
             bridge.router_ports.fill(bridge.router_ports.known)
 
     def _mark_owners_of_malformed_ports(self) -> None:
+        """Mark the port lists that lack a malformed port as incomplete.
+
+        The port's device is taken from its own node if possible, and otherwise from the router or bridge that lists the port.
+        """
         ports_with_routes = {get_str(route, "next_hop_port_id") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
             node = self.by_uuid("Port")[uuid]
-            named = get_str(node, "router_id") or get_str(node, "network_id")
-            device = named or self._listing_owner("Router", "port_ids", uuid) or self._listing_owner("Network", "port_ids", uuid)
+            device = get_str(node, "router_id") or get_str(node, "network_id")
+            if not device:
+                device = self._find_owner("Router", "port_ids", uuid) or self._find_owner("Network", "port_ids", uuid)
             self.topology.note_malformed_port(uuid, device, has_routes=uuid in ports_with_routes)
 
     # Routes
 
     def _fill_routes(self) -> None:
-        """A router's table has its own routes, those of its ports, and those that BGP has learned on its ports."""
+        """Fill in each router's table with its own routes, its ports' routes, and the routes learned through BGP on its ports.
+
+        A table stays unread if any of the nodes that it needs is missing from the snapshot.
+        """
         if not self.topology.ports.was_read or not self.have_arrived("LearnedRoute"):
             return
-        learned_by_router = group_by(self.nodes("LearnedRoute"), self._learning_router)
+        learned_by_router = group_by(self.nodes("LearnedRoute"), self._router_of_learned_route)
         for router in self.topology.routers.values():
             owners = [router.id, *(port.id for port in router.ports.known)]
-            configured = self.listed_nodes("Router", router.id, "Route", [uuid for owner in owners for uuid in self._route_ids[owner]])
+            route_ids = [uuid for owner in owners for uuid in self._route_ids[owner]]
+            configured = self.listed_nodes("Router", router.id, "Route", route_ids)
             if configured is not None:
-                self._fill_table(router, configured, learned_by_router.get(router.id, []))
+                self._fill_routing_table(router, configured, learned_by_router.get(router.id, []))
 
-    def _learning_router(self, learned_route: Node) -> str | None:
+    def _router_of_learned_route(self, learned_route: Node) -> str | None:
+        """Return the UUID of the router that learned a BGP route, or None if the port at the end of the node's path is unknown."""
         port = self.topology.ports.get(str(learned_route["at"][-1]))
         return port.device_id if port else None
 
-    def _fill_table(self, router: Router, configured: list[Node], learned: list[Node]) -> None:
-        routes = [self.try_decode("Route", node, partial(_configured_route, router.id)) for node in configured]
-        routes += [self.try_decode("LearnedRoute", node, partial(_learned_route, router.id)) for node in learned]
+    def _fill_routing_table(self, router: Router, configured: list[Node], learned: list[Node]) -> None:
+        """Decode a router's static and BGP routes. Ports carry routes, so the table is incomplete if any of its ports is missing."""
+        routes = [self.try_decode("Route", node, partial(_decode_configured_route, router.id)) for node in configured]
+        routes += [self.try_decode("LearnedRoute", node, partial(_decode_learned_route, router.id)) for node in learned]
         fill_well_formed(router.routes, routes)
         if not router.ports.is_whole:
             router.routes.mark_incomplete()
 
     def _fill_bgp(self) -> None:
+        """Fill in each router's BGP peers and advertised networks."""
         def router_of(back_reference: str, node: Node) -> str | None:
-            return get_str(node, "router_id") or self._listing_owner("Router", back_reference, uuid_of(node))
+            """Return the UUID of the router that a node names, or else of the router that lists the node in `back_reference`."""
+            return get_str(node, "router_id") or self._find_owner("Router", back_reference, uuid_of(node))
 
         routers = self.topology.routers.values()
         peers = {router.id: router.bgp_peers for router in routers}
@@ -197,76 +225,107 @@ class V5Source(NodeSource):
     # DHCP
 
     def _fill_dhcp(self) -> None:
+        """Fill in each bridge's DHCP subnets and their host entries."""
         def bridge_of(node: Node) -> str | None:
-            return get_str(node, "network_id") or self._listing_owner("Network", "dhcp_ids", uuid_of(node))
+            """Return the UUID of the bridge that a DHCP node names, or else of the bridge that lists the node."""
+            return get_str(node, "network_id") or self._find_owner("Network", "dhcp_ids", uuid_of(node))
 
-        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _subnet, bridge_of)
+        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, bridge_of)
 
     # Chains
 
     def chain(self, node: Node) -> Chain:
+        """Decode a chain, and arrange for its rules to be decoded on first use.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
         chain = super().chain(node)
         chain.rules.fill_on_demand(partial(self.fill_rules, chain, list_in(node, "rule_ids", str)))
         return chain
 
     def rule(self, node: Node, chain_id: str, position: int) -> Rule:
-        matches = matches_of_node(node, _RULE_KEYS)
+        """Decode the rule at a position in a chain, counting from 1.
+
+        The fields of an L2 transform are passed on as unknown condition fields, so that the simulation reports them as not modelled.
+
+        Raises:
+            Malformed: A required field is missing, or a value is invalid.
+        """
+        condition_fields = matches_of_node(node, _RULE_KEYS)
         for key, value in checked(dict, node.get("transform_rule_data", {})).items():
-            matches[_TRANSFORM_KEYS.get(key) or key] = value
-        return self.rules.rule(node, _rule_type(node), matches, id=uuid_of(node), chain_id=chain_id, position=position)
+            condition_fields[_TRANSFORM_KEYS.get(key) or key] = value
+        return self.rules.rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
 
     # Services
 
     def _fill_services(self) -> None:
-        topology = self.topology
-        monitored = {str(node["at"][-1]): get_str(node, "status") for node in self.nodes("MemberStatus")}
-        self.fill_balancers()
-        self.fill_catalog(topology.pool_members, "PoolMember", partial(self._pool_member, monitored), also_needs=["MemberStatus"])
-        topology.pool_members.malformed.update(member for member, status in monitored.items() if status is None)
-        self.fill_catalog(topology.containers, "ServiceContainer", self._container, also_needs=("ContainerStatus", "Port"))
-        self.fill_catalog(topology.traces, "TraceRequest", self._trace_request)
+        """Fill in the load balancers, their pools, VIPs and members, the service containers and the trace requests.
 
-    def _pool_member(self, monitored: dict[str, str | None], node: Node) -> PoolMember:
-        """monitored: by member, what its health monitor says. Agents use a member that none reports on (PoolMapper.monitoredStatus)."""
+        A pool member counts as malformed if its health monitor's node has no readable status.
+        """
+        topology = self.topology
+        monitor_statuses = {str(node["at"][-1]): get_str(node, "status") for node in self.nodes("MemberStatus")}
+        self.fill_balancers()
+        self.fill_catalog(topology.pool_members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"])
+        topology.pool_members.malformed.update(member for member, status in monitor_statuses.items() if status is None)
+        self.fill_catalog(topology.containers, "ServiceContainer", self._decode_container, also_needs=("ContainerStatus", "Port"))
+        self.fill_catalog(topology.traces, "TraceRequest", self._decode_trace_request)
+
+    def _decode_pool_member(self, monitor_statuses: dict[str, str | None], node: Node) -> PoolMember:
+        """Decode a pool member, replacing the status "monitored" with the status that its health monitor reports.
+
+        Without a report the status is "no_monitor", and agents still use the member (MidoNet's PoolMapper.monitoredStatus).
+
+        Args:
+            monitor_statuses: The reported statuses, by member UUID.
+        """
         member = self.decoded(PoolMember, node)
         if member.status == "monitored":
-            reported = monitored.get(member.id) or "no_monitor"
+            reported = monitor_statuses.get(member.id) or "no_monitor"
             member.status = reported.lower() if member.admin_up else "inactive"
         return member
 
-    def _container(self, node: Node) -> Container:
-        """Decode a container with the status from its port's host, or else STOPPED (as ServiceContainerResource.setStatus does)."""
+    def _decode_container(self, node: Node) -> Container:
+        """Decode a service container, with the status reported by the host to which its port is bound.
+
+        Without a report the status is STOPPED, as in MidoNet's ServiceContainerResource.setStatus. Without a port there is no status.
+        """
         port = self.topology.ports.get(get_str(node, "port_id") or "")
         if port is None:
             return self.decoded(Container, node)
         host_id = port.host_id
-        state = self._state("ContainerStatus", host_id, uuid_of(node)) or {"status_code": "STOPPED"}
+        state = self._state_node("ContainerStatus", host_id, uuid_of(node)) or {"status_code": "STOPPED"}
         return self.decoded(Container, {**state, **node}, host_id=host_id)
 
-    def _trace_request(self, node: Node) -> TraceRequest:
+    def _decode_trace_request(self, node: Node) -> TraceRequest:
+        """Decode a trace request. The ID field that is set shows whether it traces a port, a bridge or a router."""
         device_kind = next((kind for key, kind in _TRACED_DEVICES.items() if key in node), None)
         return self.decoded(TraceRequest, node, device_kind=device_kind)
 
-    # Neutron's copy
+    # MidoNet's copy of Neutron's objects
 
     def _fill_neutron_copy(self) -> None:
+        """Fill in MidoNet's copy of Neutron's objects."""
         copy = self.topology.neutron
         self.fill_catalog(copy.networks, "NeutronNetwork", lambda node: self.copied(NeutronNetwork, {"admin_state_up": False, **node}))
         self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.copied, NeutronSubnet))
         self.fill_catalog(copy.routers, "NeutronRouter", partial(self.copied, NeutronRouter))
-        self.fill_catalog(copy.ports, "NeutronPort", self._neutron_port)
+        self.fill_catalog(copy.ports, "NeutronPort", self._decode_neutron_port)
         self.fill_catalog(copy.floating_ips, "FloatingIp", partial(self.copied, FloatingAddress))
         self._fill_security_groups()
 
-    def _neutron_port(self, node: Node) -> NeutronPort:
+    def _decode_neutron_port(self, node: Node) -> NeutronPort:
+        """Decode MidoNet's copy of a Neutron port, restoring protobuf's omitted defaults and Neutron's spelling of device_owner."""
         owner = _DEVICE_OWNERS.get(checked(str, node.get("device_owner", "COMPUTE")))
         return self.copied(NeutronPort, {**_NEUTRON_PORT_DEFAULTS, **node, "device_owner": owner})
 
     def _fill_security_groups(self) -> None:
-        """A group's node has its rules inside."""
+        """Fill in MidoNet's copy of the security groups and of their rules, which are embedded in each group's node."""
         rules: list[GroupRule] = []
 
         def group_with_rules(node: Node) -> SecurityGroup:
+            """Decode a security group, and append its embedded rules to `rules`."""
             group = self.copied(SecurityGroup, node)
             rules.extend(neutron.rules_inside(node))
             return group
@@ -277,46 +336,59 @@ class V5Source(NodeSource):
             copy.security_group_rules.fill(rules, copy.security_groups.is_intact)
 
 
-def _interfaces(state: Node) -> list[Interface]:
+def _decode_interfaces(state: Node) -> list[Interface]:
+    """Decode the network interfaces in a host's state node."""
     return [decode(Interface, "v5", interface) for interface in list_in(state, "interfaces", dict)]
 
 
-def _zone(node: Node) -> Zone:
+def _decode_zone(node: Node) -> Zone:
+    """Decode a tunnel zone and its member hosts."""
     zone = decode(Zone, "v5", node, id=uuid_of(node))
     zone.members.fill(decode(ZoneMember, "v5", member, zone_id=zone.id) for member in list_in(node, "hosts", dict))
     return zone
 
 
 def _port_kind(node: Node) -> str:
+    """Return "vxlan" for a port that leads to a hardware VTEP, and otherwise "bridge" or "router" according to its device."""
     if "vtep_id" in node:
         return "vxlan"
     return "bridge" if "network_id" in node else "router"
 
 
 def _port_network(node: Node) -> str | None:
-    """The first of a router port's IPv4 subnets, which holds its address."""
-    return next((str(parse_network(subnet)) for subnet in list_in(node, "port_subnet", str) if is_ipv4(subnet)), None)
+    """Return a router port's first IPv4 subnet, which contains the port's address, or None if it has no IPv4 subnet."""
+    for subnet in list_in(node, "port_subnet", str):
+        if is_ipv4(subnet):
+            return str(parse_network(subnet))
+    return None
 
 
-def _configured_route(router_id: str, node: Node) -> Route:
-    """Decode a route. Raises Malformed for a normal one without a port: a truncated node can look so, and agents fail on it."""
+def _decode_configured_route(router_id: str, node: Node) -> Route:
+    """Decode a static route. Protobuf omits the next hop type if it is the default, PORT.
+
+    Raises:
+        Malformed: A field is invalid, or a forwarding route has no port. A truncated node can look like that, and agents fail on it.
+    """
     route = decode(Route, "v5", {"next_hop": "PORT", **node}, id=uuid_of(node), router_id=router_id, learned=False)
     if route.type == "normal" and route.port_id is None:
         raise Malformed("a route that leads to no port")
     return route
 
 
-def _learned_route(router_id: str, node: Node) -> Route:
+def _decode_learned_route(router_id: str, node: Node) -> Route:
+    """Decode a route learned through BGP. The second part of the node's path is the UUID of the port that learned it."""
     return decode(Route, "v5", {"next_hop": "PORT", **node}, router_id=router_id, port_id=path_part(node, 1), learned=True)
 
 
-def _subnet(node: Node) -> Subnet:
+def _decode_subnet(node: Node) -> Subnet:
+    """Decode a DHCP subnet and its host entries."""
     subnet = decode(Subnet, "v5", node, bridge_id=checked(str, node.get("network_id")))
     subnet.leases.fill(decode(Lease, "v5", host, bridge_id=subnet.bridge_id) for host in list_in(node, "hosts", dict))
     return subnet
 
 
-def _address_group(node: Node) -> Group:
+def _decode_address_group(node: Node) -> Group:
+    """Decode an address group, and record in `claimed` the addresses that NSDB attributes to a port."""
     group = Group(uuid_of(node))
     entries = list_in(node, "ip_addr_ports", dict)
     group.members.fill(checked(str, entry.get("ip_address")) for entry in entries)
@@ -324,14 +396,21 @@ def _address_group(node: Node) -> Group:
     return group
 
 
-def _port_group(node: Node) -> PortGroup:
+def _decode_port_group(node: Node) -> PortGroup:
+    """Decode a port group and the UUIDs of its member ports."""
     group = decode(PortGroup, "v5", node, id=uuid_of(node))
     group.members.fill(list_in(node, "port_ids", str))
     return group
 
 
 def _rule_type(node: Node) -> str:
-    """In the API's words, such as accept, jump or rev_snat. Raises Malformed."""
+    """Return a rule node's type under the name that the API uses, such as accept, jump or rev_snat. The case is not normalised.
+
+    A literal rule has only a fixed action, which the API uses as its type.
+
+    Raises:
+        Malformed: A required field is missing, or a value is invalid.
+    """
     kind = checked(str, node.get("type", "LITERAL_RULE"))
     if kind == "LITERAL_RULE":
         return checked(str, node.get("action", "ACCEPT"))

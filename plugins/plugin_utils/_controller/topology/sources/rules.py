@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decode rules. An unknown field may decide what a rule matches, so it is kept by name, and the rule is then not simulated."""
+"""Decode rules and their conditions.
+
+An unknown field might affect what a rule matches, so its name is kept, and the simulation reports the rule as not modelled.
+"""
 
 from __future__ import annotations
 
@@ -11,63 +14,81 @@ from ..model.chains import INVERTS_ALL, MAC_MASKS
 from ..model.fields import Dialect, InvertedBy, declared_fields
 from .decoding import Malformed, Raw, checked, decode, readers_by_key
 
-_WHOLE_MAC = 2**48 - 1
+_ALL_MAC_BITS = 2**48 - 1
 _NO_MASK = (None, "", -1)
 
 
 class RuleDecoder:
-    """Decodes the rules of one source. Half of a cloud's rules have the condition of another, and share it."""
+    """A decoder for the rules of one source. Half of a cloud's rules repeat another rule's condition, so equal conditions are shared."""
 
     def __init__(self, dialect: Dialect) -> None:
+        """Collect the condition keys of one source format: match fields, prefix lengths, inversion flags and MAC masks."""
         self._dialect: Dialect = dialect
         self._inversions = _inversions_by_flag(dialect)
         self._masks = {field: getattr(keys, dialect) for field, keys in MAC_MASKS.items()}
         readers = readers_by_key(Condition, dialect)
-        length_keys = [reader.length_key for of_key in readers.values() for reader in of_key]
+        length_keys = [reader.length_key for key_readers in readers.values() for reader in key_readers]
         self._known_keys = {*readers, *length_keys, *self._inversions, *self._masks.values()}
         self._conditions: dict[str, Condition] = {}
 
-    def rule(self, raw: Raw, rule_type: object, matches: Raw, **given: Any) -> Rule:
-        """Decode a rule. matches: the fields of its condition, plus any unknown fields. given: as for decode(). Raises Malformed."""
+    def rule(self, raw: Raw, rule_type: object, condition_fields: Raw, **extra_fields: Any) -> Rule:
+        """Decode a rule and its condition.
+
+        Args:
+            rule_type: The type as the API names it, such as "accept" or "rev_snat", in either case.
+            condition_fields: The raw fields of the rule's condition, plus any unknown fields of the rule.
+            extra_fields: Fields of Rule that the caller knows from elsewhere, such as chain_id.
+
+        Raises:
+            Malformed: A field is missing or invalid, or a jump or NAT rule has no target.
+        """
         kind = checked(str, rule_type).lower()
         # The first version of the API's media type leaves flowAction empty.
         action = raw.get("flowAction") or raw.get("action")
-        after_nat = checked(str, action).lower() if action and kind.endswith("nat") else None
-        rule = decode(Rule, self._dialect, raw, type=kind, action=after_nat, condition=self._shared_condition(matches), **given)
+        action_after_nat = checked(str, action).lower() if action and kind.endswith("nat") else None
+        rule = decode(Rule, self._dialect, raw, type=kind, action=action_after_nat, condition=self._shared_condition(condition_fields), **extra_fields)
         if self._lacks_target(rule):
             raise Malformed(f"a {kind} rule without a target")
         return rule
 
     def _lacks_target(self, rule: Rule) -> bool:
-        """Whether a jump or NAT rule has no target. NAT rules from the API are exempt, because that of 2015.06 hides their targets."""
+        """Return whether a jump or NAT rule has no target. NAT rules from the API are exempt, because the 2015.06 API omits targets."""
         if rule.type in ("dnat", "snat"):
             return not rule.nat_targets and self._dialect != "api"
         return rule.type == "jump" and rule.jump_chain is None
 
-    def _shared_condition(self, matches: Raw) -> Condition:
-        text = repr(matches)
-        if text not in self._conditions:
-            self._conditions[text] = self._condition(matches)
-        return self._conditions[text]
+    def _shared_condition(self, condition_fields: Raw) -> Condition:
+        """Decode a condition, or reuse the Condition of an earlier rule that has identical fields."""
+        cache_key = repr(condition_fields)
+        if cache_key not in self._conditions:
+            self._conditions[cache_key] = self._decode_condition(condition_fields)
+        return self._conditions[cache_key]
 
-    def _condition(self, matches: Raw) -> Condition:
-        set_keys = [key for key, value in matches.items() if value]
-        inverted = sorted(self._inversions[key] for key in set_keys if key in self._inversions and checked(bool, matches[key]))
+    def _decode_condition(self, condition_fields: Raw) -> Condition:
+        """Decode a rule's condition, recording which fields are inverted and which are unknown, and appending masks to MAC addresses."""
+        set_keys = [key for key, value in condition_fields.items() if value]
+        inverted = sorted(self._inversions[key] for key in set_keys if key in self._inversions and checked(bool, condition_fields[key]))
         unknown = tuple(sorted(key for key in set_keys if key not in self._known_keys))
-        condition = decode(Condition, self._dialect, matches, inverted=inverted, unknown_fields=unknown)
-        condition.source_mac = _with_mask(condition.source_mac, matches.get(self._masks["source_mac"]))
-        condition.destination_mac = _with_mask(condition.destination_mac, matches.get(self._masks["destination_mac"]))
+        condition = decode(Condition, self._dialect, condition_fields, inverted=inverted, unknown_fields=unknown)
+        condition.source_mac = _with_mask(condition.source_mac, condition_fields.get(self._masks["source_mac"]))
+        condition.destination_mac = _with_mask(condition.destination_mac, condition_fields.get(self._masks["destination_mac"]))
         return condition
 
 
 def matches_of_node(node: Raw, known_keys: frozenset[str]) -> Raw:
-    """For RuleDecoder.rule(): the condition of a rule in NSDB, with the keys beside it that are not known. Raises Malformed."""
+    """Return the raw condition fields of a rule's NSDB node, for RuleDecoder.rule().
+
+    Each top-level key that is not in `known_keys` is added with the value True, so that the decoder records it as an unknown field.
+
+    Raises:
+        Malformed: The node's condition is not a dict.
+    """
     unknown_keys = node.keys() - known_keys
     return {**checked(dict, node.get("condition", {})), **dict.fromkeys(unknown_keys, True)}
 
 
 def _inversions_by_flag(dialect: Dialect) -> dict[str, str]:
-    """By the source's name for a flag, the field of Condition that it negates."""
+    """Map each inversion flag of a source format to the Condition field that it negates, or to "all" for the whole condition."""
     inversions = {getattr(INVERTS_ALL, dialect): "all"}
     for field, declaration in declared_fields(Condition).items():
         if isinstance(declaration[-1], InvertedBy):
@@ -76,10 +97,13 @@ def _inversions_by_flag(dialect: Dialect) -> dict[str, str]:
 
 
 def _with_mask(mac: str | None, mask: object) -> str | None:
-    """Such as "01:00:00:00:00:00/ff00.0000.0000". The API has the mask in this form, and NSDB as a number."""
+    """Append the mask, if there is one, to a MAC address, as in "01:00:00:00:00:00/ff00.0000.0000".
+
+    The API already gives the mask in this form, whereas NSDB stores it as a number.
+    """
     if mac is None or mask in _NO_MASK:
         return mac
     if isinstance(mask, str):
         return f"{mac}/{mask.lower()}"
-    digits = f"{checked(int, mask) & _WHOLE_MAC:012x}"
+    digits = f"{checked(int, mask) & _ALL_MAC_BITS:012x}"
     return f"{mac}/{digits[:4]}.{digits[4:8]}.{digits[8:]}"
