@@ -1,22 +1,24 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What MidoNet does with all connections at once.
+"""Compute how MidoNet handles all possible connections at once.
 
     with header_space(topology) as space:
-        reach = Engine(topology, space).reach(guest)
+        reach = Engine(topology, space).reach(vm)
         passing = reach.connections(Disposition.ANSWERED)
 
-This is symbolic execution, with sets of connections as binary decision diagrams. It is a second reading of what the package simulation
-does with one packet, and the tests compare the two. Read "The words of the code" in docs/internals/topology-code.md first.
+This is symbolic execution, with sets of connections stored as binary decision diagrams. It is a second implementation of the behaviour that
+the simulation package models for one packet, and the tests compare the two. Read "The words of the code" in docs/internals/topology-code.md
+first, and then engine.py.
 
-sets, space           the diagrams and their variables; wording: a set in words
-expressions, flow     a set with the headers that NAT has given it
-context               the prepared tables of a topology (tables, neighbours)
-chains, nat           filters
-leg, bridge, router   one direction through ports and devices; hosts: what sender and receiver do
-round_trip            request and reply
-summaries             the fan-outs, which many senders share
-engine, reach         the dispositions of one sender's connections
+Modules:
+    engine, reach: The entry point, and its result for one sender.
+    sets, space, set_formatter: The diagrams, their variables, and their descriptions in words.
+    expressions, flow: Sets of connections with their current headers after NAT.
+    context, tables, neighbours: The compiled tables of a topology.
+    chains, matcher, nat: Filters.
+    leg, bridge, router, hosts: One direction of traffic, from the sender through ports and devices to the receiver.
+    round_trip: A request followed by its reply.
+    summaries: Results beyond the devices where paths fan out, shared by many senders.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Filters on sets. simulation/chains.py says what agents do."""
+"""Evaluate filters for sets of packets. simulation/chains.py documents the agents' behaviour."""
 
 from __future__ import annotations
 
@@ -18,14 +18,21 @@ from .tables import CompiledRule
 
 
 class Filter:
-    """The result of a filter's transfer function for one flow. Never raises.
+    """The result of running a set of packets through one filter. Packets that cannot be simulated raise no exception.
 
-    passed   what goes on, with its new headers
-    dropped  each dropping or rejecting rule, with what it takes
-    unknown  by reason
+    Attributes:
+        passed: The flows that pass, with their headers after any NAT.
+        dropped: (rule, connections) for each rule that drops or rejects some of the packets.
+        unknown: The connections that cannot be simulated, by reason.
     """
 
     def __init__(self, context: Context, device: str, chain: str | None, flow: Flow) -> None:
+        """Run `flow` through a filter. Packets pass if a rule accepts them or no rule decides.
+
+        Args:
+            device: The UUID of the bridge or router, which owns any NAT bindings.
+            chain: The UUID of the top-level chain. If None, all packets pass.
+        """
         self._context = context
         self._device = device
         self._nothing = context.space.nothing
@@ -34,12 +41,15 @@ class Filter:
         self._decisions: list[tuple[CompiledRule, Flow]] = []
         self.dropped: list[tuple[Rule, Connections]] = []
         self.unknown: dict[str, Connections] = {}
-        self._undecided = list(filter(None, self._enter(chain, flow, depth=0) if chain else [flow]))
+        undecided = self._enter_chain(chain, flow, depth=0) if chain else [flow]
+        self._undecided = list(filter(None, undecided))
         self.passed = merge(self._accepted + self._undecided)
 
     def by_deciding_rule(self) -> dict[Rule | None, Connections]:
-        """By accepting, dropping or rejecting rule; under None, what passes without one."""
-        parts: list[tuple[Rule | None, Flow]] = [part for decision in self._decisions for part in self._split_by_rule(*decision)]
+        """Return the connections grouped by the rule that accepts, drops or rejects them. Those that pass by default are under None."""
+        parts: list[tuple[Rule | None, Flow]] = []
+        for compiled, flow in self._decisions:
+            parts.extend(self._split_by_rule(compiled, flow))
         parts += [(None, flow) for flow in self._undecided]
         decided: dict[Rule | None, Connections] = {}
         for rule, flow in parts:
@@ -48,6 +58,10 @@ class Filter:
         return decided
 
     def _split_by_rule(self, compiled: CompiledRule, flow: Flow) -> Iterator[tuple[Rule, Flow]]:
+        """Yield (original rule, the packets that it decided) for the packets that a compiled rule decided.
+
+        Consecutive accept rules are compiled into one, so each packet is attributed to the first of them that matches it.
+        """
         if compiled.rule.type != "accept":
             yield compiled.rule, flow
             return
@@ -56,67 +70,97 @@ class Filter:
             yield rule, flow.only(matching)
             flow = flow.without(matching)
 
-    def _enter(self, chain: str, flow: Flow, depth: int) -> list[Flow]:
-        """Run a chain, and return the flows that it leaves undecided. A packet enters each chain once, and skips it after that."""
-        before = self._entered.get(chain)
+    def _enter_chain(self, chain: str, flow: Flow, depth: int) -> list[Flow]:
+        """Run a set of packets through a chain, and return the flows that it neither accepts nor drops.
+
+        A packet enters each chain only once per filter, so packets that have been here before skip it. If the chain cannot be simulated,
+        the other packets are recorded as unknown.
+
+        Args:
+            depth: The number of nested jumps that led to this chain.
+        """
+        entered_before = self._entered.get(chain)
         skipping = []
-        if before is None:
+        if entered_before is None:
             self._entered[chain] = flow.connections
         else:
             self._entered[chain] |= flow.connections
-            skipping, flow = [flow.only(before)], flow.without(before)
+            skipping = [flow.only(entered_before)]
+            flow = flow.without(entered_before)
         try:
-            return skipping + self._run(self._context.chain(chain), flow, depth)
+            return skipping + self._run_rules(self._context.chain(chain), flow, depth)
         except NotSimulated as error:
-            self._give_up(flow, flow.connections, why_not_simulated(error))
+            self._mark_unknown(flow, flow.connections, why_not_simulated(error))
             return skipping
 
-    def _run(self, compiled_rules: Sequence[CompiledRule], flow: Flow, depth: int) -> list[Flow]:
+    def _run_rules(self, compiled_rules: Sequence[CompiledRule], flow: Flow, depth: int) -> list[Flow]:
+        """Run a set of packets through a chain's rules, and return the flows that hit a return rule or reach the end of the chain."""
         returned: list[Flow] = []
         remaining = [flow]
         for compiled in compiled_rules:
-            if len(remaining) == 1:
-                remaining = self._execute(compiled, remaining[0], returned, depth)
+            if len(remaining) == 1:  # nothing to merge
+                remaining = self._run_rule(compiled, remaining[0], returned, depth)
             elif remaining:
-                remaining = [result for part in merge(remaining) for result in self._execute(compiled, part, returned, depth)]
+                remaining = [result for part in merge(remaining) for result in self._run_rule(compiled, part, returned, depth)]
         return returned + remaining
 
-    def _execute(self, compiled: CompiledRule, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
-        """Run one instruction. Returns the flows for the next one, and adds to `returned` those that return from the chain."""
+    def _run_rule(self, compiled: CompiledRule, flow: Flow, returned: list[Flow], depth: int) -> list[Flow]:
+        """Apply one compiled rule to a set of packets, and return the flows that continue to the next rule.
+
+        A rule that tests for forward or return flow turns on connection tracking, even for packets that it does not match. Packets that
+        cannot be simulated are recorded as unknown, and go no further.
+
+        Args:
+            returned: The flows that have left this chain through a return action. Extended in place.
+            depth: The number of nested jumps that led to this chain.
+        """
         if compiled.asks_for_direction and not flow.state.direction_was_asked:
             flow = flow.rewrite(direction_was_asked=True)
         matched = compiled.matcher.matched(flow.state)
         for reason, connections in matched.unknown:
-            flow = self._give_up(flow, connections, reason)
+            flow = self._mark_unknown(flow, connections, reason)
         matching = None if matched.connections is self._nothing else flow.only(matched.connections)
         if not matching:
             return [flow]
         try:
-            action, results = self._apply(compiled, matching)
-            continuing = self._act(compiled, action, results, depth)
+            action, results = self._apply_nat_if_any(compiled, matching)
+            continuing = self._take_action(compiled, action, results, depth)
         except NotSimulated as error:
-            return [self._give_up(flow, matching.connections, why_not_simulated(error))]
+            return [self._mark_unknown(flow, matching.connections, why_not_simulated(error))]
         if action == "return":
             returned += results
+        # Packets to which the rule was not applied also go on to the next rule.
         for result in results:
             if result.connections == flow.connections:
                 return continuing
             flow = flow.without(result.connections)
         return [*continuing, flow]
 
-    def _apply(self, compiled: CompiledRule, flow: Flow) -> tuple[str, list[Flow]]:
-        """A rule's action, and the parts of a matching flow that it applies to. Raises NotSimulated."""
+    def _apply_nat_if_any(self, compiled: CompiledRule, flow: Flow) -> tuple[str, list[Flow]]:
+        """Return (the rule's action, the flows that the action applies to) for packets that match a rule.
+
+        For a NAT rule, these flows are the packets that it could translate, with their new headers. Other rules leave the flow unchanged.
+
+        Raises:
+            NotSimulated: The result depends on something that was not read or is not modelled.
+        """
         rule = compiled.rule
         if rule.type in PLAIN_TYPES:
             return rule.type, [flow]
         return nat_action(rule), nat.apply(self._context, self._device, compiled, flow)
 
-    def _act(self, compiled: CompiledRule, action: str, flows: list[Flow], depth: int) -> list[Flow]:
-        """Carry out a rule's action. Returns the flows that go on to the next rule. Raises NotSimulated."""
+    def _take_action(self, compiled: CompiledRule, action: str, flows: list[Flow], depth: int) -> list[Flow]:
+        """Carry out a rule's action on the matching flows, and return the flows that continue to the next rule.
+
+        Accepted, dropped and rejected flows are recorded here. A jump rule does no NAT, so it always has exactly one flow.
+
+        Raises:
+            NotSimulated: A jump has no target, or is nested too deeply.
+        """
         if action == "continue":
             return flows
         if action == "jump":
-            return self._enter(jump_target(compiled.rule, depth), flows[0], depth + 1)
+            return self._enter_chain(jump_target(compiled.rule, depth), flows[0], depth + 1)
         if action == "return":
             return []
         for flow in flows:
@@ -127,8 +171,8 @@ class Filter:
                 self.dropped.append((compiled.rule, flow.connections))
         return []
 
-    def _give_up(self, flow: Flow, connections: Connections, reason: str) -> Flow:
-        """Note a part of a flow as unknown. Returns the rest."""
+    def _mark_unknown(self, flow: Flow, connections: Connections, reason: str) -> Flow:
+        """Record that the flow's packets in `connections` cannot be simulated, and return the rest of the flow."""
         if unknown := flow.connections & connections:
             self.unknown[reason] = self.unknown.get(reason, unknown) | unknown
         return flow.without(connections)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What all flows through one topology share."""
+"""The cached tables and header operations that all symbolic flows through one topology share."""
 
 from __future__ import annotations
 
@@ -30,9 +30,14 @@ T = TypeVar("T")
 
 
 class Context:
-    """A topology with its tables, each built when it is first needed. Building one may raise NotSimulated or MalformedAddress."""
+    """A topology with its compiled tables, each built on first use. Building a table may raise NotSimulated or MalformedAddress."""
 
     def __init__(self, topology: Topology, space: Space, routed_upstream: bool) -> None:
+        """Set up cached lookups for the topology's chains, routing tables, neighbour tables and load balancers.
+
+        Args:
+            routed_upstream: Whether to assume that the upstream routers have a route to every address, whatever BGP announces.
+        """
         self.topology = topology
         self.space = space
         self._routed_upstream = routed_upstream
@@ -49,29 +54,39 @@ class Context:
         self.for_port_itself = cache(self._for_port_itself)
         self.is_fixed_drop = cache(partial(_is_fixed_drop, topology))
         self.filters_arp = cache(partial(_filters_arp, topology))
-        # States are compared by the identity of their expressions, so there must be one of each.
+        # States are compared by the identity of their expressions, so equal expressions must be the same object.
         self.transport_field = cache(partial(TransportField, space))
         self.picked_port = cache(partial(PickedPort, space))
         self.if_trackable = Piecewise(space, {True: space.trackable, False: ~space.trackable})
 
     def _has_effect(self, chain: str) -> bool:
+        """Return whether the chain with this UUID has a rule that can affect packets. A chain that cannot be compiled is assumed to."""
         try:
             return bool(self.chain(chain))
         except NotSimulated:
             return True
 
     def _for_port_itself(self, port: Port, destination: Address) -> Connections:
+        """Return the connections whose current destination is one of a router port's own addresses."""
         return self.within_any(destination, list(filter(None, own_addresses(self.topology, port))))
 
     def request(self, source: Address, destination: Address, **fields: Any) -> State:
-        """The headers of any service, as its client sends them."""
+        """Build the symbolic headers of a request from `source` to `destination`, with any protocol and any ports.
+
+        Args:
+            fields: Further fields of State, such as source_mac.
+        """
         space = self.space
         source_port = self.transport_field(space.client_port, space.icmp_type)
         destination_port = self.transport_field(space.server_port, space.icmp_code)
         return State(source, destination, source_port, destination_port, space.protocol, **fields)
 
     def reply_to(self, request: State) -> State:
-        """The headers of the reply, without its MAC addresses."""
+        """Build the symbolic headers of the reply to a delivered request, leaving the MAC addresses unset.
+
+        Addresses and ports are swapped, and ICMP becomes an echo reply. The reply counts as return traffic only if its protocol can be
+        tracked, and a rule turned on connection tracking by testing the request's direction.
+        """
         return State(
             source=request.destination,
             destination=request.source,
@@ -79,84 +94,115 @@ class Context:
             destination_port=self.transport_field(request.source_port.port, 0),
             protocol=request.protocol,
             is_return=self.if_trackable if request.direction_was_asked else False,
-            direction_was_asked=True,  # it no longer matters, and so must not tell states apart
+            direction_was_asked=True,  # irrelevant for replies; a constant lets otherwise equal states be merged
             bindings=request.bindings,
             choices=request.choices,
         )
 
     def with_source(self, flow: Flow, source: Socket) -> Flow:
+        """Return the flow with a new source address and port. The ICMP type is unchanged."""
         return flow.rewrite(source=source.address, source_port=self.transport_field(source.port, flow.state.source_port.icmp))
 
     def with_destination(self, flow: Flow, destination: Socket) -> Flow:
+        """Return the flow with a new destination address and port, marked as rewritten. The ICMP code is unchanged."""
         port = self.transport_field(destination.port, flow.state.destination_port.icmp)
         return flow.rewrite(destination=destination.address, destination_port=port, destination_rewritten=True)
 
     def choose(self, flow: Flow, options: Sequence[T]) -> list[tuple[T, Flow]]:
-        """Each option, with the part of the flow for which chance picks it. Raises NotSimulated."""
+        """Split a flow among options that MidoNet picks from at random, and return (option, its part of the flow) for each.
+
+        Each random choice on a path uses up one of the variables in Space.choices.
+
+        Raises:
+            NotSimulated: No variable is left, or there are too many options.
+        """
         if len(options) < 2:
             return [(option, flow) for option in options]
-        used = flow.state.choices
-        if used == len(self.space.choices):
+        choices_used = flow.state.choices
+        if choices_used == len(self.space.choices):
             raise NotSimulated("the path has too many random choices")
-        return flow.rewrite(choices=used + 1).split_by(self.space.choices[used], options)
+        return flow.rewrite(choices=choices_used + 1).split_by(self.space.choices[choices_used], options)
 
     def unannounced(self, edge: str, address: Address) -> Connections:
-        """The connections for whose address the upstream routers have no route to an edge. Raises MalformedAddress."""
+        """Return the connections whose `address` an edge router should announce through BGP but does not.
+
+        The upstream routers have no route to such an address. The set is empty if they are assumed to route everything, or if no
+        announcements are known for the router.
+
+        Args:
+            edge: The UUID of the edge router.
+
+        Raises:
+            MalformedAddress: An address cannot be parsed.
+        """
         announced = self._announcements.networks.get(edge)
         if self._routed_upstream or announced is None:
             return self.space.nothing
         return self.within_any(address, self._announcements.expected(edge)) - self.within_any(address, announced)
 
     def within_any(self, address: Address, prefixes: Sequence[str]) -> Connections:
+        """Return the connections for which an address field is in at least one of the CIDR prefixes."""
         return self.space.union(having(self.space, address, Prefix(prefix)) for prefix in prefixes)
 
-    # What rules can tell about the way that a packet has come
+    # The parts of a packet's history that rules can test
 
     def generalise(self, device: Device, state: State) -> State:
-        """Clear the ports and MAC addresses that no later rule tests from a state inside a device, so that many senders share the state."""
-        is_named_mac = any(state.source_mac in macs for macs in self._named_source_macs)
-        needs_destination_mac = device not in self._routers_blind_to_macs
+        """Return the state of packets inside `device`, with the virtual ports and MAC addresses cleared unless they matter later.
+
+        They matter if a later rule tests them, and a bridge always needs the destination MAC address. Clearing them gives many senders the
+        same state, so that the rest of the path is computed only once.
+        """
+        needs_source_mac = any(state.source_mac in macs for macs in self._tested_source_macs)
+        needs_destination_mac = device not in self._routers_ignoring_destination_mac
         return replace(
             state,
-            source_mac=state.source_mac if is_named_mac else None,
+            source_mac=state.source_mac if needs_source_mac else None,
             destination_mac=state.destination_mac if needs_destination_mac else None,
-            first_port=state.first_port if state.first_port in self._grouped_ports else None,
-            in_port=state.in_port if state.in_port in self._named_in_ports else None,
+            first_port=state.first_port if state.first_port in self._ports_in_tested_groups else None,
+            in_port=state.in_port if state.in_port in self._tested_in_ports else None,
         )
 
     @cached_property
-    def _routers_blind_to_macs(self) -> set[Router]:
-        rules_of = self.topology.rules_reached
-        return {
-            router
-            for router in self.topology.routers.values()
-            if not any(rule.condition.destination_mac for rule in rules_of(router.filters))
-        }
+    def _routers_ignoring_destination_mac(self) -> set[Router]:
+        """The routers whose filters have no rule that matches on the destination MAC address."""
+        routers = set()
+        for router in self.topology.routers.values():
+            rules = self.topology.rules_reached(router.filters)
+            if not any(rule.condition.destination_mac for rule in rules):
+                routers.add(router)
+        return routers
 
     @cached_property
     def named_devices(self) -> set[str | None]:
-        """The ports and devices of which a rule asks whether a packet has passed them."""
+        """The UUIDs of the ports and devices that appear in any rule's "traversed device" condition."""
         return {rule.condition.traversed_device for rule in self.topology.rules.known}
 
     @cached_property
-    def _grouped_ports(self) -> set[str]:
-        named = {group for rule in self._rules_ahead for group in (rule.condition.port_group, rule.condition.in_port_group)}
-        return {port for group in self.topology.port_groups.with_stubs() if group.id in named for port in group.members.known}
+    def _ports_in_tested_groups(self) -> set[str]:
+        """The UUIDs of the ports in any port group against which a downstream rule tests a packet's first port or input port."""
+        tested_groups = {group for rule in self._downstream_rules for group in (rule.condition.port_group, rule.condition.in_port_group)}
+        return {port for group in self.topology.port_groups.with_stubs() if group.id in tested_groups for port in group.members.known}
 
     @cached_property
-    def _named_in_ports(self) -> set[str]:
-        return self._grouped_ports.union(*(rule.condition.in_ports for rule in self._rules_ahead))
+    def _tested_in_ports(self) -> set[str]:
+        """The UUIDs of the input ports that downstream rules match on, directly or through a port group."""
+        return self._ports_in_tested_groups.union(*(rule.condition.in_ports for rule in self._downstream_rules))
 
     @cached_property
-    def _named_source_macs(self) -> set[MaskedMac]:
-        return {MaskedMac(rule.condition.source_mac) for rule in self._rules_ahead if rule.condition.source_mac}
+    def _tested_source_macs(self) -> set[MaskedMac]:
+        """The source MAC addresses, with their masks, that downstream rules match on."""
+        return {MaskedMac(rule.condition.source_mac) for rule in self._downstream_rules if rule.condition.source_mac}
 
     @cached_property
-    def _rules_ahead(self) -> list[Rule]:
-        """The rules that a packet can meet once it has entered its first device. Anti-spoofing is not among them."""
-        return self.topology.rules_reached(self._filters_ahead())
+    def _downstream_rules(self) -> list[Rule]:
+        """The rules that a packet can meet after entering its first device. This excludes the anti-spoofing rules of VM ports."""
+        return self.topology.rules_reached(self._downstream_filters())
 
-    def _filters_ahead(self) -> Iterator[str | None]:
+    def _downstream_filters(self) -> Iterator[str | None]:
+        """Yield the UUIDs of the filter chains that a packet can meet after entering its first device, or None for an unset filter.
+
+        The inbound filter of a port without a peer is left out, because it sees only packets that have just come from a host.
+        """
         for device in (*self.topology.bridges.values(), *self.topology.routers.values()):
             yield from device.filters
         for port in self.topology.ports.values():
@@ -164,13 +210,20 @@ class Context:
 
 
 def _is_fixed_drop(topology: Topology, rule: Rule) -> bool:
-    """Whether Neutron's translation gives every port or router this drop, so that nobody chose it."""
+    """Return whether a drop rule is one that MidoNet creates for every Neutron port or router, rather than one that a user chose.
+
+    These are the anti-spoofing rules, the default deny of security groups, and the drops that accompany a router's SNAT.
+    """
     role, _owner = topology.chain_owner(rule.chain_id)
     return role == "OS_PORT_ANTI_SPOOF" or drops.is_default_deny(topology, rule) or drops.guards_snat(topology, rule)
 
 
 def _filters_arp(topology: Topology, bridge: Device) -> bool:
-    """Whether a rule may drop a flooded ARP request. If none can, nobody needs to follow one from each VM to each other."""
+    """Return whether an outbound rule of a bridge or its ports might drop a flooded ARP request.
+
+    Only drop rules that match "EtherType is not ARP" are known to be harmless. If there are no others, the engine does not need to follow
+    ARP between every pair of VMs.
+    """
     rules = topology.rules_reached([bridge.out_filter, *(port.out_filter for port in bridge.ports.known)])
-    dropping = (rule.condition for rule in rules if rule.type in ("drop", "reject"))
-    return any((condition.ether_type, condition.inverted) != (ARP, ["ether_type"]) for condition in dropping)
+    drop_conditions = (rule.condition for rule in rules if rule.type in ("drop", "reject"))
+    return any((condition.ether_type, condition.inverted) != (ARP, ["ether_type"]) for condition in drop_conditions)
