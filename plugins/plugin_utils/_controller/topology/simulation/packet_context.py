@@ -73,8 +73,7 @@ class Choices:
         alternatives = []
         taken = list(self._preset)
         for option_count in self._option_counts[len(self._preset) :]:
-            for option in range(1, option_count):
-                alternatives.append([*taken, option])
+            alternatives += [[*taken, option] for option in range(1, option_count)]
             taken.append(0)
         return alternatives
 
