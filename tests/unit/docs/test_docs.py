@@ -1,4 +1,4 @@
-"""What the documentation says about the code is so: quotations, links and the table of options."""
+"""Test that the documentation matches the code: quotations, links and the table of options."""
 
 import configparser
 import re

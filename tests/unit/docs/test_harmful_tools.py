@@ -25,12 +25,12 @@ EXEMPT = (
 
 
 def offending_lines(text: str) -> list[str]:
-    """The lines that name a harmful tool without warning against it."""
+    """Return the lines that name a harmful tool without warning against it."""
     return [line for line in text.splitlines() if HARMFUL_TOOL.search(line) and not WARNING.search(line)]
 
 
 def project_files() -> list[str]:
-    """The paths of all tracked and new files, relative to the root."""
+    """Return the paths of all tracked and new files, relative to the root."""
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     listing = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     if listing.returncode != 0:

@@ -1,4 +1,4 @@
-"""The remedies and proofs of all checks keep the rules of docs/reference/check-keys.md, which the lab's runner relies on."""
+"""Test that all remedies and proofs follow the rules in docs/reference/check-keys.md, which the lab's runner relies on."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NEVER_ENDS = re.compile(r"^(?:top|iotop|iostat -x 1)$|^tcpdump|\bsystemctl (?!--
 
 
 def sentences(remedy: Any) -> Iterator[str]:
-    """Every text of a remedy, whatever its status and condition."""
+    """Yield every text of a remedy, whatever its status and condition."""
     if isinstance(remedy, str):
         yield remedy
     elif isinstance(remedy, list):

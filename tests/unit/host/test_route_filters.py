@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A filter is only blamed if it is certain to deny the network. FRR 8.4.4 was seen to deny by filters that are not defined."""
+"""Test that a filter is blamed only if it is certain to deny the network. On FRR 8.4.4, undefined filters were seen to deny."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults that were made under real agents (tests/recorded/neutron-faults-5.6.0)."""
+"""Test faults that were injected into a cloud with real agents (tests/recorded/neutron-faults-5.6.0)."""
 
 from __future__ import annotations
 

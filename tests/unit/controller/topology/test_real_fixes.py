@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The commands that are printed for a fault are the ones that cured it on real servers (tests/recorded/neutron-fixes)."""
+"""Test that the commands printed for a fault are those that fixed it on real servers (tests/recorded/neutron-fixes)."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ SWITCHED_OFF_IN_NEUTRON = re.compile("Neutron has disabled was set up|missed tha
 
 
 def steps_of(command: str, record: Path) -> list[str]:
-    """A plain command, or the requests that the playbook finds for it in the record."""
+    """Return the requests that a repair playbook command would send. Any other command is its own single step."""
     named = re.search(r"midonet_repair=(\S+) -e midonet_object=(\S+)", command)
     if named is None:
         return [command]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The real API's listings of both generations, held to ZooKeeper's tree and to what the agents did (tests/recorded/nsdb-and-api)."""
+"""Compare the real API listings of both generations with ZooKeeper's tree and the agents' behaviour (tests/recorded/nsdb-and-api)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from recorded_nsdb import recording
 
 VERSIONS = ("5.6.0", "2015.06")
-# By release and fact, the node under which ZooKeeper has these objects.
+# The ZooKeeper node that holds each kind of object, by release and fact.
 NODES = {
     "5.6.0": {fact: f"/midonet/zoom/0/models/{name}" for fact, name in {"ports": "Port", "chains": "Chain", "rules": "Rule"}.items()},
     "2015.06": {"ports": "/midonet/v1/ports", "chains": "/midonet/v1/chains", "rules": "/midonet/v1/rules"},
@@ -25,7 +25,7 @@ FLOATING_IP = "203.0.113.21"
 
 
 def problems(listings: recorded_cloud.Listings) -> list[str]:
-    """Those that hurt a running VM."""
+    """Return the sorted texts of the problems that affect a running VM."""
     return sorted(problem.text for problem in audit.problems(recorded_cloud.topology_of(listings)) if problem.vms)
 
 

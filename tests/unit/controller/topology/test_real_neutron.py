@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud that a real Neutron made (tests/recorded/neutron-real): nothing false is said, and connections end as with the real agent."""
+"""Test a cloud built by a real Neutron (tests/recorded/neutron-real): no false findings, and the same connectivity as the real agent."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def ask(source: str, destination: str, service: str) -> traceroute.Answer:
 
 
 def problems(cloud: real_neutron.Cloud, path: Path) -> list[str]:
-    """The messages of all findings that fail or warn."""
+    """Return the messages of all findings that fail or warn."""
     results = pipeline.every_finding(real_neutron.write_record(cloud, path)).values()
     return [finding.message for findings in results for finding in findings if finding.status in ("fail", "warn")]
 
@@ -68,7 +68,7 @@ def test_connections_end_as_with_the_real_agent():
         ("external", "203.0.113.11", "udp/500", Reachability.UNKNOWN, "is not modelled"),  # the VPN's own traffic
     ],
 )
-def test_odd_ends(source, destination, service, verdict, words):
+def test_unusual_endpoints(source, destination, service, verdict, words):
     answer = ask(source, destination, service)
     assert (answer.verdict, words in answer.summary) == (verdict, True), answer.summary
 

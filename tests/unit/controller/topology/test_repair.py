@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What keeps a repair from doing harm. Mocks stand in for both servers; test_real_fixes.py has the requests of each fault."""
+"""Test the safeguards of repairs, with both APIs mocked. test_real_fixes.py covers the requests for each fault."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sets of connections in words."""
+"""Test how sets of connections are formatted as text."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The proof of a fault in the topology shows something else than it does in the healthy cloud."""
+"""Test that the proof command of a topology fault prints different output for the faulty and the healthy cloud."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The door of the model, on real trees and listings: what is malformed is named, and nothing is concluded from its absence."""
+"""Test loading the model from real trees and listings: malformed objects are reported, and are not treated as missing."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def snapshot(name: str):
 
 
 def each_kind(name: str) -> Iterator[tuple[str, int, list[dict]]]:
-    """The kind, the number and the nodes of the first line of each section."""
+    """Yield the object kind, line number and parsed nodes for the first line of each section of a snapshot."""
     lines = snapshot(name).stdout.split("\n")
     for number, line in enumerate(lines):
         if line.startswith("[") and lines[number - 1].startswith("### "):

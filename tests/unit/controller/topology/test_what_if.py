@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults in the recorded Neutron cloud that only an experiment names, and routes that are somebody's choice."""
+"""Test faults that only a what-if simulation can locate, and deliberate routes, in the recorded Neutron cloud."""
 
 from __future__ import annotations
 

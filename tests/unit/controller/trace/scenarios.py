@@ -42,7 +42,7 @@ MAC_A, MAC_B, MAC_ROUTER, MAC_OTHER = "fa:16:3e:00:00:01", "fa:16:3e:00:00:02", 
 C1, C2, C3 = "172.16.0.1", "172.16.0.2", "172.16.0.3"
 TUNNEL, TAP_A, TAP_B, OTHER_TAP = 3, 7, 8, 9  # ports of the datapath
 HTTP = Service(TCP, 80)
-ANYONE = {"sources": [], "destinations": []}  # of a flow that matches any address
+ANYONE = {"sources": [], "destinations": []}  # the fields of a flow that matches any address
 DROP = {"out_ports": [], "tunnel_to": []}
 LARGE_PINGS_FAIL = {"ping": [{"peer": C2, "received": 3}], "ping_full_size": [{"peer": C2, "received": 0}]}
 
@@ -92,7 +92,7 @@ def packet(number: int, protocol: int, *words: int, **fields: Any) -> CapturedPa
 
 
 def turned(one: CapturedPacket, **fields: Any) -> CapturedPacket:
-    """The packet from b to a."""
+    """Return a copy of the packet that is addressed from b to a."""
     return replace(one, **{"from_mac": MAC_B, "to_mac": MAC_A, "source": B, "destination": A} | fields)
 
 
@@ -110,7 +110,7 @@ def syns(count: int, first: int = 1) -> list[CapturedPacket]:
 
 
 def segments(count: int, first: int = 1, data: int = 100, **fields: Any) -> list[CapturedPacket]:
-    """Data, each on a connection of its own."""
+    """Build TCP data segments, each on a separate connection."""
     return [segment(n, "A", seq=n * 10000, data=data, ports=(40000 + n, 80), **fields) for n in range(first, first + count)]
 
 
@@ -119,7 +119,7 @@ def datagrams(count: int, first: int = 1, port: int = 5000) -> list[CapturedPack
 
 
 def answers(packets: list[CapturedPacket], flags: str = "A", **fields: Any) -> list[CapturedPacket]:
-    """What b replies to each packet; `flags` are those of TCP."""
+    """Build b's reply to each packet. `flags` are the TCP flags of the replies."""
 
     def answer(one: CapturedPacket) -> CapturedPacket:
         if one.protocol == TCP:
@@ -162,7 +162,13 @@ def _captures(seen: list[Seen], uncaptured: Any, full: Any) -> dict[str, dict[st
 
 
 def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = False, subject: str = "x", fault: bool = False) -> Expectation:
-    """rule: a rule drops the request. reply: the request arrives. subject: the ID of what decides."""
+    """Build a simulation result with the given verdict.
+
+    Args:
+        rule: Whether a rule drops the request.
+        reply: Whether the request arrives, so that there is a reply.
+        subject: The ID of the object that explains the drop.
+    """
     termination = Termination(Disposition.DROPPED, Packet(MAC_A, MAC_B, A, B, ICMP), "net", rule={"id": "rule"} if rule else None)
     outcome = Outcome((), (termination,), None, (), State())
     explanation = None if verdict == "reaches" else DropExplanation(NamedObject("port", subject, subject), "the reason", "the fix", is_fault=fault)
@@ -172,7 +178,7 @@ def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = Fals
 
 @dataclass
 class _FixedSimulator:
-    """A stand-in for PathSimulator that has one answer for all traffic."""
+    """A stand-in for PathSimulator that returns the same result for all traffic."""
 
     expected: Expectation
 
@@ -206,7 +212,10 @@ def bgp(own: str = "203.0.113.0/24", best: bool = True, complete: bool = True, f
 
 
 def _attachment(side: str, flows: list[dict[str, Any]], options: dict[str, Any]) -> Attachment:
-    """The tap counts what its flows do. An option replaces the field of that name in the endpoint, facts, sample or counters."""
+    """Build the attachment of VM "a" or "b", with tap counters that match its flows.
+
+    An option replaces the field of that name in the endpoint, facts, sample or counters.
+    """
 
     def filled(**usual: Any) -> Any:
         return {name: options.pop(name, value) for name, value in usual.items()}
@@ -237,7 +246,10 @@ def _attachment(side: str, flows: list[dict[str, Any]], options: dict[str, Any])
 
 
 def forward(*evidence: Any, service: Service = ANY, **options: Any) -> Measurements:
-    """From a to b. Options that begin with a_ or b_ are for that attachment; `uncaptured` and `full` list points such as "b_wire"."""
+    """Build the measurements from a to b.
+
+    Options that begin with a_ or b_ apply to that attachment. `uncaptured` and `full` list capture points such as "b_wire".
+    """
     placed = [one for one in evidence if isinstance(one, Placed)]
     shares_host = options.get("b_on") == "c1"
     ends = {}
@@ -261,7 +273,7 @@ def reverse(measured: Measurements) -> Measurements:
 
 
 def back(*evidence: Any, **options: Any) -> Measurements:
-    """From b to a."""
+    """Build the measurements from b to a."""
     return reverse(forward(*evidence, **options))
 
 
@@ -281,19 +293,19 @@ def home(host: str, seen: bool | None = True, evidence: str = FLOWS) -> Observat
     return Observation(Direction.RETURN, host, "hop", seen, evidence)
 
 
-def said(text: Any) -> list[str]:
-    """The keys of the phrases in a text, without their section."""
+def phrase_keys(text: Any) -> list[str]:
+    """Return the keys of the phrases in a text, without their section."""
     if isinstance(text, Phrase):
         return [text.key.partition(".")[2]]
-    return [key for part in text for key in said(part)] if isinstance(text, tuple | list) else []
+    return [key for part in text for key in phrase_keys(part)] if isinstance(text, tuple | list) else []
 
 
 def why(found: Any) -> str | None:
-    """The name of the reason of a Loss, or of the loss in a HopResult, Trace or Localization; None without a loss."""
+    """Return the name of the loss reason in a Loss, HopResult, Trace or Localization, or None if there is no loss."""
     loss = getattr(found, "loss", found)
     return loss.reason.name if loss and loss.reason else None
 
 
 def marks(found: Any) -> str:
-    """Its observations: + seen, - missed, ? not checked."""
+    """Return one character for each observation: + seen, - missed, ? not checked."""
     return "".join({True: "+", False: "-", None: "?"}[observation.seen] for observation in found.observations)

@@ -16,9 +16,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from topology_sketch import Sketch, built
 
-# Two machines on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
+# Two VMs on two hosts; c1 has the tunnel address 172.16.0.1 and so on.
 VM_HOSTS = {"10.0.0.1": "c1", "10.0.0.2": "c2"}
-TUNNEL = 3  # number of the tunnel's port everywhere; the tap has 7
+TUNNEL = 3  # the tunnel's datapath port on every host; the tap is port 7
 TAP = 7
 
 
@@ -27,23 +27,23 @@ def port_of(address: str) -> str:
 
 
 def topology() -> Sketch:
-    told: Sketch = {}
-    told["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
-    told["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
+    sketch: Sketch = {}
+    sketch["hosts"] = [{"id": f"id-{name}", "name": f"{name}.example.org", "alive": True, "addresses": []} for name in ("c1", "c2", "c3")]
+    sketch["members"] = [{"zone": "z", "host_id": f"id-c{number}", "address": f"172.16.0.{number}"} for number in (1, 2, 3)]
     port = {"kind": "bridge", "device": "net", "admin_up": True, "active": True}
-    told["ports"] = [
+    sketch["ports"] = [
         {**port, "id": port_of(address), "host_id": f"id-{host}", "interface": f"tap-{host}"} for address, host in VM_HOSTS.items()
     ]
-    told["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
-    told["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
-    told["leases"] = [
+    sketch["bridges"] = [{"id": "net", "name": "blue", "admin_up": True, "in_filter": None, "out_filter": None}]
+    sketch["subnets"] = [{"bridge": "net", "network": "10.0.0.0/24", "gateway": None}]
+    sketch["leases"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "address": address, "name": f"vm-{host}"}
         for address, host in VM_HOSTS.items()
     ]
-    told["table_entries"] = [
+    sketch["table_entries"] = [
         {"bridge": "net", "mac": f"fa:16:3e:00:00:0{address[-1]}", "port": port_of(address), "address": None} for address in VM_HOSTS
     ]
-    return told
+    return sketch
 
 
 def flow(source: str, destination: str, in_port: int, out_ports: list[int], **more: Any) -> dict[str, Any]:
@@ -66,7 +66,7 @@ def flow(source: str, destination: str, in_port: int, out_ports: list[int], **mo
 
 
 def healthy() -> dict[str, Any]:
-    """The facts of both hosts while the VMs ping each other."""
+    """Return the facts of both hosts while the VMs ping each other."""
     facts: dict[str, Any] = {}
     for (own, host), (other, peer) in zip(VM_HOSTS.items(), reversed(VM_HOSTS.items()), strict=True):
         counters = {"rx_packets": 9, "tx_packets": 9, "tx_dropped": 0}
@@ -113,12 +113,12 @@ def count(facts: Any, host: str, **counters: int) -> None:
     facts[host]["path_flows"]["counters"][0].update(counters)
 
 
-def both(told: Sketch) -> list[Any]:
-    return [(resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items()]
+def both(sketch: Sketch) -> list[Any]:
+    return [(resolve_endpoint(built(sketch), address), host) for address, host in VM_HOSTS.items()]
 
 
-def follow(told: Any, *arguments: Any, **options: Any) -> RenderedResult:
-    return render_result(diagnose.diagnose_trace(built(told), *arguments, **options))
+def follow(sketch: Any, *arguments: Any, **options: Any) -> RenderedResult:
+    return render_result(diagnose.diagnose_trace(built(sketch), *arguments, **options))
 
 
 def results(tool: str, text: str) -> ToolResults:
@@ -127,12 +127,12 @@ def results(tool: str, text: str) -> ToolResults:
 
 
 def under_security_groups() -> tuple[Any, dict[str, Any]]:
-    """The topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
-    told: Any = topology()
-    told["ports"][1]["out_filter"] = "chain"
+    """Return the topology and facts of five pings that leave only the flows from the tunnels, which match any address."""
+    sketch: Any = topology()
+    sketch["ports"][1]["out_filter"] = "chain"
     facts = healthy()
     for host in facts:
         flows_of(facts, host).pop(0)
         flows_of(facts, host)[0].update(sources=[], destinations=[], protocol=None)
         count(facts, host, received=5, sent=5)
-    return told, facts
+    return sketch, facts

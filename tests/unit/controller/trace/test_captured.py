@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""With captures, each packet is followed on its own. The VMs are under security groups, so their pings leave no flow."""
+"""Test following single packets through captures. The VMs have security groups, so their pings leave no flow."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ SYN, RST, ACK = 0x5002, 0x5014, 0x5010  # with a header of five words
 
 
 class Sent(NamedTuple):
-    """A packet that is seen at the first `reach` of the four points."""
+    """A packet that is seen at the first `reach` of the four capture points."""
 
     source: str
     protocol: int
@@ -58,7 +58,7 @@ def transfer(size: int, reach: int = 4) -> list[Sent]:
 def traced(
     sent: Iterable[Sent], change: Any = None, extra: str = "", without: tuple[str, str] | None = None, sender: str = A
 ) -> RenderedResult:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     for host in facts:
         flows_of(facts, host).clear()
     text = {host: "".join(f"{point} ready\n" for at, point in POINTS if at == host and (at, point) != without) for host in facts}
@@ -71,12 +71,12 @@ def traced(
         for host, point in (POINTS if one.source == A else POINTS[::-1])[: one.reach]:
             text[host] += f"{point} {one.time} {macs} {' '.join(ends)} {fields}{f' {tunnel} 0' if 'tunnel' in point else ''}\n"
     if change:
-        change(told, facts)
+        change(sketch, facts)
     ends = (
-        (resolve_endpoint(built(told), sender), "c1"),
-        ({**resolve_endpoint(built(told), B), "floating": [B] if sender != A else []}, "c2"),
+        (resolve_endpoint(built(sketch), sender), "c1"),
+        ({**resolve_endpoint(built(sketch), B), "floating": [B] if sender != A else []}, "c2"),
     )
-    return follow(told, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
+    return follow(sketch, facts, *ends, tools={host: results("capture", text[host] + extra) for host in facts})
 
 
 def errors(n: int) -> list[Sent]:
@@ -165,12 +165,12 @@ def test_segments_that_a_card_merges_are_not_lost() -> None:
 @pytest.mark.parametrize(
     ("reach", "change", "kind"),
     [
-        (1, lambda told, _facts: told["ports"][1].update(admin_up=False), "port_down"),
-        (1, lambda told, _facts: told["hosts"][0].update(alive=False), "no_agent"),
-        (1, lambda _told, facts: count(facts, "c1", received=10, dropped_in=10), "tap_filter"),
-        (3, lambda _told, facts: facts["c2"]["links"][0].update(mtu=68), "tap_mtu"),
-        (3, lambda _told, facts: count(facts, "c2", sent=0, dropped_out=10), "tap_drops"),
-        (4, lambda _told, facts: count(facts, "c2", sent=0, dropped_out=10), "tap_drops"),
+        (1, lambda sketch, _facts: sketch["ports"][1].update(admin_up=False), "port_down"),
+        (1, lambda sketch, _facts: sketch["hosts"][0].update(alive=False), "no_agent"),
+        (1, lambda _sketch, facts: count(facts, "c1", received=10, dropped_in=10), "tap_filter"),
+        (3, lambda _sketch, facts: facts["c2"]["links"][0].update(mtu=68), "tap_mtu"),
+        (3, lambda _sketch, facts: count(facts, "c2", sent=0, dropped_out=10), "tap_drops"),
+        (4, lambda _sketch, facts: count(facts, "c2", sent=0, dropped_out=10), "tap_drops"),
     ],
 )
 def test_other_evidence_says_why(reach: int, change: Any, kind: str) -> None:
@@ -187,7 +187,7 @@ def test_other_evidence_says_why(reach: int, change: Any, kind: str) -> None:
 )
 def test_what_a_vm_sends_instead(row: str, kind: str) -> None:
     extra = f"from:tap-c1 102.0 fa:16:3e:00:00:01 ff:ff:ff:ff:ff:ff {row}\n" * 3
-    assert traced([], lambda told, _facts: told["subnets"][0].update(gateway="10.0.0.254"), extra)["kind"] == kind
+    assert traced([], lambda sketch, _facts: sketch["subnets"][0].update(gateway="10.0.0.254"), extra)["kind"] == kind
 
 
 @pytest.mark.parametrize("junk", ["from:tap-c1 1.0 a b 1.2.3.4 1.2.3.4 6 0,0,0 9\n", "from:tap-c1 \0 ready\n", "x full\n" * 9, "\udcff"])
@@ -201,9 +201,9 @@ def test_packets_outside_the_window_are_not_silence() -> None:
 
 @pytest.mark.parametrize(("syns", "outcome"), [(3, "works"), (6, "broken")])
 def test_a_passing_scanner_does_not_break_ingress(syns: int, outcome: str) -> None:
-    def uplink(told: Any, _facts: Any) -> None:
-        told["ports"][0]["kind"] = "router"
-        told["subnets"][0]["network"] = "10.0.0.2/32"
+    def uplink(sketch: Any, _facts: Any) -> None:
+        sketch["ports"][0]["kind"] = "router"
+        sketch["subnets"][0]["network"] = "10.0.0.2/32"
 
     scan = f"from:tap-c1 102.0 - - 192.0.2.9 {B} 6 40,1,0 40000,23,0,1,0,0,{SYN}\n" * syns
     assert traced(pings(), uplink, scan, sender="external")["outcome"] == outcome
@@ -211,11 +211,11 @@ def test_a_passing_scanner_does_not_break_ingress(syns: int, outcome: str) -> No
 
 @pytest.mark.parametrize(("other_uplink", "kind"), [(False, "never_came"), (True, "no_replies")])
 def test_replies_may_enter_by_an_uplink_without_a_capture(other_uplink: bool, kind: str) -> None:
-    def uplinks(told: Any, _facts: Any) -> None:
-        told["ports"][1]["kind"] = "router"
-        told["subnets"][0]["network"] = "10.0.0.0/31"
-        del told["leases"][1], told["table_entries"][1]
+    def uplinks(sketch: Any, _facts: Any) -> None:
+        sketch["ports"][1]["kind"] = "router"
+        sketch["subnets"][0]["network"] = "10.0.0.0/31"
+        del sketch["leases"][1], sketch["table_entries"][1]
         if other_uplink:
-            told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+            sketch["ports"].append({**sketch["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
 
     assert traced(pings(back=0), uplinks)["kind"] == kind

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the hosts saw is compared with the simulation of a real cluster's topology."""
+"""Test comparing the hosts' observations with the simulation of a real cluster's topology."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ POSTGRES, SSH, ANY = Service(6, 5432), Service(6, 22), Service()
 
 
 def connection(topology: Topology, ends: list[ResolvedEndpoint], port: int) -> dict[str, Any]:
-    """The facts of the ends' hosts, c1 and c2, while a TCP connection runs between them. The outside is behind the first uplink."""
+    """Return the facts of hosts c1 and c2 during a TCP connection between the endpoints. The outside is behind the first uplink."""
     text = json.dumps(healthy())
     for number, end in enumerate(ends, start=1):
         attachment = find_attachments(topology, {}, end, None)[0]
@@ -198,7 +198,7 @@ def test_a_fault_of_a_host_is_named_beside_one_of_the_topology() -> None:
 
 
 def with_port_of_db1(**fields: Any) -> Topology:
-    """As a port is that has lost its host: the MAC table no longer has it."""
+    """Return the topology with db1's port changed and its bridge's MAC table empty, as when the port has lost its host."""
     bodies = recorded_cloud.listings()
     next(port for port in bodies["/ports"] if port["id"] == uuid("port:db1")).update(fields)
     bodies[f"/bridges/{uuid('net:alpha-db')}/mac_table"] = []

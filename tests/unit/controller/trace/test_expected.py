@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The question that a trace puts to the virtual topology, and what its answer means."""
+"""Test which traffic a trace simulates in the virtual topology, and how it interprets the result."""
 
 from __future__ import annotations
 

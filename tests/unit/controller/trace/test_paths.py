@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Machines are found by whatever names them, and packets are followed to the place where they end, or to none."""
+"""Test resolving VMs by any of their identifiers, and locating where their packets are lost, if anywhere."""
 
 from __future__ import annotations
 
@@ -43,9 +43,9 @@ from .support import VM_HOSTS, TAP, TUNNEL, both, count, flow, flows_of, follow,
 
 
 def verdict(facts: dict[str, Any]) -> TraceResult:
-    told = topology()
-    a, b = both(told)
-    return diagnose.diagnose_trace(built(told), facts, a, b, link_rule=link_rule)
+    sketch = topology()
+    a, b = both(sketch)
+    return diagnose.diagnose_trace(built(sketch), facts, a, b, link_rule=link_rule)
 
 
 def traced(facts: dict[str, Any]) -> RenderedResult:
@@ -170,15 +170,15 @@ def test_a_loss_rate_comes_with_its_sample_size() -> None:
 
 @pytest.mark.parametrize(("received", "kind"), [(50, "hidden"), (2, "never_came")])
 def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: int, kind: str) -> None:
-    told: Any = topology()
-    told["ports"][1]["kind"] = "router"
-    told["subnets"][0]["network"] = "10.0.0.0/31"
+    sketch: Any = topology()
+    sketch["ports"][1]["kind"] = "router"
+    sketch["subnets"][0]["network"] = "10.0.0.0/31"
     facts = healthy()
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     count(facts, "c2", received=received)
-    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm = resolve_endpoint(built(sketch), "10.0.0.1")
     vm["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (vm, "c1"), (resolve_endpoint(built(told), "external"), None))
+    path = follow(sketch, facts, (vm, "c1"), (resolve_endpoint(built(sketch), "external"), None))
     assert path["kind"] == kind
     assert "upstream router" in path["fix"]
 
@@ -191,12 +191,12 @@ def test_pings_unanswered_from_outside_point_to_the_upstream_router(received: in
         (10, 20, 98, "unknown", "10.0.0.1 does not reply to probes"),
     ],
 )
-def test_probes_are_told_from_the_senders_own_pings(out: int, home: int, size: int, outcome: str, words: str) -> None:
-    facts, told = healthy(), topology()
+def test_probes_are_distinguished_from_the_senders_own_pings(out: int, home: int, size: int, outcome: str, words: str) -> None:
+    facts, sketch = healthy(), topology()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(more=out if one["sources"] == ["10.0.0.1"] else home, mean_bytes=size)
-    a, b = both(told)
-    path = follow(told, facts, a, b, tools={"c1": results("probe", "")})
+    a, b = both(sketch)
+    path = follow(sketch, facts, a, b, tools={"c1": results("probe", "")})
     assert (path["outcome"], words in path["answer"]) == (outcome, True)
 
 
@@ -247,11 +247,11 @@ def test_a_rule_on_a_busy_tap(hook: str, match: str, kind: str, quoted: bool) ->
 
 @pytest.mark.parametrize(("reply", "kind"), [(54, "refused"), (74, "no_handshake"), (200, "")])
 def test_resets_and_unfinished_handshakes_are_not_a_working_service(reply: int, kind: str) -> None:
-    facts, told = healthy(), topology()
+    facts, sketch = healthy(), topology()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, mean_bytes=74 if one["sources"] == ["10.0.0.1"] else reply)
-    a, b = both(told)
-    assert follow(told, facts, a, b, Service(6, 22))["kind"] == kind
+    a, b = both(sketch)
+    assert follow(sketch, facts, a, b, Service(6, 22))["kind"] == kind
 
 
 def test_an_icmp_error_quotes_only_the_start_of_a_large_packet() -> None:
@@ -263,13 +263,13 @@ def test_an_icmp_error_quotes_only_the_start_of_a_large_packet() -> None:
 
 @pytest.mark.parametrize(("host", "blamed"), [("c1", True), ("c2", False)])
 def test_a_rule_for_the_servers_port_stops_requests_and_not_replies(host: str, blamed: bool) -> None:
-    told, facts = topology(), healthy()
+    sketch, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one["protocol"] = 6
     del flows_of(facts, host)[0], flows_of(facts, "c2" if host == "c1" else "c1")[1]
     hook = f'type filter hook ingress device "tap-{host}" priority filter; policy accept;'
     facts[host]["firewall"] = {"nftables": nft.parse(f"table netdev x {{\nchain c {{\n{hook}\ntcp dport 80 drop\n}}\n}}\n").data}
-    path = follow(told, facts, *both(told), Service(6, 80), link_rule=link_rule)
+    path = follow(sketch, facts, *both(sketch), Service(6, 80), link_rule=link_rule)
     assert (path["kind"] == "tap_filter") == blamed
 
 
@@ -284,19 +284,19 @@ def test_every_place_has_an_answer_and_a_fix() -> None:
     assert faults <= texts.catalogue()["trace_answer"].keys() & texts.catalogue()["trace_fix"].keys()
 
 
-def test_without_an_agent_nobody_decides() -> None:
-    told, facts = topology(), healthy()
-    assert told["hosts"] is not None
-    told["hosts"][0]["alive"] = False
+def test_a_dead_agent_explains_missing_flows() -> None:
+    sketch, facts = topology(), healthy()
+    assert sketch["hosts"] is not None
+    sketch["hosts"][0]["alive"] = False
     flows_of(facts, "c1").clear()
-    path = follow(told, facts, *((resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items()))
+    path = follow(sketch, facts, *((resolve_endpoint(built(sketch), address), host) for address, host in VM_HOSTS.items()))
     assert path["kind"] == "no_agent"
 
 
 def test_a_host_that_is_not_in_the_inventory() -> None:
-    told, facts = topology(), healthy()
+    sketch, facts = topology(), healthy()
     del facts["c2"]
-    path = follow(told, facts, (resolve_endpoint(built(told), "10.0.0.1"), "c1"), (resolve_endpoint(built(told), "10.0.0.2"), None))
+    path = follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "10.0.0.2"), None))
     assert path["outcome"] == "unknown"
     assert "c2.example.org is not among the hosts" in path["answer"]
 
@@ -305,15 +305,15 @@ def test_one_service_of_many() -> None:
     facts = healthy()
     for host, port in (("c1", TAP), ("c2", TUNNEL)):
         flows_of(facts, host).append({**flows_of(facts, host)[port == TUNNEL], "protocol": 6, "from_port": 40000, "to_port": 22})
-    told = topology()
-    one, other = ((resolve_endpoint(built(told), address), host) for address, host in VM_HOSTS.items())
-    assert follow(told, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
-    assert follow(told, facts, one, other, Service(1))["outcome"] == "works"
-    assert follow(told, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
-    assert follow(told, facts, one, other, Service(6, 23))["kind"] == "never_left"
+    sketch = topology()
+    one, other = ((resolve_endpoint(built(sketch), address), host) for address, host in VM_HOSTS.items())
+    assert follow(sketch, facts, one, other)["answer"].startswith("Other traffic gets through, but tcp/22 does not.")
+    assert follow(sketch, facts, one, other, Service(1))["outcome"] == "works"
+    assert follow(sketch, facts, one, other, Service(6, 22))["kind"] == "no_answer_seen"
+    assert follow(sketch, facts, one, other, Service(6, 23))["kind"] == "never_left"
 
 
-def test_only_the_way_back_is_broken() -> None:
+def test_only_the_return_path_is_broken() -> None:
     facts = healthy()
     flows_of(facts, "c1").pop()
     path = traced(facts)
@@ -339,10 +339,10 @@ def test_what_was_not_seen_names_no_wrong_place(host: str, lost: str) -> None:
 
 @pytest.mark.parametrize("asked", ["10.0.0.2", port_of("10.0.0.2"), "FA:16:3E:00:00:02", "tap-c2", "vm-c2"])
 def test_a_vm_is_found_by_all_its_names(asked: str) -> None:
-    told = topology()
-    end = resolve_endpoint(built(told), asked)
+    sketch = topology()
+    end = resolve_endpoint(built(sketch), asked)
     assert (end["port"], end["host"], end["network_name"]) == (port_of("10.0.0.2"), "c2.example.org", "blue")
-    assert inventory_names(built(told), {"c1": None, "c2": "192.0.2.7"})[end["host_id"]] == "c2"
+    assert inventory_names(built(sketch), {"c1": None, "c2": "192.0.2.7"})[end["host_id"]] == "c2"
 
 
 def test_causes_that_explain_a_path() -> None:
@@ -384,21 +384,21 @@ def test_an_outgoing_rule_explains_a_loss_in_the_tunnel_only_on_the_sending_host
 
 
 def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
-    told: Any = topology()
+    sketch: Any = topology()
     facts = healthy()
-    told["ports"] += [
-        {**told["ports"][0], "id": f"uplink-{number}", "kind": "router", "host_id": f"id-c{number}", "interface": f"tap-c{number}"}
+    sketch["ports"] += [
+        {**sketch["ports"][0], "id": f"uplink-{number}", "kind": "router", "host_id": f"id-c{number}", "interface": f"tap-c{number}"}
         for number in (2, 3)
     ]
-    told["subnets"][0]["network"] = "10.0.0.0/31"
-    vm, outside = resolve_endpoint(built(told), "10.0.0.1"), resolve_endpoint(built(told), "external")
-    assert follow(told, facts, (vm, "c1"), (outside, None))["outcome"] == "works"
-    # Without a floating address a VM goes out with that of a router, which nobody looks for.
+    sketch["subnets"][0]["network"] = "10.0.0.0/31"
+    vm, outside = resolve_endpoint(built(sketch), "10.0.0.1"), resolve_endpoint(built(sketch), "external")
+    assert follow(sketch, facts, (vm, "c1"), (outside, None))["outcome"] == "works"
+    # Without a floating IP, a VM's packets leave with a router's address, which the trace does not search for.
     flows_of(facts, "c2").pop()
-    path = follow(told, facts, (vm, "c1"), (outside, None))
+    path = follow(sketch, facts, (vm, "c1"), (outside, None))
     assert (path["outcome"], path["kind"]) == ("unknown", "")
     vm["floating"] = ["198.51.100.7"]
-    assert follow(told, facts, (vm, "c1"), (outside, None))["kind"] == "lost_between"
+    assert follow(sketch, facts, (vm, "c1"), (outside, None))["kind"] == "lost_between"
 
 
 @pytest.mark.parametrize(
@@ -412,24 +412,24 @@ def test_an_address_outside_is_behind_the_uplink_that_carries_it() -> None:
     ],
 )
 def test_a_floating_address_must_be_announced(state: str, sent: int | None, filters: bool, kind: str, announced: list[bool]) -> None:
-    told: Any = topology()
-    told["ports"][1]["kind"] = "router"
+    sketch: Any = topology()
+    sketch["ports"][1]["kind"] = "router"
     facts = healthy()
     flows_of(facts, "c2").clear()
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     peer = {"address": "203.0.113.2", "state": state, "prefixes_sent": sent}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": filters}]}
-    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm = resolve_endpoint(built(sketch), "10.0.0.1")
     vm["floating"] = ["198.51.100.7"]
-    path = follow(told, facts, (resolve_endpoint(built(told), "external"), None), (vm, "c1"), Service(6, 22))
+    path = follow(sketch, facts, (resolve_endpoint(built(sketch), "external"), None), (vm, "c1"), Service(6, 22))
     assert path["kind"] == kind
     assert ("203.0.113.2 is administratively shut down" in path["answer"]) == (state == "idle_admin")
     assert ("filters its announcements" in path["answer"]) == filters
     assert [hop["seen"] for hop in path["hops"] if hop["evidence"] == "bgp.routes"] == announced
 
 
-def test_what_neutron_says_otherwise() -> None:
-    told: Any = topology()
+def test_disagreements_with_neutron() -> None:
+    sketch: Any = topology()
     port = {
         "id": port_of("10.0.0.2"),
         "name": "db",
@@ -439,41 +439,41 @@ def test_what_neutron_says_otherwise() -> None:
         "security_groups": None,
         "kind": "compute:nova",
     }
-    told["neutron"] = {
+    sketch["neutron"] = {
         "ports": [port, {**port, "id": "lost", "name": "gone", "mac": None, "addresses": ["10.0.0.9"]}],
     }
-    assert resolve_endpoint(built(told), "db")["troubles"] == []
+    assert resolve_endpoint(built(sketch), "db")["troubles"] == []
     port.update(mac="fa:16:3e:00:00:99", addresses=["10.0.0.3"], status="down")
-    assert [text.split()[0:4] for text in resolve_endpoint(built(told), "tap-c2")["troubles"]] == [
+    assert [text.split()[0:4] for text in resolve_endpoint(built(sketch), "tap-c2")["troubles"]] == [
         ["Its", "MAC", "address", "is"],
         ["Its", "address", "is", "10.0.0.3"],
     ]
     with pytest.raises(EndpointNotFound, match=r"10\.0\.0\.9 is port lost in Neutron, but MidoNet has no such port"):
-        resolve_endpoint(built(told), "10.0.0.9")
+        resolve_endpoint(built(sketch), "10.0.0.9")
 
 
 def test_why_a_vm_has_no_network() -> None:
-    told: Any = topology()
-    told["hosts"][1]["alive"] = False
-    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
-    told["ports"][1].update(host_id=None, vif="v", admin_up=False)
-    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == [
+    sketch: Any = topology()
+    sketch["hosts"][1]["alive"] = False
+    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == ["The agent on c2.example.org has no session with NSDB"]
+    sketch["ports"][1].update(host_id=None, vif="v", admin_up=False)
+    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == [
         "The port is administratively down",
         "The port is not bound to any host in MidoNet",
     ]
 
 
 def test_what_is_not_found() -> None:
-    told = topology()
+    sketch = topology()
     with pytest.raises(EndpointNotFound, match=r"no VM has the address 10\.0\.0\.9 in 10\.0\.0\.0/24"):
-        resolve_endpoint(built(told), "10.0.0.9")
+        resolve_endpoint(built(sketch), "10.0.0.9")
     with pytest.raises(EndpointNotFound, match="no virtual port has vm-9"):
-        resolve_endpoint(built(told), "vm-9")
-    assert resolve_endpoint(built(told), "198.51.100.7")["port"] == ""
-    assert told["leases"] is not None
-    told["leases"][0]["address"] = "10.0.0.2"
+        resolve_endpoint(built(sketch), "vm-9")
+    assert resolve_endpoint(built(sketch), "198.51.100.7")["port"] == ""
+    assert sketch["leases"] is not None
+    sketch["leases"][0]["address"] = "10.0.0.2"
     with pytest.raises(EndpointNotFound, match="matches 2 VMs"):
-        resolve_endpoint(built(told), "10.0.0.2")
+        resolve_endpoint(built(sketch), "10.0.0.2")
 
 
 def agent_log(case: str) -> str:
@@ -505,53 +505,53 @@ def test_a_tracer_gives_a_reason_only_if_all_packets_are_dropped_for_it(second: 
 
 
 def test_pings_under_security_groups_leave_no_flow() -> None:
-    told: Any = topology()
-    told["ports"][1]["out_filter"] = "chain"
+    sketch: Any = topology()
+    sketch["ports"][1]["out_filter"] = "chain"
     facts = healthy()
     for host in facts:
         flows_of(facts, host).pop(0)
-    a, b = both(told)
-    assert follow(told, facts, a, b)["outcome"] == "unknown"
-    assert "no route" in follow(told, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
+    a, b = both(sketch)
+    assert follow(sketch, facts, a, b)["outcome"] == "unknown"
+    assert "no route" in follow(sketch, facts, a, b, tools={"c1": results("mm_trace", agent_log("no-route"))})["answer"]
 
 
 @pytest.mark.parametrize(
     ("own", "neighbour", "reply", "outcome"), [(6, 0, 98, "works"), (9, 0, 98, "unknown"), (5, 5, 98, "unknown"), (5, 0, 126, "broken")]
 )
 def test_tap_counters_stand_in_for_the_flows_of_pings(own: int, neighbour: int, reply: int, outcome: str) -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     count(facts, "c1", received=own)
     flows_of(facts, "c1")[0]["mean_bytes"] = reply
     facts["c1"]["datapath"]["ports"].append({"name": "tap-other", "kind": "netdev"})
     facts["c1"]["path_flows"]["counters"].append({"link": "tap-other", "received": neighbour})
-    assert follow(told, facts, *both(told))["outcome"] == outcome
+    assert follow(sketch, facts, *both(sketch))["outcome"] == outcome
 
 
 @pytest.mark.parametrize("protocol", [1, None])
 def test_other_traffic_in_a_shared_flow_is_not_a_ping_reply(protocol: int | None) -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     flows_of(facts, "c2").append(flow("10.0.0.2", "10.0.0.1", TAP, [TUNNEL], tunnel_to=["172.16.0.1"], protocol=17))
-    a, b = both(told)
-    assert follow(told, facts, a, b, Service(protocol))["outcome"] == "unknown"
+    a, b = both(sketch)
+    assert follow(sketch, facts, a, b, Service(protocol))["outcome"] == "unknown"
 
 
 @pytest.mark.parametrize("protocol", [1, None])
 def test_the_topology_explains_lost_pings_that_left_no_flow(protocol: int | None) -> None:
-    told, facts = under_security_groups()
-    told["ports"][1]["admin_up"] = False
+    sketch, facts = under_security_groups()
+    sketch["ports"][1]["admin_up"] = False
     flows_of(facts, "c2").clear()
-    a, b = both(told)
-    path = follow(told, facts, a, b, Service(protocol))
+    a, b = both(sketch)
+    path = follow(sketch, facts, a, b, Service(protocol))
     assert (path["kind"], "administratively down" in path["answer"]) == ("port_down", True)
 
 
 @pytest.mark.parametrize(("received", "kind"), [(10, "no_replies"), (5, "no_answer_seen")])
 def test_pings_in_a_shared_flow_do_not_prove_that_a_connection_arrives(received: int, kind: str) -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     flows_of(facts, "c1").append(flow("10.0.0.1", "10.0.0.2", TAP, [TUNNEL], tunnel_to=["172.16.0.2"], protocol=6, mean_bytes=74))
     count(facts, "c1", received=received)
-    a, b = both(told)
-    assert follow(told, facts, a, b, Service(6, 80))["kind"] == kind
+    a, b = both(sketch)
+    assert follow(sketch, facts, a, b, Service(6, 80))["kind"] == kind
 
 
 @pytest.mark.parametrize(("size", "kind"), [(1464, "lost_between"), (1514, "too_large")])
@@ -580,7 +580,7 @@ def test_a_firewall_rule_is_tried_on_this_pair_of_hosts(match: str, words: str) 
     lossy = healthy()
     lossy["c2"]["firewall"], flows_of(lossy, "c1")[0]["more"] = facts["c2"]["firewall"], 10
     assert words in with_tunnel_rule(lossy, sites, finding)
-    # If the packets end before the tunnel, only a certain rule is worth a word.
+    # If the packets are lost before the tunnel, a rule is only reported if it is certain to match.
     flows_of(facts, "c1").clear()
     assert ("c2 stops" in with_tunnel_rule(facts, sites, finding)) == (words == "c2 stops")
 
@@ -616,20 +616,20 @@ def test_other_flows_are_subtracted_from_a_busy_tap(sent: int, outcome: str, wor
 
 @pytest.mark.parametrize(("replies", "outcome"), [(9, "works"), (6, "unknown")])
 def test_a_busy_vm_answers_if_every_ping_has_a_reply(replies: int, outcome: str) -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     flows_of(facts, "c2")[0]["more"], flows_of(facts, "c1")[0]["more"] = 9, replies
     count(facts, "c1", received=9, sent=replies)
     count(facts, "c2", received=30, sent=30)
-    assert follow(told, facts, *both(told))["outcome"] == outcome
+    assert follow(sketch, facts, *both(sketch))["outcome"] == outcome
 
 
 def test_a_busy_vm_that_ignores_pings_without_a_flow() -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     flows_of(facts, "c1").clear()
     for host, received in (("c1", 45), ("c2", 40)):
         facts[host]["path_flows"]["ports"] = [{"number": TAP, "received": 40, "sent": 0}]
         count(facts, host, received=received)
-    assert follow(told, facts, *both(told))["kind"] == "no_answer"
+    assert follow(sketch, facts, *both(sketch))["kind"] == "no_answer"
 
 
 def test_a_second_fault_at_the_receiver_is_named_too() -> None:
@@ -640,25 +640,25 @@ def test_a_second_fault_at_the_receiver_is_named_too() -> None:
 
 
 def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     flows_of(facts, "c2").clear()
     flows_of(facts, "c1")[:] = [flow("10.0.0.99", "10.0.0.2", TAP, [])]
-    assert follow(told, facts, *both(told))["kind"] == "wrong_address"
+    assert follow(sketch, facts, *both(sketch))["kind"] == "wrong_address"
 
 
 @pytest.mark.parametrize(("dropped", "kind"), [(1, "never_came"), (9, "at_uplink")])
 def test_the_outside_is_not_blamed_while_the_uplink_drops_packets(dropped: int, kind: str) -> None:
-    told: Any = topology()
-    told["ports"][1]["kind"] = "router"
+    sketch: Any = topology()
+    sketch["ports"][1]["kind"] = "router"
     facts = healthy()
     flows_of(facts, "c2").clear()
     count(facts, "c2", refused=dropped)
     assert (
         follow(
-            told,
+            sketch,
             facts,
-            (resolve_endpoint(built(told), "external"), None),
-            (resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+            (resolve_endpoint(built(sketch), "external"), None),
+            (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"),
             Service(17),
         )["kind"]
         == kind
@@ -682,12 +682,12 @@ def test_a_vm_is_not_blamed_when_only_the_last_fragments_arrive() -> None:
 
 @pytest.mark.parametrize(("network", "kind"), [("net", "wrong_host"), ("other", "")])
 def test_routed_packets_may_pass_a_gateway(network: str, kind: str) -> None:
-    told: Any = topology()
-    told["ports"].append({**told["ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
-    facts, (a, b) = healthy(), both(told)
+    sketch: Any = topology()
+    sketch["ports"].append({**sketch["ports"][0], "id": "uplink", "kind": "router", "host_id": "id-c3"})
+    facts, (a, b) = healthy(), both(sketch)
     b[0]["network"] = network
     flows_of(facts, "c1")[0]["tunnel_to"] = ["172.16.0.3"]
-    path = follow(told, facts, a, b)
+    path = follow(sketch, facts, a, b)
     assert (path["kind"], "c3.example.org" in path["answer"]) == (kind, True)
 
 
@@ -704,9 +704,9 @@ def test_a_shared_flow_counts_only_for_its_own_port() -> None:
 
 
 def test_tools_run_only_on_request_and_probe_only_taps() -> None:
-    told: Any = topology()
-    told["ports"][1]["interface"] = "tnvxlan-overlay"
-    ends = [find_attachments(built(told), {}, *end) for end in both(told)]
+    sketch: Any = topology()
+    sketch["ports"][1]["interface"] = "tnvxlan-overlay"
+    ends = [find_attachments(built(sketch), {}, *end) for end in both(sketch)]
     off = dict.fromkeys(("probe", "capture", "mm_trace", "debug_minutes"))
     assert plan_tools(ends, Service(), off) == []
     assert [step.params["probe_packets"][0] for step in plan_tools(ends, Service(), {**off, "probe": True})] == ["tap-c1"]
@@ -722,10 +722,10 @@ def test_the_drawing_marks_where_packets_end() -> None:
 
 @pytest.mark.parametrize("replies", [5, 10])
 def test_flows_for_any_port_do_not_prove_that_one_port_works(replies: int) -> None:
-    told, facts = topology(), healthy()
+    sketch, facts = topology(), healthy()
     for one in flows_of(facts, "c1") + flows_of(facts, "c2"):
         one.update(protocol=6, more=10 if one["sources"] == ["10.0.0.1"] else replies)
-    assert [follow(told, facts, *both(told), Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
+    assert [follow(sketch, facts, *both(sketch), Service(6, port))["outcome"] for port in (None, 22)] == ["works", "unknown"]
 
 
 def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
@@ -739,9 +739,9 @@ def test_udp_that_is_delivered_and_not_answered_is_no_certain_fault() -> None:
 
 @pytest.mark.parametrize(("host", "outcome"), [("c1", "unknown"), ("c2", "broken")])
 def test_only_the_receiver_has_to_reply_to_probes(host: str, outcome: str) -> None:
-    told, facts = topology(), healthy()
+    sketch, facts = topology(), healthy()
     flows_of(facts, host).pop(0)
-    assert follow(told, facts, *both(told), tools={"c1": results("probe", "")})["outcome"] == outcome
+    assert follow(sketch, facts, *both(sketch), tools={"c1": results("probe", "")})["outcome"] == outcome
 
 
 def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
@@ -751,38 +751,38 @@ def test_silence_proves_nothing_if_probes_could_not_be_made() -> None:
 
 
 def test_the_api_stands_in_for_an_unresponsive_host() -> None:
-    told, facts = topology(), healthy()
-    assert told["ports"] is not None
-    told["ports"][1]["active"] = False
+    sketch, facts = topology(), healthy()
+    assert sketch["ports"] is not None
+    sketch["ports"][1]["active"] = False
     del facts["c2"]
-    assert follow(told, facts, *both(told))["kind"] == "inactive"
+    assert follow(sketch, facts, *both(sketch))["kind"] == "inactive"
 
 
 def test_large_replies_in_a_shared_flow_are_not_large_requests() -> None:
-    told, facts = under_security_groups()
+    sketch, facts = under_security_groups()
     for host, (own, other), size in (("c1", ("10.0.0.1", "10.0.0.2"), 70), ("c2", ("10.0.0.2", "10.0.0.1"), 900)):
         flows_of(facts, host).append(flow(own, other, TAP, [TUNNEL], tunnel_to=[f"172.16.0.{other[-1]}"], protocol=6, mean_bytes=size))
         flows_of(facts, host)[0]["mean_bytes"] = 970 - size
-    assert follow(told, facts, *both(told))["outcome"] == "works"
+    assert follow(sketch, facts, *both(sketch))["outcome"] == "works"
 
 
 def behind_a_gateway(received: int) -> tuple[Any, dict[str, Any]]:
-    """c2 is a gateway that announces 198.51.100.0/24 and has received so many prefixes."""
-    told, facts = topology(), healthy()
-    assert told["ports"] and told["subnets"]
-    told["ports"][1]["kind"], told["subnets"][0]["network"] = "router", "10.0.0.0/31"
+    """Return a topology and facts in which c2 is a gateway that announces 198.51.100.0/24 and has `received` prefixes from its peer."""
+    sketch, facts = topology(), healthy()
+    assert sketch["ports"] and sketch["subnets"]
+    sketch["ports"][1]["kind"], sketch["subnets"][0]["network"] = "router", "10.0.0.0/31"
     peer = {"address": "203.0.113.2", "state": "established", "prefixes_sent": 1, "prefixes_received": received}
     routes = {"complete": True, "own": [{"network": "198.51.100.0/24", "best": True}]}
     facts["c2"]["bgp"] = {"routers": [{"routes": routes, "peers": [peer], "filters_out": False}]}
-    return told, facts
+    return sketch, facts
 
 
 @pytest.mark.parametrize(("received", "dropped", "kind"), [(0, 0, "no_prefixes"), (1, 0, "not_out"), (1, 5, "uplink_drops")])
 def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, dropped: int, kind: str) -> None:
-    told, facts = behind_a_gateway(received)
+    sketch, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
     assert (
-        follow(told, facts, (resolve_endpoint(built(told), "10.0.0.1"), "c1"), (resolve_endpoint(built(told), "external"), None))["kind"]
+        follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "external"), None))["kind"]
         == kind
     )
 
@@ -795,54 +795,54 @@ def test_replies_that_are_flooded_to_a_stale_mac_address_are_not_delivered() -> 
 
 @pytest.mark.parametrize("chain", ["chain", None])
 def test_allowing_a_foreign_mac_address_is_only_advised_for_a_port_with_filters(chain: str | None) -> None:
-    told: Any = topology()
-    told["ports"][0]["in_filter"] = chain
+    sketch: Any = topology()
+    sketch["ports"][0]["in_filter"] = chain
     facts = healthy()
     flows_of(facts, "c1")[0].update(out_ports=[], from_mac="02:00:00:00:00:09")
-    path = follow(told, facts, *both(told))
+    path = follow(sketch, facts, *both(sketch))
     assert "sends from the MAC address 02:00:00:00:00:09" in path["answer"]
     assert ("--allowed-address" in path["fix"]) == bool(chain)
 
 
 @pytest.mark.parametrize("floating", [[], ["198.51.100.7"]])
 def test_only_replies_to_source_nat_need_its_state_on_the_other_gateway(floating: list[str]) -> None:
-    told, facts = behind_a_gateway(1)
-    told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    sketch, facts = behind_a_gateway(1)
+    sketch["ports"].append({**sketch["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     del flows_of(facts, "c1")[1], flows_of(facts, "c2")[0]
     flows_of(facts, "c3")[:] = [flow("10.0.0.2", "10.0.0.1", TAP, [])]
-    vm = resolve_endpoint(built(told), "10.0.0.1")
+    vm = resolve_endpoint(built(sketch), "10.0.0.1")
     vm["floating"] = floating
-    path = follow(told, facts, (vm, "c1"), (resolve_endpoint(built(told), "external"), None))
+    path = follow(sketch, facts, (vm, "c1"), (resolve_endpoint(built(sketch), "external"), None))
     assert (path["kind"], path["hosts"]) == ("dropped", ["c3"])
     assert ("c3 may lack the NAT state" in path["answer"]) == (not floating)
 
 
 def test_a_host_without_a_tunnel_zone_explains_a_drop() -> None:
-    told, facts = topology(), healthy()
-    assert told["members"]
-    del told["members"][1]
+    sketch, facts = topology(), healthy()
+    assert sketch["members"]
+    del sketch["members"][1]
     flows_of(facts, "c1")[0]["out_ports"] = []
     facts["c2"]["addresses"] = [{"address": "203.0.113.2", "prefix_length": 24}, {"address": "192.0.2.77", "prefix_length": 24}]
-    told["members"][0]["address"] = "192.0.2.1"
-    path = follow(told, facts, *both(told))
+    sketch["members"][0]["address"] = "192.0.2.1"
+    path = follow(sketch, facts, *both(sketch))
     assert "c2 is in no tunnel zone" in path["answer"]
     assert "address 192.0.2.77`" in path["fix"]
 
 
 @pytest.mark.parametrize(("carrier", "words"), [(True, "tap-c3 of c3 dropped 9 incoming"), (False, "tap-c3 of c3 is down")])
 def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: bool, words: str) -> None:
-    told, facts = behind_a_gateway(1)
-    told["ports"].append({**told["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
+    sketch, facts = behind_a_gateway(1)
+    sketch["ports"].append({**sketch["ports"][1], "id": "uplink", "host_id": "id-c3", "interface": "tap-c3"})
     flows_of(facts, "c2").clear()
     facts["c3"] = json.loads(json.dumps(facts["c2"]).replace("c2", "c3"))
     count(facts, "c3", refused=9)
     facts["c3"]["links"][0]["carrier"] = carrier
     path = follow(
-        told,
+        sketch,
         facts,
-        (resolve_endpoint(built(told), "external"), None),
-        (resolve_endpoint(built(told), "10.0.0.1"), "c1"),
+        (resolve_endpoint(built(sketch), "external"), None),
+        (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"),
         Service(6, 22),
     )
     assert words in path["answer"]
@@ -851,37 +851,37 @@ def test_the_other_uplink_is_looked_at_before_the_outside_is_blamed(carrier: boo
 @pytest.mark.parametrize("consequence", ["no_answer_to_arp", "silent", "no_answer", "dropped"])
 @pytest.mark.parametrize("down", ["10.0.0.1", "10.0.0.2"])
 def test_a_disabled_port_is_named_whatever_follows_from_it(consequence: str, down: str) -> None:
-    told: Any = topology()
+    sketch: Any = topology()
     facts = healthy()
-    next(port for port in told["ports"] if port["id"] == port_of(down))["admin_up"] = False
+    next(port for port in sketch["ports"] if port["id"] == port_of(down))["admin_up"] = False
     BREAKS[consequence][0](facts)
-    path = follow(told, facts, *both(told))
+    path = follow(sketch, facts, *both(sketch))
     assert (path["kind"], path["hosts"]) == ("port_down", [VM_HOSTS[down]])
     assert f"The port of {down} " in path["answer"]
     assert set(re.findall(r"[0-9a-f-]{36}", path["fix"])) == {port_of(down)}
 
 
 def silent_vms() -> Any:
-    """Both VMs run on c1, and the MAC table has forgotten them."""
-    told: Any = topology()
-    told["table_entries"] = []
-    told["ports"][1]["host_id"] = "id-c1"
-    told["hosts"][0]["addresses"] = ["172.16.0.1", "fe80:0:0:0:fc16:3eff:fe00:1", "fe80:0:0:0:fc16:3eff:fe00:2"]
-    return told
+    """Return a topology in which both VMs run on c1 and their MAC table entries have expired."""
+    sketch: Any = topology()
+    sketch["table_entries"] = []
+    sketch["ports"][1]["host_id"] = "id-c1"
+    sketch["hosts"][0]["addresses"] = ["172.16.0.1", "fe80:0:0:0:fc16:3eff:fe00:1", "fe80:0:0:0:fc16:3eff:fe00:2"]
+    return sketch
 
 
 def test_silent_vms_are_found_by_the_mac_addresses_of_their_taps() -> None:
-    told = silent_vms()
-    told["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
-    assert [resolve_endpoint(built(told), address)["port"] for address in VM_HOSTS] == [port_of(address) for address in VM_HOSTS]
+    sketch = silent_vms()
+    sketch["interfaces"] = [{"host": "id-c1", "name": f"tap-c{number}", "mac": f"fe:16:3e:00:00:0{number}"} for number in (1, 2)]
+    assert [resolve_endpoint(built(sketch), address)["port"] for address in VM_HOSTS] == [port_of(address) for address in VM_HOSTS]
 
 
 def test_a_silent_vm_is_found_on_its_unbound_port() -> None:
-    told = silent_vms()
-    told["ports"][1].update(host_id=None, interface=None)
-    told["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
-    told["hosts"][0]["addresses"] = []
-    assert resolve_endpoint(built(told), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
+    sketch = silent_vms()
+    sketch["ports"][1].update(host_id=None, interface=None)
+    sketch["interfaces"] = [{"host": "id-c1", "name": "tap00000002-00", "mac": "fe:16:3e:00:00:02"}]
+    sketch["hosts"][0]["addresses"] = []
+    assert resolve_endpoint(built(sketch), "10.0.0.2")["troubles"] == ["The port is not bound to any host in MidoNet"]
 
 
 def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
@@ -893,9 +893,9 @@ def test_the_port_of_a_silent_vm_is_never_guessed() -> None:
     ("sent_with_key", "arrived", "without_flow", "outcome"),
     [
         (15, 15, 0, "works"),
-        (15, 10, 0, "unknown"),  # as many are missing as are ours
+        (15, 10, 0, "unknown"),  # the shortfall equals the number of traced packets
         (15, 15, 5, "unknown"),  # pings that left no flow may have taken their place
-        (500, 500, 0, "unknown"),  # ours would not be missed
+        (500, 500, 0, "unknown"),  # the traced packets are too few for their loss to show
     ],
 )
 def test_a_shared_flow_proves_delivery_only_if_the_counts_agree(sent_with_key: int, arrived: int, without_flow: int, outcome: str) -> None:

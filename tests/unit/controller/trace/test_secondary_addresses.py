@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every address that answers is an end of a trace."""
+"""Test that any address that answers packets can be an endpoint of a trace."""
 
 from __future__ import annotations
 
@@ -15,12 +15,15 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 )
 from real_neutron import ask
 
-# The listings have neither the disabled objects, nor pub1's own route, nor that box2 does not hold the dead next hop.
+# The listings do not show the disabled objects, pub1's own route, or that box2 lacks the dead next hop's address.
 NOT_RECORDED = (" down: ", "routed to a fixed address", "dead next hop")
 
 
 def topology_during(title):
-    """The tables were listed at the end, when ha2 had the virtual MAC address."""
+    """Return the topology as it was during the recorded case with this title.
+
+    The tables were only listed at the end, when ha2 had the virtual MAC address.
+    """
     if "held by ha1" not in title:
         return edge_cloud.topology("ARP reply" in title or "held by ha2" in title)
     listings = edge_cloud.listings(announced=True)
@@ -77,7 +80,7 @@ def test_snat_picks_the_port_that_is_named():
     assert ask(edge_cloud.topology(False), "cli", "external", "tcp/80,snat=4444").round_trip.arrival.packet.source_port == 4444
 
 
-def test_a_router_is_no_place():
+def test_an_address_cannot_be_located_at_a_router():
     with pytest.raises(EndpointNotFound, match="ADDRESS@VM"):
         resolve_endpoint(edge_cloud.topology(False), "10.0.0.1@10.20.1.1")
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The screen only relies on a timer that the read-out saw running."""
+"""Test that the screen relies on the undo timer only if the timer was seen running."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ PROBE = "/var/run/midonet-undo.r1.probe"
         ("debug", "", "no timer was seen"),
     ],
 )
-def test_what_is_said_of_the_undo(tool: str, read_out: str, last_line: str) -> None:
+def test_the_undo_message(tool: str, read_out: str, last_line: str) -> None:
     outputs = {(f"vm.{tool}", START_ROUND): Output(f"vm.{tool}"), ("vm.undo", UNDO_ROUND): Output("vm.undo", stdout=read_out)}
     _tool, line = read_tool_results(outputs, [], {}).lines[-1]
     assert last_line in line

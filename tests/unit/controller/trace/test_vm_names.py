@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Servers by name and UUID, in a recorded cloud whose ports are given to invented servers."""
+"""Test resolving VMs by name and UUID, in a recorded cloud whose ports are assigned to made-up VMs."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ def test_no_name_takes_the_place_of_an_identifier(name):
     assert posing["server"] == TWO != resolve_endpoint(topology, name)["server"]
 
 
-def test_a_vm_without_a_port_is_told_from_an_unknown_one():
+def test_a_vm_without_a_port_is_distinguished_from_an_unknown_one():
     topology = cloud()
     topology.directory.add([SHOP])
     for asked, reason in (("shop-1", "has no port in MidoNet"), ("shop-2", "give the VM's UUID")):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""MidoNet's REST API on the loopback interface, as far as it was recorded: the bodies of both generations, and their rules for Accept."""
+"""A MidoNet REST API on the loopback interface that replays both generations' recorded responses and their handling of Accept."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pathlib import Path
 
 RECORDED = Path(__file__).resolve().parents[3] / "recorded"
 TOKEN = "tok-admin"
-# By the end of a path, which types are served beside any. What is not named here has version 1 only.
+# The media types served besides */*, by release and last path segment. Other paths have only version 1.
 SERVED = {
     "midonet-5.6.0": {
         "hosts": ("collection.Host-v3",),
@@ -41,7 +41,7 @@ VERSION_1 = {
 
 
 def response(release: str, path: str) -> tuple[int, str, bytes]:
-    """Status, type and body as they were recorded; a path that was not recorded does not exist."""
+    """Return the recorded status, media type and body for a path, or a 404 if the path was not recorded."""
     file = RECORDED / release / "rest" / f"{path.strip('/').replace('/', '__') or 'root'}.http"
     if not file.exists():
         return 404, "application/vnd.org.midonet.Error-v1+json", b'{"message":"The requested resource was not found.","code":404}'
@@ -51,7 +51,7 @@ def response(release: str, path: str) -> tuple[int, str, bytes]:
 
 
 def _ports_2(release: str) -> bytes:
-    """The second form of ports was recorded by router and bridge."""
+    """Return version 2 of the port list, joined from the lists that were recorded for each router and bridge."""
     lists = [
         json.loads(one.read_bytes().partition(b"\r\n\r\n")[2]) for one in sorted((RECORDED / release / "rest").glob("*__ports.v2.http"))
     ]
@@ -59,7 +59,7 @@ def _ports_2(release: str) -> bytes:
 
 
 def served(release: str, path: str) -> tuple[str, ...]:
-    """The types of a path, newest first."""
+    """Return the media types that a path is served in, newest first."""
     last = path.rsplit("/", 1)[-1]
     if re.fullmatch(r"/tunnel_zones/[^/]+/hosts", path):
         return ("collection.TunnelZoneHost-v1",)
@@ -70,7 +70,7 @@ def served(release: str, path: str) -> tuple[str, ...]:
 
 class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # or each body waits 40 ms behind its head
+    disable_nagle_algorithm = True  # otherwise each body is sent 40 ms after its headers
 
     def do_POST(self) -> None:
         self.server.requests.append(("POST", self.path, self.headers["Accept"]))
@@ -115,7 +115,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *_arguments: object) -> None:
-        """Nothing on the screen."""
+        """Suppress the request log."""
 
 
 class _Server(http.server.ThreadingHTTPServer):
@@ -125,14 +125,16 @@ class _Server(http.server.ThreadingHTTPServer):
 
 @contextmanager
 def api(release: str, home: Path) -> Iterator[_Server]:
-    """The API of a release, and a .midonetrc in `home` that leads to it.
+    """Serve the recorded API of a release, and write a .midonetrc in `home` that points to it.
 
-    requests   the requests that it received: method, path, Accept
-    refuses    status, type and body for every login
-    responses  the same by path, instead of what was recorded
-    silent_s   seconds that a login waits for its answer
-    request_s  seconds that every other request takes
-    meets      by path, a barrier that its request waits at
+    Yields:
+        The server, with these attributes for tests to read or set:
+        requests: The (method, path, Accept header) of each request received.
+        refuses: A (status, media type, body) response to every login, or None.
+        responses: Responses of the same form, by path, that replace the recorded ones.
+        silent_s: The delay of a login's response, in seconds.
+        request_s: The delay of every other response, in seconds.
+        meets: Barriers at which requests wait, by path.
     """
     server = _Server(("127.0.0.1", 0), _Handler)
     server.release, server.requests, server.refuses, server.responses, server.silent_s = release, [], None, {}, 0  # type: ignore[attr-defined]

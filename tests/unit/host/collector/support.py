@@ -39,12 +39,12 @@ def available_shells() -> list[str]:
 
 
 def make_command(name: str, command: str, timeout_s: float = PATIENCE_S, **more: object) -> Command:
-    """A command for a test. Give it a timeout only if the test is about that."""
+    """Build a command for a test. Pass a timeout only if the test is about timeouts."""
     return Command(id=f"test.{name}", role="test", describes=name, commands={"any": command}, timeout_s=timeout_s, **more)  # type: ignore[arg-type]
 
 
 def patient(command: Command) -> Command:
-    """One of the collection's commands, with time enough on any machine. A test's own item() keeps its timeout."""
+    """Return the command with a timeout that is long enough on any machine. A command from make_command() keeps its own."""
     if command.role == "test":
         return command
     without_inner_timeouts = _with_function(command, 'c_guarded() { shift; "$@"; }')
@@ -52,7 +52,7 @@ def patient(command: Command) -> Command:
 
 
 def with_modules_loaded(command: Command) -> Command:
-    """The command, made to run its tools whatever this machine's kernel has loaded."""
+    """Return a copy of the command that treats every kernel module as loaded."""
     return _with_function(command, "is_loaded() { :; }")
 
 
@@ -61,7 +61,7 @@ def _with_function(command: Command, definition: str) -> Command:
 
 
 def processes_with(word: str) -> list[str]:
-    """Processes whose environment holds the word, but for this one."""
+    """Return the command lines of all other processes whose environment contains the word."""
     found = []
     for path in Path("/proc").glob("[0-9]*"):
         try:
@@ -73,7 +73,7 @@ def processes_with(word: str) -> list[str]:
 
 
 class Run:
-    """One run of the collector: what came back, how long it took, what it left behind."""
+    """One run of the collector, with its output, duration and leftovers."""
 
     def __init__(self, commands, shell="dash", deadline_s=2 * PATIENCE_S, params=None, path=None, env=None, mark=True, prefix="", **more):
         commands = list(map(patient, commands))
@@ -105,7 +105,7 @@ class Run:
         self.noise = done.stderr.decode(errors="replace")
         self.collected: CollectorOutput = decode(done.stdout, nonce, commands)
         self.outputs = {output.command_id.removeprefix("test."): output for output in self.collected.outputs}
-        # Who was killed a moment ago may not have gone yet.
+        # A process that was just killed may not have exited yet.
         self.left = processes_with(key)
         for _ in range(20):
             if self.left:

@@ -1,4 +1,4 @@
-"""Configuration and command lines keep the values that facts need, and tuning."""
+"""Test that redacted configuration and command lines keep tuning values and the values that facts need."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ JVM_OPTS="$JVM_OPTS -Dx={CANARY}"
 """
 
 
-def test_what_no_fact_reads_goes() -> None:
+def test_values_that_no_fact_reads_are_removed() -> None:
     shown = cut("agent.config", CONFIGURATION)
     assert CANARY not in shown
     assert shown.count("\n") == CONFIGURATION.count("\n")

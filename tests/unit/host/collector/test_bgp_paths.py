@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The item that takes the paths to one network out of a BGP table on the host, against the reader of whole tables."""
+"""Compare the command that extracts one network's paths from a BGP table on the host with the parser of whole tables."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ COMMAND = next(one for one in load_commands([ROOT / "roles" / "bgp" / "commands.
 
 
 def paths(table: Path, network: str, shell: str = "dash") -> Any:
-    """The command's result when the daemon prints this table."""
+    """Return the command's result when the daemon prints this table."""
     command = COMMAND.replace("$(bgp_routers)", "mbgp0_ns").replace("bgp_shell \"$router\" 'show ip bgp'", f"cat {table}")
     assert str(table) in command and "bgp_routers" not in command
     prefix = "bgp_prefix='{} {}'\n".format(*network.split("/"))

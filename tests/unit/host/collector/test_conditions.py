@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Commands that depend on how an earlier one of their lane ended."""
+"""Test commands that depend on the exit code of an earlier command in their lane."""
 
 from __future__ import annotations
 

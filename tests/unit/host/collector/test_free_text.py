@@ -1,4 +1,4 @@
-"""Logs and comments lose passwords that look like words, and keep what the diagnosis needs."""
+"""Test that redaction removes word-like passwords from logs and comments, and keeps the text that the diagnosis needs."""
 
 from __future__ import annotations
 

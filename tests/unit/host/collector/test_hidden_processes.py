@@ -25,12 +25,12 @@ ORDINARY = ["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups"]
 
 @pytest.mark.parametrize("shell", available_shells())
 @pytest.mark.parametrize("name", sorted(COMMANDS))
-def test_what_is_hidden_is_told(name: str, shell: str, tmp_path: Path) -> None:
-    for file, told in ((tmp_path / "stat", True), (Path("/proc/self/stat"), False)):
-        said = Run([make_command("list", COMMANDS[name].replace("/proc/1/stat", str(file)))], shell).outputs["list"]
+def test_hidden_processes_are_reported(name: str, shell: str, tmp_path: Path) -> None:
+    for file, is_reported in ((tmp_path / "stat", True), (Path("/proc/self/stat"), False)):
+        output = Run([make_command("list", COMMANDS[name].replace("/proc/1/stat", str(file)))], shell).outputs["list"]
         assert str(file) in COMMANDS[name].replace("/proc/1/stat", str(file))
-        assert ("hidepid" in said.stderr) is told
-        assert said.state in ("ok", "failed")
+        assert ("hidepid" in output.stderr) is is_reported
+        assert output.state in ("ok", "failed")
 
 
 def _cannot() -> str:
@@ -44,7 +44,7 @@ def _cannot() -> str:
 def test_on_a_real_mount(level: int) -> None:
     if _cannot():
         pytest.skip(_cannot())
-    # The first process of the namespace is root's, and goes on after the other.
+    # PID 1 of the namespace belongs to root, and outlives the unprivileged process.
     command = f"mount -o remount,hidepid={level} /proc && {' '.join(ORDINARY)} sh -c '[ -r /proc/1/stat ] || echo hidden'; exit $?"
-    said = subprocess.run([*MOUNTED, "sh", "-c", command], capture_output=True, text=True, check=False)
-    assert (said.returncode in (0, 1), said.stdout) == (True, "hidden\n" if level else "")
+    output = subprocess.run([*MOUNTED, "sh", "-c", command], capture_output=True, text=True, check=False)
+    assert (output.returncode in (0, 1), output.stdout) == (True, "hidden\n" if level else "")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The inventory plugin, run by ansible-inventory against the recorded APIs of both generations; and the recipes for other inventories."""
+"""Test the inventory plugin with ansible-inventory against both generations' recorded APIs, and the recipes for other inventories."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ def test_groups_variables_and_cache(tmp_path):
     assert "172.16.0.11" in json.dumps(listed["_meta"]["hostvars"]["compute1"]["ansible_host"])
     assert "operator" in json.dumps(listed["_meta"]["hostvars"]["gw1"]["ansible_user"])
 
-    assert members(inventory(tmp_path, source), "living") == members(listed, "living")  # the API is gone, so only the cache knows
+    assert members(inventory(tmp_path, source), "living") == members(listed, "living")  # the API is gone, so this is from the cache
     cached = "".join(path.read_text() for path in (tmp_path / "cache").iterdir())
     assert PASSWORD not in cached and recorded_api.TOKEN not in cached
 
@@ -103,7 +103,7 @@ def test_without_keystone_the_hosts_last_seen_are_used(tmp_path):
 
 
 @pytest.mark.slow
-def test_the_older_generation_tells_no_servers(tmp_path):
+def test_the_older_generation_lists_no_servers(tmp_path):
     with recorded_api.api("midonet-2015.06", tmp_path):
         listed = inventory(tmp_path, ROOT / "inventories" / "cloud.midonet.yml")
     names = {host["name"] for host in json.loads(recorded_api.response("midonet-2015.06", "/hosts")[2])}
@@ -125,7 +125,7 @@ def test_names_that_are_no_host_names_and_hosts_that_were_reinstalled(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
+def test_a_wrong_password_and_a_dead_api_are_reported(tmp_path):
     source = configured(tmp_path)
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.refuses = (401, "application/json", json.dumps({"message": f"{PASSWORD} is wrong", "code": 401}).encode())
@@ -139,7 +139,7 @@ def test_a_wrong_password_and_a_dead_api_are_told(tmp_path):
 
 
 class KeystoneStandIn(http.server.BaseHTTPRequestHandler):
-    """Issues the recorded API's token to the administrator of another domain, and a worthless one to a tenant."""
+    """A fake Keystone that issues the recorded API's token to another domain's administrator, and a useless token to a tenant."""
 
     def do_POST(self) -> None:
         user = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["auth"]["identity"]["password"]["user"]
@@ -150,12 +150,12 @@ class KeystoneStandIn(http.server.BaseHTTPRequestHandler):
         self.wfile.write(json.dumps({"token": {"expires_at": "2099-01-01T00:00:00Z", "methods": ["password"]}}).encode())
 
     def log_message(self, *_arguments: object) -> None:
-        """Nothing on the screen."""
+        """Suppress the request log."""
 
 
 @pytest.fixture
 def auth(tmp_path):
-    """The settings for Keystone, beside an API whose own login refuses everybody."""
+    """Start a fake Keystone and an API that refuses all direct logins, and yield the Keystone settings."""
     keystone = http.server.ThreadingHTTPServer(("127.0.0.1", 0), KeystoneStandIn)
     threading.Thread(target=keystone.serve_forever, args=(0.01,), daemon=True).start()
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:

@@ -1,4 +1,4 @@
-"""Each kind of configuration in the layouts that its format allows. The values are plain words, which no search by shape finds."""
+"""Test redaction in the layouts that each configuration format allows. The secrets are plain words, so no pattern recognises them."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ NEEDED = "10.9.8.7"
 
 
 class Format(NamedTuple):
-    """In a layout, KEY is the name of a setting, and ONE and TWO are the words of its value."""
+    """A configuration format and its layouts, in which KEY is a setting's name, and ONE and TWO are the words of its value."""
 
     command: str
     heading: str
     needed: str  # a setting that must survive before and after each layout
     layouts: tuple[str, ...]
-    unnamed: tuple[str, ...] = ()  # a host cannot tell that these hold a secret
+    unnamed: tuple[str, ...] = ()  # layouts in which a host cannot recognise the secret
 
 
 def parameter(value: str, name: str = "<param-name>keystone-KEY</param-name>") -> str:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The ages of log entries, from a real file through the collector and the parser, whatever the zones of the host and the logger."""
+"""Test the ages of log entries, from a real file through the collector and parser, for various time zones of host and logger."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How an API host finds its credentials for Neutron, and the Python of its OpenStack client."""
+"""Test how an API host finds its credentials for Neutron, and the Python of its OpenStack client."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""How the collector asks a host's own FRR or Quagga, and that asking leaves no trace in histories."""
+"""Test how the collector queries a host's own FRR or Quagga, and that it writes no history files."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ Total number of VRFs (including default): 2
 
 @pytest.fixture
 def tools(tmp_path: Path) -> Iterator[Path]:
-    """A directory for tools, where a process named bgpd runs."""
+    """Yield a directory for fake tools while a process named bgpd is running."""
     sleep = shutil.which("sleep")
     assert sleep
     shutil.copy(sleep, tmp_path / "bgpd")
@@ -36,7 +36,7 @@ def tools(tmp_path: Path) -> Iterator[Path]:
 
 
 def run(tools: Path, commands: dict[str, str], shell: str = "dash", **programs: str) -> dict[str, str]:
-    """The commands' output and errors with these programs installed."""
+    """Install the programs as shell scripts, run the commands, and return each command's stdout and stderr by name."""
     for name, text in programs.items():
         (tools / name).write_text(f"#!/bin/sh\n{text}\n")
         (tools / name).chmod(0o755)

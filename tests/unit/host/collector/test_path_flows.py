@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The flows between two machines: found on the host by awk, read by the facts, and the same that a reader of the whole dump finds."""
+"""Test that the flows between two VMs, selected by awk on the host and parsed into facts, match those in the whole dump."""
 
 from __future__ import annotations
 
@@ -51,12 +51,12 @@ def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
     assert (output.state, output.stderr) == ("ok", "")
     found = facts.build({("overlay.path", 2): output}, {"name": "c1", "groups": ["compute"], "state": "complete"})
     assert found["about"]["path_flows"]["state"] == "known"
-    told = found["path_flows"]
-    assert told is not None
+    path_facts = found["path_flows"]
+    assert path_facts is not None
     expected = {(one, other), (other, one)}
-    assert sum(flow["packets"] for flow in told["flows"]) == sum(packets for *end, packets in ends if tuple(end) in expected)
-    assert {flow["more"] for flow in told["flows"]} == {0}
-    assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in told["counters"] if one["link"] == "lo"] == [(0, 1, 1)]
+    assert sum(flow["packets"] for flow in path_facts["flows"]) == sum(packets for *end, packets in ends if tuple(end) in expected)
+    assert {flow["more"] for flow in path_facts["flows"]} == {0}
+    assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in path_facts["counters"] if one["link"] == "lo"] == [(0, 1, 1)]
 
 
 @pytest.mark.slow
@@ -64,13 +64,13 @@ def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
 def test_a_flow_from_a_tunnel_is_shared_by_all_addresses(generation: str, tmp_path: Path) -> None:
     dump = (ROOT / f"tests/golden/data/{generation}/dump-06.txt").read_text()
     shared = dump.replace("KeyIPv4{src=255.255.255.255, dst=0.0.0.0", "KeyIPv4{src=0.0.0.0, dst=0.0.0.0")
-    told = sampled(tmp_path, [shared, shared])
-    assert told is not None
-    assert {(flow["tunnel_from"], flow["protocol"], *flow["sources"]) for flow in told["flows"]} == {("10.0.3.13", None)}
+    path_facts = sampled(tmp_path, [shared, shared])
+    assert path_facts is not None
+    assert {(flow["tunnel_from"], flow["protocol"], *flow["sources"]) for flow in path_facts["flows"]} == {("10.0.3.13", None)}
 
 
 def sampled(tmp_path: Path, dumps: list[str], dump: str = "yes") -> Any:
-    """The facts of a host whose mm-dpctl prints these texts, one at each call."""
+    """Return the facts of a host whose mm-dpctl prints these texts, one at each call."""
     for number, text in enumerate(dumps, 1):
         (tmp_path / f"dump{number}").write_text(text)
     mm_dpctl = f'echo >>"$0.calls"; cat {tmp_path}/dump$(wc -l <"$0.calls")'
@@ -96,8 +96,8 @@ def test_the_deltas_of_all_flows_are_summed_by_port(generation: str, tmp_path: P
 @pytest.mark.slow
 @pytest.mark.parametrize(("dump", "unread"), [("no", ""), ("yes", "overlay.path: the flows could not be read twice")])
 def test_counters_are_read_without_flows(dump: str, unread: str, tmp_path: Path) -> None:
-    told = sampled(tmp_path, ["", ""], dump)
-    assert (told["flows"], told["unread"], len(told["window"]), bool(told["counters"])) == (None, unread, 2, True)
+    path_facts = sampled(tmp_path, ["", ""], dump)
+    assert (path_facts["flows"], path_facts["unread"], len(path_facts["window"]), bool(path_facts["counters"])) == (None, unread, 2, True)
     assert (tmp_path / "mm-dpctl.calls").exists() == (dump == "yes")
 
 
@@ -120,6 +120,6 @@ def test_a_dump_that_was_cut_off_is_not_compared(cut: int, tmp_path: Path) -> No
     """Flows that the first dump lacks would count as new traffic, and those that the second lacks as none."""
     dumps = 2 * [(ROOT / "tests/recorded/agent-5.6.0/dpctl/dump.pings.txt").read_text()]
     dumps[cut] = dumps[cut].rpartition("  Flow\n")[0]
-    told = sampled(tmp_path, dumps)
-    assert (told["flows"], told["unread"]) == (None, "overlay.path: a dump of the flows was cut off")
-    assert told["counters"]
+    path_facts = sampled(tmp_path, dumps)
+    assert (path_facts["flows"], path_facts["unread"]) == (None, "overlay.path: a dump of the flows was cut off")
+    assert path_facts["counters"]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The module reachability_info, with its commands in a real shell against the recorded Neutron cloud."""
+"""Test the reachability_info module, running its commands in a real shell against the recorded Neutron cloud."""
 
 from __future__ import annotations
 

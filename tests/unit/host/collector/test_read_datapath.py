@@ -1,4 +1,4 @@
-"""The program that reads the datapaths: kernel replies that tests/kernel cannot provoke, and hosts with an old Python or none."""
+"""Test the datapath reader with kernel replies that tests/kernel cannot provoke, and on hosts with an old Python or none."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def collect(directory: Path, shell: str = "dash") -> Output:
 
 
 def about_upcalls(outputs: list[Output], state: str = "complete") -> tuple[str, str]:
-    """The state of the facts, and its reason."""
+    """Return the collection state of the upcall facts, and the reason for it."""
     scrubbed = Pseudonymiser(b"key").scrub_all(outputs, [COMMAND], 30)
     built = facts.build({(output.command_id, 1): output for output in scrubbed}, {"name": "c1", "groups": ["compute"], "state": state})
     return built["about"]["upcalls"]["state"], built["about"]["upcalls"]["reason"]

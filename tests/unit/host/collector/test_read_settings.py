@@ -1,4 +1,4 @@
-"""The program that reads a host's settings from ZooKeeper, compared with the real mn-conf. The lab runs it against a real server."""
+"""Compare the program that reads a host's settings from ZooKeeper with the real mn-conf. The lab runs it against a real server."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ HOST = "668c4426-9f4d-402a-9e6d-3058e0c073c4"
 
 
 def stored(more: dict[str, str]) -> AbstractContextManager[recorded_nsdb.Server]:
-    """A server with the recorded nodes and some more. An empty text removes a node."""
+    """Serve the recorded ZooKeeper nodes plus `more`, which maps paths to texts. An empty text removes a node."""
     texts = {str(path.relative_to(RECORDED)): path.read_text() for path in RECORDED.glob("*/*")} | more | {"schemas": "\n"}
     times = {"ctime": 0, "mtime": 0, "version": 0}
     config = read_settings.root_key() + "/config/"

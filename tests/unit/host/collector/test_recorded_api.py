@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology of both generations, read from recorded answers of their REST APIs with the collector's own commands."""
+"""Test reading the virtual topology of both generations from recorded REST responses, using the collector's own commands."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ RELEASES = ("midonet-5.6.0", "midonet-2015.06")
 
 
 def collect(home: Path, *names: str, path: str | None = None) -> dict:
-    """The facts of an API host that was asked these items."""
+    """Run the commands with these IDs, and return the facts of the API host."""
     run = Run([COMMANDS[name] for name in names], env={"HOME": str(home)}, path=path)
     outputs = {(one.command_id, 1): one for one in Pseudonymiser(b"k").scrub_all(run.collected.outputs, COMMANDS.values(), 30)}
     host = {"name": "api1", "groups": ["api"], "state": "complete"}
@@ -64,7 +64,7 @@ def test_every_list_is_whole(release, tmp_path):
     }
     assert {(one.host_id, one.interface, one.port_id) for one in topology.bindings.all()} == bindings
     assert not [one for host in topology.hosts.all() for one in host.addresses if "/" in one]
-    # Everything is asked with one type at a time.
+    # Each request accepts a single media type.
     assert not [accept for _method, _path, accept in server.requests if "," in accept]
 
 
@@ -96,7 +96,7 @@ def test_a_list_too_large_for_the_hosts_memory_is_cut(tmp_path, monkeypatch):
     assert about["cut"]
 
 
-def test_a_list_that_stays_refused_is_told(tmp_path):
+def test_a_list_that_stays_refused_is_reported(tmp_path):
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.responses["/chains"] = (406, "", b"")
         found = collect(tmp_path, "topology.rest")
@@ -107,7 +107,7 @@ def test_a_list_that_stays_refused_is_told(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("curl", [True, False])
 def test_a_login_without_a_response(tmp_path, curl):
-    """As when Keystone hangs."""
+    """The API does not respond to a login when Keystone hangs."""
     with recorded_api.api("midonet-2015.06", tmp_path) as server:
         server.silent_s = 20
         found = collect(tmp_path, "topology.rest", path=None if curl else path_without_curl(tmp_path / "bin"))
@@ -116,7 +116,7 @@ def test_a_login_without_a_response(tmp_path, curl):
 
 @pytest.mark.slow
 def test_lists_are_requested_at_the_same_time(tmp_path):
-    """An API that asks Keystone about each request takes a second for the smallest list."""
+    """An API that validates each request with Keystone takes a second even for the smallest list."""
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.meets = dict.fromkeys(("/tunnel_zones", "/ports", "/routers"), threading.Barrier(3))
         found = collect(tmp_path, "topology.rest")
@@ -130,7 +130,7 @@ def test_lists_are_requested_at_the_same_time(tmp_path):
         (503, "Can not access topology information", lambda api: api["reads_database"] is False),
     ],
 )
-def test_an_api_that_cannot_tell_anything_is_queried_once(tmp_path, status, message, fact):
+def test_an_unusable_api_is_queried_once(tmp_path, status, message, fact):
     body = json.dumps({"message": message, "code": status}).encode()
     with recorded_api.api("midonet-5.6.0", tmp_path) as server:
         server.responses["/hosts"] = (status, "application/vnd.org.midonet.Error-v1+json", body)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The collector's words for the REST API, against a small API on the loopback interface: with curl and without it."""
+"""Test the collector's REST shell functions against a small API on the loopback interface, with and without curl."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ class Api(http.server.BaseHTTPRequestHandler):
         self.wfile.write(data)
 
     def log_message(self, *_arguments: object) -> None:
-        """Nothing on the screen."""
+        """Suppress the request log."""
 
 
 @pytest.fixture
@@ -166,7 +166,7 @@ def test_no_file_of_the_client_and_a_wrong_password(api, tmp_path):
 
 
 @pytest.mark.parametrize("url", ["http://127.0.0.1:1/x; rm -rf /", "", "http://$(id)/", 'http://x"\noutput = y'])
-def test_an_address_that_is_none_is_not_used(tmp_path, url):
+def test_an_invalid_address_is_not_used(tmp_path, url):
     (tmp_path / ".midonetrc").write_text(f"[cli]\napi_url = {url}\nusername = a\npassword = b\n")
     output = Run([make_command("rest", "rest_login")], env={"HOME": str(tmp_path)}).outputs["rest"]
     assert (output.stdout, "no valid api_url" in output.stderr) == ("", True) or "x" in url
@@ -197,7 +197,7 @@ def parser_of(model_class):
     ],
 )
 def test_a_lean_list_says_the_same(tmp_path, shell, name, parse, indent):
-    """Regardless of the API's formatting and the content of strings."""
+    """The result does not depend on the API's formatting or on the content of strings."""
     records = json.loads((FIXTURES / f"{name}.txt").read_text())
     for record in records:
         record.update(first=None, name2='a "x":null, "y":"", z', last=None)

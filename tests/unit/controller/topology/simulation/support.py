@@ -80,13 +80,13 @@ class Cloud:
         self.ports[name] = dict(id=name, kind=kind, device=device, admin_up=True, **fields)
 
     def add_vm(self, name: str, bridge: str, address: str) -> None:
-        """A bound port, with the entries that Neutron's translation puts into the bridge's MAC and ARP tables."""
+        """Add a bound port, with the entries that Neutron's translation puts into the bridge's MAC and ARP tables."""
         self.add_port(name, bridge, host_id="compute1", interface=f"tap-{name}", active=True)
         self.table_entries.append({"bridge": bridge, "mac": MAC[name], "port": name})
         self.table_entries.append({"bridge": bridge, "mac": MAC[name], "address": address})
 
     def add_router_port(self, name: str, router: str, address: str, bridge: str | None = None, **fields: Any) -> None:
-        """A port in a /24, with its local route and the route to its network."""
+        """Add a router port in a /24, with its local route and the route to its network."""
         network = f"{address.rpartition('.')[0]}.0/24"
         mac = MAC.get(name, f"ac:ca:ba:00:ff:{len(self.ports):02x}")
         self.add_port(name, router, mac=mac, address=address, network=network, **fields)
@@ -106,7 +106,7 @@ class Cloud:
         return self.routes[-1]
 
     def add_chain(self, name: str, *rules: Sketch) -> str:
-        """Its rules get the IDs name/1, name/2, …"""
+        """Add a chain and return its name. Its rules get the IDs name/1, name/2 and so on."""
         self.chains[name] = [one | {"id": f"{name}/{number}", "chain": name, "position": number} for number, one in enumerate(rules, 1)]
         return name
 
@@ -152,34 +152,34 @@ class Cloud:
         return simulate(self.topology(), port, packet, state, Assumptions(**assumptions))
 
     def send(self, port: str, packet: Packet, state: State | None = None, **assumptions: Any) -> Outcome:
-        """The only outcome."""
+        """Simulate a packet that must have exactly one outcome, and return that outcome."""
         [outcome] = self.outcomes(port, packet, state, **assumptions)
         return outcome
 
 
 def switched(**headers: Any) -> Packet:
-    """TCP from web to port 80 of web2."""
+    """Build a TCP packet from web to port 80 of web2."""
     usual = {"source_mac": MAC["web"], "destination_mac": MAC["web2"], "source": WEB, "destination": WEB2}
     return Packet(**usual | {"protocol": TCP, "source_port": 40000, "destination_port": 80} | headers)
 
 
 def routed(destination: str = DB, **headers: Any) -> Packet:
-    """TCP from web to port 80 behind its router."""
+    """Build a TCP packet from web to port 80 of an address behind its router."""
     return switched(**{"destination_mac": MAC["r-front"], "destination": destination} | headers)
 
 
 def ping(destination: str, **headers: Any) -> Packet:
-    """An echo request from web, through its router."""
+    """Build an echo request from web, through its router."""
     return routed(destination, **{"protocol": ICMP, "source_port": 8, "destination_port": 0, "icmp_id": 7} | headers)
 
 
 def incoming(destination: str, **headers: Any) -> Packet:
-    """TCP from outside to port 80, as it arrives at the uplink."""
+    """Build a TCP packet from outside to port 80, as it arrives at the uplink."""
     return routed(destination, **{"source_mac": MAC["upstream"], "destination_mac": MAC["uplink"], "source": OUTSIDE} | headers)
 
 
 def arp(target: str, **headers: Any) -> Packet:
-    """A broadcast request from web."""
+    """Build a broadcast ARP request from web."""
     usual = {"destination_mac": BROADCAST_MAC, "ether_type": ARP, "protocol": 1, "source_port": 0, "destination_port": 0}
     return switched(destination=target, **usual | headers)
 
@@ -189,7 +189,7 @@ def receivers(outcome: Outcome) -> list[str | None]:
 
 
 def delivered(outcome: Outcome, port: str) -> Packet:
-    """The headers with which the packet reaches a port, which must be its only receiver."""
+    """Assert that the port is the only receiver, and return the packet as it arrives there."""
     assert receivers(outcome) == [port], outcome.terminations
     return outcome.deliveries[0].packet
 
@@ -212,7 +212,7 @@ def why_not_simulated(outcome: Outcome) -> str:
 
 
 def icmp_error(outcome: Outcome, port: str = "web") -> tuple[int, int] | None:
-    """The type and code of the ICMP error that reaches a port; None if MidoNet sends none."""
+    """Return the type and code of the ICMP error that reaches a port; None if MidoNet sends none."""
     if outcome.answer is None:
         return None
     error = delivered(outcome.answer, port)

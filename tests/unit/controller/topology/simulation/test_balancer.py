@@ -32,7 +32,7 @@ VIP = "203.0.113.50"
 
 @pytest.fixture
 def parts(cloud):
-    """The router balances port 80 of the VIP to port 8080 of db. Gives the first part of each list."""
+    """Add a load balancer from port 80 of the VIP to port 8080 of db, and return its objects."""
     lists = {
         "balancers": [{"id": "lb", "admin_up": True}],
         "pools": [{"id": "pool", "admin_up": True, "balancer": "lb"}],

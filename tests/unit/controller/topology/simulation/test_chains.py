@@ -22,7 +22,7 @@ from .support import (
 
 
 def applied_rules(cloud):
-    """The IDs of the rules that web's packet to web2 meets, and whether it arrives."""
+    """Send a packet from web to web2, and return the IDs of the rules that were applied and whether it arrived."""
     outcome = cloud.send("web", switched())
     return [step.rule.id for step in outcome.steps if step.rule], outcome.disposition is Disposition.DELIVERED
 

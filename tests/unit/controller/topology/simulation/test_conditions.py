@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a rule matches. Source: Condition and FragmentPolicy."""
+"""Rule matching. Source: Condition and FragmentPolicy."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from .support import (
 
 
 def matches(cloud, packet, **fields):
-    """Whether a rule in the outbound chain of the bridge matches what web sends."""
+    """Return whether a rule with these fields, in the bridge's outbound chain, matches a packet from web."""
     cloud.filter_out("front", rule("drop", **fields))
     outcome = cloud.send("web", packet)
     assert outcome.disposition is not Disposition.NOT_SIMULATED

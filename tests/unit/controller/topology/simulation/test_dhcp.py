@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the agent answers before any filter. Source: PacketWorkflow, DhcpImpl, DhcpValueParser and MetadataServiceWorkflow."""
+"""DHCP and metadata, which bypass all filters. Source: PacketWorkflow, DhcpImpl, DhcpValueParser and MetadataServiceWorkflow."""
 
 from __future__ import annotations
 
@@ -143,9 +143,9 @@ def test_option_121_repeats_the_gateway_as_a_default_route(cloud, subnet, lease,
         ("121", "10.1.0.0/16,10.0.1.3,10.2.0.0/16,10.0.1.4", {"routes": (("10.1.0.0/16", "10.0.1.3"), ("10.2.0.0/16", "10.0.1.4"))}),
         ("classless-static-routes", "10.1.0.0/16,10.0.1.3", {"routes": (("10.1.0.0/16", "10.0.1.3"),)}),
         ("26", "large", {}),
-        ("23", "64", {}),  # the default TTL, which is no MTU
+        ("23", "64", {}),  # the default TTL, not to be mistaken for an MTU
         ("121", "10.1.0.0/16", {}),
-        ("42", "10.0.0.1,10.0.0.2", {}),  # NTP servers, which are no route
+        ("42", "10.0.0.1,10.0.0.2", {}),  # NTP servers, not to be mistaken for a route
         ("dns-server", "10.0.0.1", {}),  # dnsmasq's name, which the agent does not know
     ],
 )

@@ -65,7 +65,7 @@ def from_upstream(packet):
 
 
 def error_about(packet, reporter=None):
-    """The "host unreachable" that the packet's receiver, or a router on its path, sends back."""
+    """Build the "host unreachable" error that the packet's receiver, or a router on its path, sends back."""
     return Packet(MAC["unknown"], packet.source_mac, reporter or packet.destination, packet.source, ICMP, 3, 1, quoted=packet)
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Into and out of ports. Source: Port, RouterPort, InAndOutFilters and Simulator."""
+"""Port ingress and egress. Source: Port, RouterPort, InAndOutFilters and Simulator."""
 
 from __future__ import annotations
 
@@ -163,7 +163,7 @@ def test_a_malformed_address_in_a_listing_is_not_simulated(cloud):
 
 
 def admit_only_replies(cloud, port="web"):
-    """Like a security group without ingress rules."""
+    """Filter a port like a security group without ingress rules."""
     cloud.filter_in(port, rule("accept", return_flow=True))
     cloud.filter_out(port, rule("accept", return_flow=True), rule("drop"))
 

@@ -247,7 +247,7 @@ def test_anything_but_a_ping_to_the_router_is_dropped_silently(cloud):
 
 
 def test_a_normal_route_to_the_ports_own_address_is_local(cloud):
-    """That is how the API of 2015.06 lists it."""
+    """The API of 2015.06 lists local routes as normal ones."""
     for route in cloud.routes:
         route["type"] = "normal"
     assert cloud.send("web", ping(FRONT_GATEWAY)).disposition is Disposition.ANSWERED

@@ -89,7 +89,7 @@ def test_the_conditions_of_a_generated_packet_belong_to_the_outcome(cloud):
 
 @pytest.fixture
 def behind_snat(cloud):
-    """Packets for the outside get dynamic SNAT on r, and go on to a second router that has no route for them."""
+    """Apply dynamic SNAT on r to outbound packets, and forward them to a second router that has no route for them."""
     cloud.add_router("edge")
     cloud.add_router_port("to-edge", "r", "192.0.2.2")
     cloud.add_router_port("to-r", "edge", "192.0.2.1")

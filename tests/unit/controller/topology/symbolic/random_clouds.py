@@ -43,7 +43,10 @@ def random_service(random: Random) -> Service:
 
 
 class TopologyMutator:
-    """Changes a topology in place, before anything has been computed from it. `original` is a second copy, to look things up in."""
+    """A source of random in-place changes to a topology.
+
+    Apply them before anything is computed from the topology. `original` is a second copy, used for lookups.
+    """
 
     def __init__(self, topology: Topology, original: Topology, random: Random) -> None:
         self.topology = topology
@@ -74,7 +77,7 @@ class TopologyMutator:
         return group.id
 
     def field_values(self):
-        """For each field of a Condition, a function that makes a value."""
+        """Return a function that generates a random value for each field of a Condition."""
         choice, sample = self.random.choice, self.random.sample
 
         def ports():

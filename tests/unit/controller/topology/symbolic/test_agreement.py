@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The sets against the simulator, on random clouds and packets, and against the packets of a real cloud."""
+"""Compare header-space analysis with the single-packet simulator on random clouds, and with the traffic of a real cloud."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ WHOLE_CLOUD = recorded_cloud.RECORDED.parent / "whole-cloud"
 
 
 def loader(outputs_of):
-    """Each call gives a new topology, from outputs that are made once."""
+    """Return a function that builds a fresh topology on each call, from outputs that are generated only once."""
     outputs = cache(outputs_of)
     return lambda: recorded_cloud.from_outputs(outputs())
 
@@ -69,7 +69,7 @@ CLOUDS = {
 
 
 def computed(space, reach, packet, is_one_way):
-    """Who receives a packet, and whether somebody always does; None if that is unknown."""
+    """Return a packet's receivers according to header-space analysis, and whether it always reaches one; None if unknown."""
     if reach.connections(Disposition.UNKNOWN, packet):
         return None
     by_receiver = reach.by_location(Disposition.ARRIVED if is_one_way else Disposition.ANSWERED, packet)
@@ -77,7 +77,10 @@ def computed(space, reach, packet, is_one_way):
 
 
 def simulated(topology, source, server, service, snat_port):
-    """The same from the simulator, which must be told whether the outside may have the address."""
+    """Return the simulator's equivalent of computed().
+
+    The simulator needs to know whether the destination is outside the cloud, so both cases are tried.
+    """
     assumptions = Assumptions(agent_metadata=False, snat_port=snat_port)
     inside, beyond = (
         round_trips(topology, Question(source, end(server), service), NullExplainer(topology), assumptions) for end in (address, outside)
@@ -97,7 +100,7 @@ def receiver_of(topology, trip):
 
 
 def probes(space, reach, addresses, random):
-    """Random packets, most of which are lost, and some that arrive."""
+    """Yield random (address, service) pairs, most of which are unreachable, and then some reachable ones."""
     for _ in range(6):
         yield random.choice(addresses), random_service(random)
     known = space.server.within(frozenset(addresses)) & space.valid
@@ -222,7 +225,7 @@ def by_location(reach, among):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CLOUDS)
 def test_what_senders_share_changes_no_result(name):
-    """One engine for all VMs, against a new one for each that uses no summary and remembers no match."""
+    """One engine shared by all VMs gives the same results as a fresh engine for each, without summaries or cached matches."""
     original, answered = CLOUDS[name](), 0
     for seed in range(SEEDS):
         topology, _addresses, random = random_cloud(name, original, seed)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The engine's work grows with the VMs and not with their pairs, in each usual shape of a cloud. Steps are counted, not timed."""
+"""Test that the engine's work grows linearly with the number of VMs in each common cloud layout. Steps are counted, not timed."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def add_vm(cloud, name, bridge, address):
 
 
 def add_tenant(cloud, number, subnet):
-    """A router with one network and one VM. Returns the router."""
+    """Add a router with one network and one VM, and return the router's name."""
     router = f"r{number}"
     cloud.add_router(router)
     cloud.add_bridge(f"net{number}")

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Questions to the hand-built topology of the simulation's tests."""
+"""Helpers that run traceroute on the hand-built topology of the simulation tests."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ UUID = "00000000-0000-0000-0000-000000000001"
 
 
 class NeutronCloud(Cloud):
-    """Neutron knows its VMs. `neutron` holds its other lists, and `problems` stands in for the audit."""
+    """A Cloud whose VMs have Neutron ports. `neutron` holds Neutron's other lists, and `problems` replaces the audit's result."""
 
     def __init__(self):
         super().__init__()
@@ -60,7 +60,7 @@ class NeutronCloud(Cloud):
         self.problems.append(Problem(kind, NamedObject(*subject, "x"), text, "", vms, place=place, prefixes=prefixes))
 
     def ask(self, source, destination, service=HTTP, assumptions=None):
-        """A string stands for the VM on that port."""
+        """Trace a round trip between two endpoints. An endpoint given as a string is the VM on that port."""
         topology = self.topology()
         ends = [traceroute.vm(topology, end) if isinstance(end, str) else end for end in (source, destination)]
         with mock.patch.object(audit, "problems", return_value=self.problems):

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The address that a VM sends to, and the neighbour that it hands the packet to."""
+"""Test how a VM's destination address and next hop are chosen."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def test_subnets_that_are_not_the_vms_are_passed_over():
         assert hop(cloud) == FRONT_GATEWAY
 
 
-def test_the_longest_host_route_wins_whoever_tells_it():
+def test_the_longest_host_route_wins_whatever_its_source():
     for tell in (NeutronCloud.add_dhcp, NeutronCloud.add_subnet, lambda cloud, routes: cloud.add_dhcp(lease=None, routes=routes)):
         cloud = NeutronCloud()
         tell(cloud, routes=HOST_ROUTES)

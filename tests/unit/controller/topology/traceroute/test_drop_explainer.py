@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which object is blamed for a round trip that fails."""
+"""Test which object is blamed for a round trip that fails."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def without_route(*destinations):
 
 
 def behind_default_deny(role="OUTBOUND", *rules):
-    """db has the ID that the names of Neutron's chains need, and one security group."""
+    """Build a cloud in which db has one security group, and a UUID as its port ID, which Neutron's chain names require."""
     cloud = NeutronCloud()
     cloud.ports[UUID] = cloud.ports.pop("db") | {"id": UUID}
     cloud.table_entries = [entry | {"port": UUID} if entry.get("port") == "db" else entry for entry in cloud.table_entries]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""ARP, request and reply between two ends, and their narration."""
+"""Test ARP, request and reply between two endpoints, and their narration."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def test_the_request_has_the_headers_of_its_service():
     ]
 
 
-def test_what_the_api_does_not_tell_is_unknown():
+def test_missing_api_data_gives_an_unknown_verdict():
     cloud = NeutronCloud()
     web = Endpoint("vm", "web", WEB, "web", MAC["web"])
     for source, destination, reason in (
@@ -237,7 +237,7 @@ def test_the_narration_follows_the_packet_and_stops_on_the_leg_that_fails():
     assert not any(line.stops for line in narration.request)
 
 
-def test_of_a_flood_only_the_copy_that_arrives_is_told():
+def test_only_the_flooded_copy_that_arrives_is_narrated():
     cloud = NeutronCloud()
     cloud.table_entries = [entry for entry in cloud.table_entries if entry.get("port") != "web2"]
     cloud.ports = {"third": cloud.ports["web2"] | {"id": "third"}} | cloud.ports
@@ -265,16 +265,16 @@ def test_each_kind_of_nat_has_its_words():
     assert (f"SNAT makes the source {UPLINK}" in request, "undoes the NAT of the request" in reply) == (True, True)
 
 
-def test_only_rules_that_an_operator_would_look_for_are_told():
-    def told(chain_name, *rules):
+def test_only_rules_that_an_operator_would_look_for_are_narrated():
+    def narrated(chain_name, *rules):
         cloud = NeutronCloud()
         cloud.filter_out("web2", *rules)
         cloud.chain_names["web2-out"] = chain_name
         return " ".join(story(cloud, "web", "web2")[0][1:-1])
 
-    assert " lets it in: " in told(f"OS_SG_{UUID}_INGRESS", rule("accept"))
-    assert " lets it out: " in told(f"OS_SG_{UUID}_EGRESS", rule("return"))
-    assert told(f"OS_PORT_{UUID}_OUTBOUND", rule("accept")) == told("own", rule("drop")) == ""
+    assert " lets it in: " in narrated(f"OS_SG_{UUID}_INGRESS", rule("accept"))
+    assert " lets it out: " in narrated(f"OS_SG_{UUID}_EGRESS", rule("return"))
+    assert narrated(f"OS_PORT_{UUID}_OUTBOUND", rule("accept")) == narrated("own", rule("drop")) == ""
     cloud = NeutronCloud()
     cloud.filter_in("web", rule("accept", return_flow=True))
     cloud.filter_out("web", rule("accept", return_flow=True))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A measured result beside the answer of the virtual topology."""
+"""Test comparing a measured result with the simulation of the virtual topology."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import AGENT_CHECKS, LossReason
 from msgspec.structs import replace
 
-from ..scenarios import HTTP, arrived, expectation, forward, home, marks, said, sent, there
+from ..scenarios import HTTP, arrived, expectation, forward, home, marks, phrase_keys, sent, there
 
 BLOCKED, BY_RULE, REACHES = expectation("blocked"), expectation("blocked", rule=True), expectation("reaches")
 WORKS = TraceResult("works", "measured", (there("c1"), home("c1")), ("c1", "c2"), checks=("x",))
@@ -32,12 +32,12 @@ def compare(result, expected, *flows, **options):
 
 def verdict(*arguments, **options):
     result = compare(*arguments, **options)
-    return " ".join([result.outcome, *said(result.answer)])
+    return " ".join([result.outcome, *phrase_keys(result.answer)])
 
 
 def diagnosed(expected, **options):
     result = diagnose_by_topology(forward(expected=expected, **options))
-    return " ".join([result.outcome, *said(result.answer), *said(result.fix)])
+    return " ".join([result.outcome, *phrase_keys(result.answer), *phrase_keys(result.fix)])
 
 
 def test_a_topology_that_delivers_is_cleared_unless_all_works():
@@ -147,5 +147,5 @@ def test_the_senders_tap_and_agent_come_before_the_topology():
     ]
 
 
-def test_the_topology_alone_speaks_of_the_senders_host():
+def test_a_diagnosis_by_topology_names_the_senders_host():
     assert {diagnose_by_topology(forward(expected=REACHES, b_kind="dhcp", a_alive=alive)).hosts for alive in (True, False)} == {("c1",)}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The causes of a diagnosis, and the rules of a firewall, that explain a trace."""
+"""Test which diagnosed causes and firewall rules explain a trace."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import asdict, replace
 
-from ..scenarios import C1, C2, forward, home, said, there
+from ..scenarios import C1, C2, forward, home, phrase_keys, there
 
 ALL_LOST = "ALL_LOST_IN_TUNNEL"
 WALLS = forward(a_firewall={"of": "c1"}, b_firewall={"of": "c2"})
@@ -38,7 +38,7 @@ def with_rule(traced, host, key="udp/6677", certain=True, name="tunnel", ends=No
 
 
 def added(*arguments, **options):
-    return " ".join(said(with_rule(*arguments, **options).answer))
+    return " ".join(phrase_keys(with_rule(*arguments, **options).answer))
 
 
 def test_a_cause_must_be_of_the_right_kind_host_and_tap():
@@ -139,7 +139,7 @@ def test_a_certain_rule_further_on_is_a_second_fault_unless_packets_get_past_it(
     } == {"also"}
     assert {second("c2", there("c2")), second("c1", home("c1")), second("c2", certain=False)} == {""}
     silent = with_rule(result("VM_SENDS_NOTHING"), "c2")
-    assert (said(silent.answer), silent.hosts, silent.fix) == (["backed_off"], ("c2",), "remedy")
+    assert (phrase_keys(silent.answer), silent.hosts, silent.fix) == (["backed_off"], ("c2",), "remedy")
 
 
 def test_a_pair_of_exactly_the_two_hosts_impairs_a_path():

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The sentences, fix, hosts and checks of a loss, and the outcome of a localization."""
+"""Test the sentences, fix, hosts and checks of a loss, and the outcome of a localization."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import Suspects
 from msgspec.structs import replace
 
-from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, said, sent, there
+from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, phrase_keys, sent, there
 
 ALL_LOST, DROPPED = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
 
@@ -47,7 +47,7 @@ def described(*arguments, **options):
 
 
 def hints(*arguments, **options):
-    return said(described(*arguments, **options).fault[1:])
+    return phrase_keys(described(*arguments, **options).fault[1:])
 
 
 def reasons_with(hint, measured, **loss):
@@ -101,7 +101,7 @@ def test_the_most_exact_fix_is_chosen():
         ),
         ("no_reply_from_outside", lost("NOTHING_FROM_OUTSIDE", back()), [lost("NOTHING_FROM_OUTSIDE"), lost(ALL_LOST, back())]),
     ):
-        assert said([describe_loss(one).fix for one in (special, *usual)]) == [key, *(one.reason.key for one in usual)]
+        assert phrase_keys([describe_loss(one).fix for one in (special, *usual)]) == [key, *(one.reason.key for one in usual)]
     assert described(DROPPED, fix="exact").fix == "exact"
 
 
@@ -145,10 +145,10 @@ def test_the_answer_opens_with_how_far_packets_get():
         "PROBES_UNANSWERED",
     )
     for reason in not_proof:
-        assert said(opening(lost(reason, back(b_outside=True), there_only))) == ["leaves"]
+        assert phrase_keys(opening(lost(reason, back(b_outside=True), there_only))) == ["leaves"]
     hidden = lost(ALL_LOST, back(), (there("c1"), there("c2", None)))
     assert opening(hidden) == opening(lost(ALL_LOST, back(), there_only[1:])) == opening(lost(ALL_LOST, forward(), there_only)) == ()
-    assert said(opening(replace(hidden, forward_works=True))) == ["reaches", "way_back"]
+    assert phrase_keys(opening(replace(hidden, forward_works=True))) == ["reaches", "way_back"]
     assert opening(lost("TAP_DOWN", None, (there("c2"),), at_receiver=True)) == (phrase("trace_answer.reaches", a="a", b="c2"),)
     for measured, hop in (
         (forward(b_on="c1"), there("c1")),
@@ -222,7 +222,7 @@ def test_an_mtu_cannot_explain_the_total_loss_of_small_packets():
 def test_a_loss_is_broken_unless_no_reply_is_due():
     changes = ({}, {"only_new_connections": True}, {"only_service": HTTP}, {"may_be_one_way": True})
     results = [conclude(replace(lost(ALL_LOST), **change)) for change in changes]
-    assert [(one.outcome, said(one.answer)[-1]) for one in results] == [
+    assert [(one.outcome, phrase_keys(one.answer)[-1]) for one in results] == [
         ("broken", "lost_between"),
         ("broken", "only_new"),
         ("broken", "one_service"),
@@ -232,7 +232,7 @@ def test_a_loss_is_broken_unless_no_reply_is_due():
 
 def test_the_same_loss_in_the_other_direction_is_one_link():
     def joined(first, second):
-        return said(conclude(replace(first, further_faults=(second,))).answer)
+        return phrase_keys(conclude(replace(first, further_faults=(second,))).answer)
 
     assert joined(lost(ALL_LOST), lost(ALL_LOST, back())) == ["also_back"]
     assert (
@@ -251,7 +251,7 @@ def test_a_delivery_works_only_if_all_was_checked_without_caveat():
         phrase("trace_answer.works_busy", a="a", b="b", tap="tap-a", x="c1"),
     )
     assert ("underlay.ping.peer" in result.checks, {"underlay.mtu", "underlay.firewall"} <= set(result.checks)) == (False, True)
-    assert said(delivery(a_outside=True).answer) == ["works_inside"]
+    assert phrase_keys(delivery(a_outside=True).answer) == ["works_inside"]
     assert (delivery(caveats=["but"]).outcome, delivery(caveats=["but"]).answer[1]) == ("unknown", "but")
     partly = delivery(there("c1"), there("c2", None, why="first"), there("c3", None), caveats=["but"])
     assert (partly.outcome, partly.hosts, partly.answer) == (

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Single packets, followed through the captures."""
+"""Test locating a loss by following single packets through the captures."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ from ..scenarios import (
     requests,
     reverse,
     route,
-    said,
+    phrase_keys,
     segment,
     segments,
     sent,
@@ -77,7 +77,7 @@ def talk(packets, flags="A", **fields):
 
 
 def stop(points, *evidence, **options):
-    """The reason if five pings get as far as this many capture points."""
+    """Return the loss reason when five pings pass only the first `points` capture points."""
     return reason(Seen(pings(5), points), *evidence, **options)
 
 
@@ -96,7 +96,7 @@ def test_failures_are_counted_by_service_and_syns_apart():
 
 def test_the_affected_packets_are_described():
     def affected(failed, passed):
-        return " ".join(said(sample(failed, passed).describe_affected()))
+        return " ".join(phrase_keys(sample(failed, passed).describe_affected()))
 
     sizes = ((501, 500), (500, 84), (900, 900))
     assert [affected(pings(1, size=lost) + pings(1, size=1400), pings(1, size=passed) + pings(1)) for lost, passed in sizes] == [
@@ -114,7 +114,7 @@ def test_the_affected_packets_are_described():
 
 def test_a_loss_counts_from_two_packets_and_two_percent_and_one_is_a_caveat_from_five():
     assert [reason(Seen(pings(2), 2), talk(pings(count, 3))) for count in (98, 99)] == ["SOME_LOST_IN_TUNNEL", None]
-    assert [said(locate(Seen(pings(1), 2), talk(pings(count, 2))).caveats) for count in (19, 20)] == [["few_lost"], []]
+    assert [phrase_keys(locate(Seen(pings(1), 2), talk(pings(count, 2))).caveats) for count in (19, 20)] == [["few_lost"], []]
     assert locate(Seen(pings(1)), Seen(answers(pings(1)), 2), talk(pings(4, 2))).caveats == (
         phrase("trace_answer.few_lost", n=1, total=5, a="b"),
     )
@@ -180,7 +180,7 @@ def test_a_tunnel_loses_large_packets_some_or_all():
         Loss(LossReason.ALL_LOST_IN_TUNNEL),
     )
     assert loss(84, talk(pings(6, 3))) == Loss(LossReason.SOME_LOST_IN_TUNNEL, percent=25, sample=8)
-    assert [said(locate(Seen(pings(2), points), talk(pings(6, 3))).trace.caveats) for points in (2, 3)] == [[], ["share"]]
+    assert [phrase_keys(locate(Seen(pings(2), points), talk(pings(6, 3))).trace.caveats) for points in (2, 3)] == [[], ["share"]]
     assert [locate(Seen(syns(2), 2), *others).only_service for others in ([], [talk(pings(2, 3))], [talk(segments(2, 3))])] == [
         None,
         HTTP,
@@ -191,7 +191,7 @@ def test_a_tunnel_loses_large_packets_some_or_all():
 def test_faults_on_the_senders_host_are_named():
     rule = {"a_firewall": {"x": 1}, "link_rule": lambda *_: ("drop", True)}
     assert (stop(1, **rule), stop(2, **rule)) == ("SENDER_TAP_DROPS", "ALL_LOST_IN_TUNNEL")
-    assert said(locate(Seen(pings(5), 1), talk(pings(5, 6)), **rule).trace.caveats) == ["maybe_tap", "share"]
+    assert phrase_keys(locate(Seen(pings(5), 1), talk(pings(5, 6)), **rule).trace.caveats) == ["maybe_tap", "share"]
     assert reason(Seen(pings(5, to_mac=MAC_OTHER), 1)) == "WRONG_DESTINATION_MAC"
     assert reason(Seen(pings(5, tunnel_to=C3), 2)) == "TUNNELLED_TO_WRONG_HOST"
     assert (
@@ -245,7 +245,7 @@ def test_icmp_errors_are_described():
         found = describe_icmp_error([None, False, *answers(pings(1)), *errors(pings(1), *code, mtu=1400)])
         assert found == (phrase("trace_answer.icmp_error", sender=B, error=phrase(f"icmp_error.{name}", mtu="1400")),)
     from_router = [replace(one, from_mac=MAC_A) for one in errors(pings(2))]
-    assert said(locate(Seen(pings(2) + from_router, 1)).trace.caveats) == ["icmp_error"]
+    assert phrase_keys(locate(Seen(pings(2) + from_router, 1)).trace.caveats) == ["icmp_error"]
 
 
 def test_the_first_two_faults_are_reported_in_the_order_of_the_path():
@@ -289,7 +289,7 @@ def test_ignored_requests_are_blamed_on_the_vm_or_the_outside():
         "RECEIVER_TAP_DROPS",
         "WRONG_DESTINATION_MAC",
     ]
-    assert [said(locate(Seen(pings(2, size=size)), some[1]).trace.caveats) for size in (84, 1400)] == [[], ["sizes"]]
+    assert [phrase_keys(locate(Seen(pings(2, size=size)), some[1]).trace.caveats) for size in (84, 1400)] == [[], ["sizes"]]
     assert [reason(Seen(pings(2)), talk(pings(count, 3))) for count in (98, 99)] == ["VM_REPLIES_TO_SOME", None]
 
 
@@ -302,7 +302,7 @@ def test_the_receivers_other_packets_explain_why_it_sends_no_reply():
 def test_udp_needs_no_reply():
     assert [locate(Seen(datagrams(2)), b_outside=outside).may_be_one_way for outside in (False, True)] == [True, True]
     assert not locate(Seen(datagrams(2) + pings(2, 3))).may_be_one_way
-    assert [said(locate(Seen(datagrams(count)), talk(pings(2, 5))).caveats) for count in (2, 3)] == [[], ["maybe_one_way"]]
+    assert [phrase_keys(locate(Seen(datagrams(count)), talk(pings(2, 5))).caveats) for count in (2, 3)] == [[], ["maybe_one_way"]]
     assert locate(talk(datagrams(3))).caveats == ()
     assert reason(Seen(datagrams(2, port=53)), talk(pings(2, 5))) == "VM_DOES_NOT_REPLY"
 
@@ -399,7 +399,7 @@ def test_probes_alone_prove_less():
 def test_a_sender_that_only_answers_pings_is_a_caveat():
     pongs = [packet(n, ICMP, 0, 0, 7, n) for n in (1, 2)]
     asked = Seen([turned(one) for one in pings(2)])
-    assert said(locate(Seen(pongs), asked).caveats) == ["only_replies"]
+    assert phrase_keys(locate(Seen(pongs), asked).caveats) == ["only_replies"]
     assert locate(Seen(pongs), asked, talk(pings(1, 3))).caveats == ()
     assert reason(talk(pings(2, 3)), Seen(asked.packets, 2)) is None
     assert reason(talk(pings(2)), Seen([turned(one) for one in datagrams(3, 5)], 2)) is None
@@ -408,7 +408,7 @@ def test_a_sender_that_only_answers_pings_is_a_caveat():
 def test_silence_is_proven_only_by_a_complete_capture():
     assert reason(Seen([]), *requests()) == "NOTHING_SENT_TO_RECEIVER"
     assert locate() is locate(Seen([]), full=["a_tap"]) is locate(Seen(pings(1), 1), uncaptured=[*WIRES, "b_tap"]) is None
-    assert said(locate(Seen(pings(1, time=90), 1)).why) == ["sparse"]
+    assert phrase_keys(locate(Seen(pings(1, time=90), 1)).why) == ["sparse"]
     assert reason(Seen([]), a_received=9, a_dropped_in=9) == "NOTHING_SENT_TO_RECEIVER"
     measured = forward(Seen([]))
     assert localize_by_captures([measured, replace(measured, sender=forward(a_on="c3").sender)], []) is None

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Both directions together, by flows and counters."""
+"""Test locating a loss from the flows and counters of both directions."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from ..scenarios import (
     replies,
     requests,
     returned,
-    said,
+    phrase_keys,
     sent,
     why,
 )
@@ -44,11 +44,11 @@ def reason(*evidence, **options):
 
 
 def caveats(*evidence, **options):
-    return said(locate(*evidence, **options).caveats)
+    return phrase_keys(locate(*evidence, **options).caveats)
 
 
 def counts(*four, size=98, **fields):
-    """The flows of a round trip, by how many packets each counted."""
+    """Build the four flows of a round trip from their packet counts: sent, arrived, replied and returned."""
     return [place(count, size, **fields) for place, count in zip((sent, arrived, replied, returned), four, strict=True)]
 
 

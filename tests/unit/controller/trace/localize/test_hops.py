@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One direction, hop by hop, and why an agent drops packets."""
+"""Test following one direction hop by hop, and explaining why an agent drops packets."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ..scenarios import (
     forward,
     marks,
     requests,
-    said,
+    phrase_keys,
     sent,
     why,
 )
@@ -77,7 +77,7 @@ def test_flows_that_cannot_show_the_packets_leave_the_hop_unchecked():
     def entry(*evidence, **options):
         return trace_by_flows(forward(*evidence, a_filtered=True, a_received=10, **options)).observations[3]
 
-    assert said([entry().why_unchecked, entry(Seen([])).why_unchecked, entry(a_flows=None).why_unchecked]) == [
+    assert phrase_keys([entry().why_unchecked, entry(Seen([])).why_unchecked, entry(a_flows=None).why_unchecked]) == [
         "no_flow",
         "no_flow_or_capture",
         "flows",
@@ -123,7 +123,7 @@ def test_a_rule_is_blamed_only_if_the_tap_counted_more_than_the_flows():
         trace = check_drops_at_sender_tap(
             Trace(forward(a_received=count, a_firewall={"x": 1}, link_rule=lambda *_: ("drop", True))), all_missing
         )
-        return why(trace) or said(trace.caveats)
+        return why(trace) or phrase_keys(trace.caveats)
 
     assert [check(0, True), check(1, True), check(2, False), check(3, False)] == [[], "SENDER_TAP_DROPS", [], ["maybe_tap"]]
 
@@ -156,7 +156,7 @@ def test_explanations_of_a_drop_are_tried_in_order():
     found = []
     for name in list(options):
         text = detail(foreign, b_network="other", **options)
-        found += said(text) or [text]
+        found += phrase_keys(text) or [text]
         del options[name]
     assert found == ["the reason", "traced", "port_down", "no_zone", "foreign_mac"]
 
@@ -182,7 +182,7 @@ def test_a_foreign_mac_is_certain_only_behind_the_senders_filters():
 
 def test_routed_packets_must_be_addressed_to_a_router():
     def to(*macs, **options):
-        return said(detail(*(sent(to_mac=mac) for mac in macs), **{"b_network": "other"} | options))
+        return phrase_keys(detail(*(sent(to_mac=mac) for mac in macs), **{"b_network": "other"} | options))
 
     assert to(MAC_OTHER) == to(MAC_OTHER, None) == ["no_router_mac"]
     assert to(MAC_OTHER, MAC_ROUTER) == to(MAC_B) == to(None) == to(MAC_OTHER, b_network="net") == to(MAC_OTHER, a_outside=True) == []

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The state of a tap, its filters, and its counters."""
+"""Test the checks of a tap's state, filters and counters."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import NOT_APPLICABLE
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 
-from ..scenarios import FLOATING, HTTP, REMOTE, A, B, arrived, back, forward, marks, requests, returned, said, sent, why
+from ..scenarios import FLOATING, HTTP, REMOTE, A, B, arrived, back, forward, marks, requests, returned, phrase_keys, sent, why
 
 DROPS = "RECEIVER_TAP_DROPS"
 
 
 def outcome(hop):
-    return why(hop) or " ".join(said(hop.caveats))
+    return why(hop) or " ".join(phrase_keys(hop.caveats))
 
 
 def with_rule(certain):
@@ -99,7 +99,7 @@ def test_a_rule_is_proof_only_if_it_is_certain_for_all_packets():
         == "maybe_tap"
     )
     found = [taps.check_ingress_filter(forward(a_received=9, a_dropped_in=9, **with_rule(certain)), True) for certain in (True, False)]
-    assert said([hop.loss.detail for hop in found]) == ["rule", "counted"]
+    assert phrase_keys([hop.loss.detail for hop in found]) == ["rule", "counted"]
 
 
 def test_incoming_drops_are_a_hint_from_three_and_five_percent_and_proof_from_a_fifth():
@@ -156,8 +156,8 @@ def test_the_taps_filter_is_tried_only_on_packets_that_get_there():
         "",
     ]
     assert [delivery(arrived(), b_sent=999, b_dropped_out=10, answered=answered) for answered in (True, False)] == ["maybe_tap", DROPS]
-    assert said(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(True)), True).loss.detail) == ["rule"]
-    assert said(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(False)), True).caveats) == ["maybe_tap"]
+    assert phrase_keys(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(True)), True).loss.detail) == ["rule"]
+    assert phrase_keys(taps.check_delivery(forward(arrived(), b_sent=0, **with_rule(False)), True).caveats) == ["maybe_tap"]
 
 
 def test_the_taps_mtu_explains_missing_frames_that_exceed_it():

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a hop that missed all packets proves."""
+"""Test the conclusions that are drawn when a hop sees none of the packets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import replace
 
-from ..scenarios import ANYONE, arrived, back, forward, home, requests, reverse, said, sent, there, why
+from ..scenarios import ANYONE, arrived, back, forward, home, requests, reverse, phrase_keys, sent, there, why
 
 SILENT = "VM_SENDS_NOTHING"
 
@@ -29,7 +29,7 @@ def requests_lost(reason, *observations, flows=(), **options):
 
 
 def replies_lost(reason, *flows, out=True, home_seen=False, **options):
-    """`out` and `home_seen` are what a hop of each direction saw."""
+    """Locate a total loss of replies. `out` and `home_seen` are whether a hop saw the requests and the replies."""
     measured, loss = forward(*flows, **options), Loss(LossReason[reason], peers=("c3",))
     return localize_return_loss(Trace(measured, (there("c2", out),)), Trace(reverse(measured), (home("c2", home_seen),), loss), loss)
 
@@ -82,7 +82,7 @@ def test_a_silent_receiver_is_blamed_only_if_its_tap_proves_it():
 
 def test_a_lossy_tunnel_is_mentioned_if_five_packets_and_a_fifth_of_the_bytes_are_missing():
     def is_mentioned(*flows, **options):
-        return said(replies_lost(SILENT, *flows, **options).trace.caveats) == ["maybe_lossy"]
+        return phrase_keys(replies_lost(SILENT, *flows, **options).trace.caveats) == ["maybe_lossy"]
 
     assert [is_mentioned(sent(10), arrived(count)) for count in (5, 6)] == [True, False]
     assert [is_mentioned(sent(100, 100), arrived(count, 100)) for count in (79, 80)] == [True, False]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Into the tunnel, out of it, and the choice of an uplink."""
+"""Test tunnel entry, tunnel exit and the choice of an uplink."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ..scenarios import (
     marks,
     requests,
     route,
-    said,
+    phrase_keys,
     sent,
     there,
     why,
@@ -51,7 +51,7 @@ def leaving(*evidence, **options):
 
 def by_size(*evidence, **options):
     hop = tunnels.check_tunnel_mtu_loss(forward(*evidence, **options))
-    return why(hop) or " ".join(said(hop.caveats))
+    return why(hop) or " ".join(phrase_keys(hop.caveats))
 
 
 def are_ours(*evidence, **options):
@@ -104,7 +104,7 @@ def test_a_missing_flow_proves_a_loss_only_where_it_must_have_shown():
         ALL_LOST,
     ]
     hops = [tunnels.check_tunnel_exit(forward(one)) for one in (arrived(), arrived(**ANYONE))]
-    assert said([hop.observations[0].component for hop in hops]) == ["tunnel_from", "tunnel_shared"]
+    assert phrase_keys([hop.observations[0].component for hop in hops]) == ["tunnel_from", "tunnel_shared"]
 
 
 def test_a_dead_tunnel_is_explained_by_an_mtu_or_a_missing_agent():
@@ -226,7 +226,7 @@ def test_the_announcement_of_the_chosen_gateway_is_the_first_hop():
 
 def test_what_holds_an_announcement_back_is_mentioned():
     shut = bgp(state="idle_admin")
-    assert said(inbound(shut, bgp(filters_out=True), bgp(filters_out=True, state="active"), bgp(best=False)).caveats) == [
+    assert phrase_keys(inbound(shut, bgp(filters_out=True), bgp(filters_out=True, state="active"), bgp(best=False)).caveats) == [
         "bgp_shutdown",
         "bgp_filter",
     ]

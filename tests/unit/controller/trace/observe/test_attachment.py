@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What an attachment tells of its host."""
+"""Test the values that an attachment derives from its host's facts."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from topology_sketch import built
 
-from ..scenarios import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, returned, route, said, sent, sketch
+from ..scenarios import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, returned, route, phrase_keys, sent, sketch
 
 
 def tap(*flows, **options):
@@ -123,13 +123,13 @@ def test_reverse_path_drops_count_only_if_they_grew():
 
 def test_missing_facts_are_explained():
     silent = (tap(facts=None), tap(facts=None, on="", outside=True), tap(facts=None, on=""), tap(about={"links": {"reason": ""}}))
-    assert said([one.why_unknown("links") for one in silent]) == ["silent", "silent", "inventory", "other"]
+    assert phrase_keys([one.why_unknown("links") for one in silent]) == ["silent", "silent", "inventory", "other"]
     about = {"datapath": {"reason": "no module"}, "path_flows": {"reason": "too slow", "state": "failed"}}
     assert tap(datapath=None, about=about).why_no_flows() == "c1: no module"
     assert tap(unread="too many").why_no_flows() == "c1: too many"
     assert tap(path_flows=None, about=about).why_no_flows() == "c1: too slow"
     assert tap(flows=None).why_no_flows() == phrase("unseen.flows", n=7, host="c1")
-    assert said(tap(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == ["flows"]
+    assert phrase_keys(tap(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == ["flows"]
 
 
 def test_the_outside_is_attached_at_each_uplink_of_a_known_host():
@@ -149,5 +149,5 @@ def test_a_host_without_facts_raises_nothing():
     for one in (tap(facts=None), tap(routes=None, neighbours=None, datapath=None, path_flows=None)):
         assert (one.port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (None, None, None, "", [])
         assert (one.drops_by_reverse_path, one.sent_full_size_pings, one.estimate_flowless_packets()) == (False, False, 0)
-    assert said(tap(facts=None).why_no_flows()) == ["silent"]
+    assert phrase_keys(tap(facts=None).why_no_flows()) == ["silent"]
     assert (tap(counters=[]).received_on_other_taps(), tap(routes=[route()], routing_rules=None).route_to(PEER)) == (0, route())

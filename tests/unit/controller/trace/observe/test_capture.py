@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Headers, and finding a packet or its reply in another capture. Sources: RFC 791, 792, 768 and 9293."""
+"""Test parsing headers, and finding a packet or its reply in another capture. Sources: RFC 791, 792, 768 and 9293."""
 
 from __future__ import annotations
 

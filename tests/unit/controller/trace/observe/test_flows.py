@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sums over flows, and guesses from the sizes of their frames."""
+"""Test flow totals, and inferring the kind of traffic from frame sizes."""
 
 from __future__ import annotations
 

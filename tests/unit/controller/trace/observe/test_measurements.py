@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which flows belong to a trace, and what they prove."""
+"""Test which flows belong to a trace, and what they prove."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from ..scenarios import (
 
 
 def flowless(*evidence, **options):
-    """Behind security groups, the sender's tap counts ten packets that no flow does."""
+    """Build measurements in which the sender has security groups, and its tap counts ten packets that are in no flow."""
     return forward(*evidence, **{"a_filtered": True, "a_received": 10} | options)
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The plan for the opt-in tools, and what is read from their output."""
+"""Test planning the opt-in tools and parsing their output."""
 
 from __future__ import annotations
 
