@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The stand-ins keep the objects that clients create, and forward frames by them."""
+"""The stand-ins store the objects that clients create, and forward frames accordingly."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ def post(objects: Objects, path: str, name: str, **fields: Any) -> None:
 
 
 def bridges(*names: str) -> Objects:
-    """Each has a bound port with the same MAC address, behind a filter that passes UDP from port 7 only as a reply."""
+    """Create bridges that each have a bound port with the same MAC address.
+
+    The ports' filter passes UDP from port 7 only as a reply.
+    """
     objects: Objects = {}
     post(objects, "chains", "Chain", id="filter")
     post(objects, "chains/filter/rules", "Rule", position=1, type="accept", matchReturnFlow=True)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The recorded healthy fleet, with its topology in the words of either real generation: it stays healthy."""
+"""The recorded healthy fleet stays healthy with its topology in the format of either MidoNet generation."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ HEALTHY = Record.open(ROOT / "tests/inventories/demo-healthy")
 
 
 class State:
-    """A fake state for things.of, matching the recorded lab fleet."""
+    """A fake state for nsdb_objects.of, matching the recorded lab fleet."""
 
     def __init__(self, generation: Generation) -> None:
         self.fleet = load("demo", generation)
@@ -46,7 +46,7 @@ class State:
         return []
 
     def bgp_status(self, host_id: str, _port: str) -> str:
-        """The recorded output of the gateway's BGP daemon."""
+        """Return the recorded output of the gateway's BGP daemon."""
         return HEALTHY.outputs(self.names[host_id])["bgp.sessions", 1].stdout.partition("\n")[2]
 
     def learned(self, _host_id: str, _port: str) -> list[list[str]]:
@@ -54,7 +54,7 @@ class State:
 
 
 def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
-    """An API host's output for this generation, by command."""
+    """Return an API host's output for this generation, by command ID."""
     api = Api(generation, nsdb_objects.of(load("demo", generation).topology(), State(generation)))
     collected = {"api.http": servers.api_http(True, generation)[0]}
     if from_nsdb:
@@ -74,7 +74,7 @@ def api_host_outputs(generation: Generation, from_nsdb: bool) -> dict[str, str]:
 def test_the_healthy_fleet_stays_healthy(generation: Generation, from_nsdb: bool, tmp_path: Path) -> None:
     path = tmp_path / "record"
     shutil.copytree(HEALTHY.path, path)
-    # The release, as packages and the collector tell it.
+    # Replace the release that the packages and the collector report.
     for name, old, new in (("agent.evidence", VERSION, load("demo", generation).version), ("host.json", '"v5"', f'"{generation}"')):
         for file in path.glob(f"hosts/*/{name}"):
             file.write_text(file.read_text().replace(old, new))

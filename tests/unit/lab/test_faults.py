@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fault files of the lab, and what is made of them; the lab itself is not needed here."""
+"""Load, inject and grade the lab's faults. No running lab is needed."""
 
 # ruff: noqa: E501
 
@@ -34,8 +34,8 @@ GOOD: dict[str, Any] = {
 EXPECT = ("causes", "warnings", "never", "cards")
 
 
-def good(**changes: Any) -> dict[str, Any]:
-    """A good file with changes; each word goes where it belongs."""
+def fault_data(**changes: Any) -> dict[str, Any]:
+    """Return the data of a valid fault file, with each override placed in its proper section."""
     expect = {word: value for word, value in changes.items() if word in EXPECT}
     lab = {word: value for word, value in changes.items() if word not in (*EXPECT, "id", "title")}
     rest = {word: value for word, value in changes.items() if word in ("id", "title")}
@@ -90,8 +90,8 @@ def test_no_cause_is_forbidden_by_its_own_file(path: Path) -> None:
         ({"within_seconds": 100000}, "lab.within_seconds: 100000 is more than 600"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_in_a_file_is_said_in_one_line(tmp_path: Path, change: dict[str, Any], complaint: str) -> None:
-    path = written(tmp_path, good(**change))
+def test_what_is_wrong_in_a_file_is_reported_in_one_line(tmp_path: Path, change: dict[str, Any], complaint: str) -> None:
+    path = written(tmp_path, fault_data(**change))
     with pytest.raises(FaultError) as refused:
         fault_file.read(path)
     assert str(refused.value).startswith(f"{path}: {complaint}")
@@ -99,7 +99,7 @@ def test_what_is_wrong_in_a_file_is_said_in_one_line(tmp_path: Path, change: dic
 
 
 @pytest.mark.parametrize("missing", ["id", "title", "expect", "inject", "undo", "evidence"])
-def test_a_missing_word_is_named(tmp_path: Path, missing: str) -> None:
+def test_a_missing_key_is_named(tmp_path: Path, missing: str) -> None:
     lab = {key: value for key, value in GOOD["lab"].items() if key != missing}
     path = written(tmp_path, {key: value for key, value in {**GOOD, "lab": lab}.items() if key != missing})
     with pytest.raises(FaultError, match=f'"{missing}" is missing'):
@@ -113,7 +113,7 @@ def test_what_is_no_fault_file_at_all(tmp_path: Path, text: str) -> None:
     assert "\n" not in str(refused.value)
 
 
-def test_a_word_that_is_given_twice_is_refused(tmp_path: Path) -> None:
+def test_a_duplicate_key_is_refused(tmp_path: Path) -> None:
     with pytest.raises(FaultError, match='"undo" is given twice'):
         fault_file.read(written(tmp_path, "id: X01\ntitle: x\nundo: []\nundo: []\n"))
 
@@ -123,10 +123,10 @@ def test_on_without_quotes_is_the_word_and_not_true(tmp_path: Path) -> None:
     assert fault_file.read(path).inject[0].on == "compute1"
 
 
-def test_the_directory_of_the_user_stands_beside_ours_and_before_them(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_users_faults_extend_and_override_ours(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("FAULTS_DIR", str(tmp_path))
     written(tmp_path, GOOD)
-    written(tmp_path, good(id="S05", title="Mine"), "S05")
+    written(tmp_path, fault_data(id="S05", title="Mine"), "S05")
     known = {fault.id: fault for fault in fault_file.every()[0]}
     assert known["X01"].title == "Something breaks"
     assert known["S05"].title == fault_file.load("S05").title == "Mine"
@@ -135,20 +135,20 @@ def test_the_directory_of_the_user_stands_beside_ours_and_before_them(tmp_path: 
 
 def test_a_bad_file_does_not_hide_the_others(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("FAULTS_DIR", str(tmp_path))
-    written(tmp_path, good(causes=1))
+    written(tmp_path, fault_data(causes=1))
     known, errors = fault_file.every()
     assert len(known) == len(OURS)
     assert len(errors) == 1 and "X01.yml: expect.causes: is a number, not a list" in errors[0]
 
 
-def test_a_directory_that_is_none_is_said(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_invalid_directory_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("FAULTS_DIR", str(tmp_path / "none"))
     with pytest.raises(FaultError, match=r"FAULTS_DIR: .*none is not a directory"):
         fault_file.load("S05")
 
 
 def test_a_compound_brings_its_parts_and_undoes_them_backwards(tmp_path: Path) -> None:
-    own = good(parts=["S01", "S34"], inject=[{"on": "zk2", "run": "break"}], undo=[{"on": "zk2", "run": "mend"}])
+    own = fault_data(parts=["S01", "S34"], inject=[{"on": "zk2", "run": "break"}], undo=[{"on": "zk2", "run": "mend"}])
     fault = fault_file.read(written(tmp_path, own))
     first, second = fault_file.load("S01"), fault_file.load("S34")
     assert [one.run for one in fault.inject] == [*(one.run for one in (*first.inject, *second.inject)), "break"]
@@ -159,11 +159,11 @@ def test_a_compound_brings_its_parts_and_undoes_them_backwards(tmp_path: Path) -
 
 def test_a_check_that_does_not_exist_is_waited_for(tmp_path: Path) -> None:
     causes = [f"{CARRIER}@*", "underlay.link.sparks@*"]
-    assert fault_file.read(written(tmp_path, good(causes=causes))).waits_for == ("underlay.link.sparks",)
+    assert fault_file.read(written(tmp_path, fault_data(causes=causes))).waits_for == ("underlay.link.sparks",)
 
 
-def test_what_is_said_of_a_rack_or_a_kind_is_said_of_each_of_its_hosts(tmp_path: Path) -> None:
-    own = good(inject=[{"on": "rack2", "run": "break"}, {"on": "fabric", "run": "cut"}], causes=[f"{CARRIER}@gateway#eth1"])
+def test_a_rack_or_kind_expands_to_its_hosts(tmp_path: Path) -> None:
+    own = fault_data(inject=[{"on": "rack2", "run": "break"}, {"on": "fabric", "run": "cut"}], causes=[f"{CARRIER}@gateway#eth1"])
     here = faults.meant(fault_file.read(written(tmp_path, own)), FLEET)
     assert [(one.on, one.run) for one in here.inject] == [
         *((host, "break") for host in ("zk2", "zk3", "gw2", "compute3", "compute4")), ("fabric", "cut")
@@ -180,8 +180,8 @@ def test_what_is_said_of_a_rack_or_a_kind_is_said_of_each_of_its_hosts(tmp_path:
         ({"causes": [f"{CARRIER}@rack3"]}, 'needs rack3, and there is no such host (did you mean "rack2"?)'),
     ],
 )
-def test_what_the_fleet_does_not_have_is_said(tmp_path: Path, change: dict[str, Any], complaint: str) -> None:
-    fault = fault_file.read(written(tmp_path, good(**change)))
+def test_what_the_fleet_does_not_have_is_reported(tmp_path: Path, change: dict[str, Any], complaint: str) -> None:
+    fault = fault_file.read(written(tmp_path, fault_data(**change)))
     with pytest.raises(LabError) as refused:
         faults.meant(fault, FLEET)
     assert str(refused.value) == f"X01: not for this fleet: {complaint}"
@@ -208,7 +208,7 @@ def test_what_a_text_shows(healthy: str, broken: str, text: str, state: str) -> 
     assert Indicator(on="x", run="x", healthy=healthy, broken=broken).shows(text) == state
 
 
-def test_it_is_told_where_a_pattern_matches() -> None:
+def test_the_location_of_a_match_is_reported() -> None:
     indicator = Indicator(on="gw1", item="underlay.ip_link", healthy="eth1.* mtu 1500", broken="eth1.* mtu 1400")
     text = "1: lo: mtu 65536\n2: eth1: <UP> mtu 1500 qdisc\n"
     assert str(observe.Observation(indicator, indicator.shows(text), text)) == (
@@ -239,7 +239,7 @@ def fault(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> fault_file.Fault:
     monkeypatch.setattr(faults, "INJECTED", tmp_path / "injected")
     evidence = [{"on": "compute1", "run": "look", "healthy": "up", "broken": "down"}]
     steps = {"inject": [{"on": "compute1", "run": "break"}], "undo": [{"on": "compute1", "run": "mend"}]}
-    return fault_file.read(written(tmp_path, good(**steps, evidence=evidence, within_seconds=1)))
+    return fault_file.read(written(tmp_path, fault_data(**steps, evidence=evidence, within_seconds=1)))
 
 
 def test_a_fault_that_shows_is_injected(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -292,7 +292,7 @@ def test_an_injection_that_fails_halfway_is_undone(fault: fault_file.Fault, monk
     assert caught.value.__notes__ == ["undo on compute1: mend: exit code 127"]
 
 
-def test_what_a_dead_runner_left_is_mended_by_the_steps_of_its_time(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_dead_runners_fault_is_undone_with_its_saved_steps(fault: fault_file.Fault, monkeypatch: pytest.MonkeyPatch) -> None:
     taken = Lab(monkeypatch, {"break": "down"}).taken
     faults.inject(FLEET, fault)
     fault.path.unlink()
@@ -418,7 +418,7 @@ def diagnosis(*causes: list[dict[str, Any]], warnings: tuple[dict[str, Any], ...
     ],
 )  # fmt: skip
 def test_the_verdict(tmp_path: Path, wanted: dict[str, Any], told: dict[str, Any], verdict: str, why: str) -> None:
-    fault = fault_file.read(written(tmp_path, good(**wanted)))
+    fault = fault_file.read(written(tmp_path, fault_data(**wanted)))
     assert run_faults.check_diagnosis(fault, told) == (verdict, why)
 
 

@@ -16,8 +16,8 @@ from lab.fleet_schema import FleetFile, Hosts
 GOOD: dict[str, Any] = {"name": "x", "generation": "v5", "hosts": {"zookeeper": [1], "compute": [1, 1], "time": [1, 1]}}
 
 
-def told(directory: Path, **changed: Any) -> str:
-    """The error message for a file, without its path; empty if the file is valid."""
+def load_error(directory: Path, **changed: Any) -> str:
+    """Load a fleet file with these overrides, and return the error without its path, or "" if the file is valid."""
     path = directory / "fleet.yml"
     path.write_text(yaml.safe_dump({**GOOD, **changed}), "utf-8")
     try:
@@ -38,7 +38,7 @@ def test_each_fleet_of_ours_can_be_built_of_either_generation(name: str, generat
 
 @pytest.mark.parametrize("name", known())
 def test_each_fleet_of_ours_fits_the_neighbour_table_that_a_kernel_has_by_default(name: str) -> None:
-    # The machine and what else runs on it need some, too.
+    # Leave some neighbour entries for the machine's other workloads.
     assert load(name).neighbours() < 1024 * 0.7
 
 
@@ -70,8 +70,8 @@ def test_the_same_file_makes_the_same_fleet() -> None:
         ({"upstream": {"advertise": ["all"]}}, 'upstream.advertise[1]: "all" does not look like a network such as 198.51.100.0/24'),
     ],
 )
-def test_what_is_wrong_is_told_in_one_line(tmp_path: Path, changed: dict[str, Any], message: str) -> None:
-    assert told(tmp_path, **changed) == message
+def test_what_is_wrong_is_reported_in_one_line(tmp_path: Path, changed: dict[str, Any], message: str) -> None:
+    assert load_error(tmp_path, **changed) == message
 
 
 @pytest.mark.parametrize("text", ["", "[", "- one", "\xff"])

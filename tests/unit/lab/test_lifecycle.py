@@ -12,7 +12,7 @@ from lab.commands import LabError
 
 
 @pytest.mark.parametrize("lacking", list(lifecycle.TRIALS))
-def test_what_the_kernel_does_not_give_is_told_in_one_line(monkeypatch: pytest.MonkeyPatch, lacking: str) -> None:
+def test_a_missing_kernel_feature_is_reported_in_one_line(monkeypatch: pytest.MonkeyPatch, lacking: str) -> None:
     def run(*command: str, check: bool = True) -> subprocess.CompletedProcess[str]:
         fails = command == lifecycle.TRIALS[lacking]
         return subprocess.CompletedProcess(command, int(fails), "", "Error: Unknown\ndevice type.\n" if fails else "")

@@ -33,7 +33,7 @@ REPLY = Stream(policy.TUNNEL, REMOTE, LOCAL, "10.0.0.12", "10.0.0.11", "icmp")
 
 
 def installed(counts: dict[Stream, int], ledger: dict[str, Any] | None = None) -> tuple[list[dict[str, Any]], dict[str, Any]]:
-    """The flows and the ledger for streams with these numbers of packets."""
+    """Return (flows, updated ledger) for streams with these packet counts."""
     counted = {stream: Count(packets, 98 * packets, 0) for stream, packets in counts.items()}
     dump, new_ledger = flows.installed(LAB, SWITCH, counted, ledger or {}, 0)
     return dump, new_ledger
@@ -55,7 +55,7 @@ def installed(counts: dict[Stream, int], ledger: dict[str, Any] | None = None) -
 )
 def test_a_flow_has_the_recorded_match_and_mask(stream: Stream, file: str) -> None:
     def comparable(text: str) -> str:
-        """The lab derives its own tunnel keys, and does not record the type and code of ICMP."""
+        """Remove tunnel keys, which the lab derives itself, and the ICMP type and code, which it does not record."""
         return re.sub(r"TunnelKey=\d+|, SrcPort=[08], DstPort=0", "", text)
 
     [flow], _ledger = installed({stream: 1})

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lab and the generator print what the real MidoNet printed: from the things of a recording its text again, letter by letter."""
+"""Given the objects of a recording, the lab and the generator reproduce the real MidoNet's output exactly."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[3]
 RECORDED = {"legacy": ROOT / "tests" / "recorded" / "midonet-2015.06", "v5": ROOT / "tests" / "recorded" / "midonet-5.6.0"}
 BASE = {"legacy": "http://127.0.0.1:8080/midonet-api", "v5": "http://127.0.0.1:8181/midonet-api"}
 VERSION = re.compile(r"\.v(\d)")
-# What neither the lab nor the generator has.
+# Recordings of features that neither the lab nor the generator models.
 OTHERS = re.compile(
     r"(health_monitors|ip_addr_groups|l2insertions|load_balancers|mirrors|neutron|pools|pool_members|qos_policies|service_containers|"
     r"tenants|versions|vips|vteps|write_version)(__|\.)|.*__(dhcpV6|peer_ports|vxlan_ports)\."
@@ -27,10 +27,10 @@ OTHERS = re.compile(
 
 
 def response(file: Path) -> tuple[int, str, str]:
-    """Status, media type and body."""
+    """Return the (status, media type, body) of a recorded response."""
     head, _blank, body = file.read_text("utf-8").partition("\n\n")
     kind = re.search(r"Content-Type: (.*)", head)
-    # What curl says of the time it took, or the recorder's line feed.
+    # Strip curl's timing line, or the newline that the recorder added.
     return int(head.split()[1]), kind[1] if kind else "", re.sub(r"\n(\[time .*\]\n)?$", "", body)
 
 
@@ -40,7 +40,7 @@ def place(file: Path) -> list[str]:
 
 
 def recorded_objects(generation: str) -> dict[str, list[dict[str, Any]]]:
-    """Everything that was recorded, without what the API adds to it."""
+    """Return all recorded objects by kind, without the fields that the API adds."""
     found: dict[str, dict[str, dict[str, Any]]] = {}
     for file in sorted((RECORDED[generation] / "rest").glob("*.http")):
         parts, (status, _kind, body) = place(file), response(file)
@@ -83,7 +83,7 @@ def api(generation: str) -> rest.Api:
 
 
 def objects(body: str) -> list[str]:
-    """Those of a list as they are written, sorted: their order is that of a hash table."""
+    """Split a JSON list into the texts of its objects, sorted because the API lists them in hash order."""
     return sorted(re.split(r',(?=\{"(?:id|type|hostId|portId|tunnelZoneId|subnetPrefix|macAddr)":)', body.strip("[]")))
 
 
@@ -123,7 +123,7 @@ def test_5_x_takes_one_media_type_or_any() -> None:
     assert status("ports", f"{VENDOR}collection.Port-v3+json, {VENDOR}collection.Port-v2+json, */*;q=0.1") == (406, "", False)
     assert status("ports", f"{VENDOR}collection.Port-v2+json") == (406, "", False)
     zone = recorded_objects("v5")["members"][0]["tunnelZoneId"]
-    # What is not read in the new way negotiates.
+    # Resources that still use the older read path negotiate the media type.
     assert status(f"tunnel_zones/{zone}/hosts", f"{VENDOR}collection.TunnelZoneHost-v1+json, */*;q=0.1")[0] == 200
 
 
@@ -187,7 +187,7 @@ COMMANDS = [(generation, file) for generation, directory in RECORDED.items() for
 
 
 def rows(text: str) -> list[str]:
-    """Listings come in the order of a hash table, and errors after them."""
+    """Sort the output's lines, because listings are in hash order with errors at the end."""
     return sorted(text.splitlines())
 
 
@@ -230,14 +230,17 @@ def test_mn_conf_dump(generation: str) -> None:
     text = (RECORDED[generation] / "conf" / "dump-h-local.txt").read_text()
 
     def bare(told: str) -> list[str]:
-        """Where 2015.06 has a key from follows from its schema, which the lab does not have; keys are in the order of a hash table."""
+        """Mask the numbers in origin comments, and sort the lines.
+
+        In 2015.06, a key's origin depends on the schema, which the lab lacks. Keys are printed in hash order.
+        """
         return sorted(re.sub(r"(# zookeeper://\S+: )\d+", r"\1N", line) for line in told.splitlines())
 
     assert bare(mm_tools.dump(flat(text), generation)) == bare(text)
 
 
 def flat(text: str) -> dict[str, Any]:
-    """{dotted key: value}, keys taken apart even where they have a dot in quotes."""
+    """Parse mn-conf output into {dotted key: value}, splitting keys even at quoted dots."""
     return dict(mn_conf.parse(text).data)
 
 

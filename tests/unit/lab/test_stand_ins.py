@@ -37,7 +37,7 @@ def test_there_is_genuine_text_to_compare_with() -> None:
     assert len(DPCTL) >= 40
 
 
-# ---- midonet-cli: its answers from the bodies that the genuine one was given
+# ---- midonet-cli, given the same API responses as the genuine tool
 
 CLI = GOLDEN / "cli"
 COMMANDS = sorted(path for path in CLI.glob("*.cmd"))
@@ -52,13 +52,13 @@ NEWER = ("containerLimit", "rtrPortVni", "offRampVxlan")
 
 
 def fetch_old(path: str) -> Any:
-    """Without what the tool of 2015.06 does not know."""
+    """Fetch a body without the fields that midonet-cli 2015.06 does not know."""
     body = fetch(path)
     return [{name: value for name, value in one.items() if name not in NEWER} for one in body] if isinstance(body, list) else body
 
 
 def cli_output(command: str, generation: str) -> str:
-    """The tool's output, including a final error."""
+    """Return the output of the stand-in midonet-cli, including a final error."""
     return "".join(f"{line}\n" for line, _failed in midonet_cli.lines(command, generation, fetch if generation == "v5" else fetch_old))
 
 
@@ -96,7 +96,7 @@ def test_mm_trace_and_mn_conf_print_what_the_parsers_read() -> None:
 
 
 class State:
-    """A fake state for things.of, in which every agent is alive."""
+    """A fake state for nsdb_objects.of, in which every agent is alive."""
 
     def alive(self, host_id: str) -> bool:
         return True
@@ -118,7 +118,7 @@ class State:
 
 
 def served(topology: dict[str, Any]) -> Any:
-    """A function from a path to the body that the lab's API has there, ports as the command line asks for them."""
+    """Return a function that fetches a path from the lab's API, using midonet-cli's media type for ports."""
     api = rest.Api(topology["generation"], nsdb_objects.of(topology, State()))
 
     def get(path: str) -> Any:
@@ -189,7 +189,7 @@ def test_up_to_2015_06_the_host_before_keeps_a_binding_that_moved() -> None:
     assert [port in [one["portId"] for one in fetch(f"hosts/{host.host_id}/ports")] for host in (before, now)] == [True, True]
 
 
-# ---- what is read of Open vSwitch 3.1, as it printed it in the lab
+# ---- parsing Open vSwitch 3.1 output recorded in the lab
 
 OVS_FLOWS = """\
 flow-dump from the main thread:

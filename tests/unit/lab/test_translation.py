@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lab makes of Neutron's objects what a real cluster made of them, and its topology lets through what the lab does."""
+"""The lab translates Neutron objects as a real cluster did, and its topology allows the same traffic as the lab itself."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ _IDENTITY = ("id", "chainId", "position", "uri", "jumpChainId", "jumpChainName")
 
 
 def comparable(chain: list[dict[str, Any]], names: dict[str, str]) -> list[dict[str, Any]]:
-    """The rules with the names of the chains that they jump to, and without their own IDs."""
+    """Blank the rules' IDs, and add the name of the chain that each rule jumps to."""
     jumps = [names.get(rule.get("jumpChainId", "")) for rule in chain]
     return [{**rule, **dict.fromkeys(_IDENTITY), "jump": jump} for rule, jump in zip(chain, jumps, strict=True)]
 
@@ -66,7 +66,7 @@ def test_the_chains_of_a_router() -> None:
 
 
 def simulated(topology: dict[str, Any]) -> Any:
-    """The lab's topology as a run reads it."""
+    """Return the lab's topology as a run would read it from the API."""
     api = rest.Api(topology["generation"], nsdb_objects.of(topology, State()))
     texts = "".join(collect(api) for collect in (printer.lists, printer.subnets, printer.rules, printer.neutron_copy))
     responses = [response.splitlines() for response in texts.split("### ") if response.startswith("/")]

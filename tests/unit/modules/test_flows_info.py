@@ -1,4 +1,4 @@
-"""The module: which commands it runs, what it makes of tools that fail or hang, and that it runs on old Pythons."""
+"""Test the commands that flows_info runs, its handling of failing or hanging tools, and its support for old Pythons."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ DATA = ROOT / "tests" / "golden" / "data"
 OLD, NEW = DATA / "2015.06", DATA / "v5"
 HERE = Path(sys.executable).parent
 
-# What each generation of mm-dpctl answers; it writes what it is called with to $LOG.
+# A fake mm-dpctl of either generation, which logs its arguments to $LOG.
 TOOL = """#!/bin/sh
 echo "$*" >>"$LOG"
 case "{generation} $*" in
@@ -41,7 +41,7 @@ esac
 
 @pytest.fixture
 def tool(tmp_path, monkeypatch):
-    """Makes an mm-dpctl; returns what it was called with so far."""
+    """Provide a factory that installs a fake mm-dpctl and gives access to its logged calls."""
 
     def make(generation, dump):
         path = tmp_path / "mm-dpctl"
@@ -181,13 +181,13 @@ def test_documentation_is_about_these_options_and_results():
 
 # --- on every Python of this machine ------------------------------------------------------------------------------------
 
-# By ansible-core: the oldest Python that it drives on hosts, besides 2.7.
+# The oldest Python 3 that each ansible-core release supports on managed hosts.
 OLDEST = {"2.16": (3, 6), "2.17": (3, 7), "2.18": (3, 8), "2.19": (3, 8), "2.20": (3, 9), "2.21": (3, 9)}
 CORE = ".".join(ansible.release.__version__.split(".")[:2])
 
 
 def pythons():
-    """(version, path) of the Pythons that pyenv and the system have, one of each minor version."""
+    """List (version, path) for the pyenv and system Pythons, one for each minor version."""
     places = [*Path("~/.pyenv/versions").expanduser().glob("*/bin/python"), *Path("/usr/bin").glob("python[23].*")]
     versions = {}
     for path in sorted(places):
@@ -214,7 +214,7 @@ for path in sys.argv[2:]:
 
 @pytest.fixture(scope="module")
 def tree(tmp_path_factory):
-    """The reducer as Python 2.7 can import it: a package in every directory."""
+    """Copy the reducer into a tree in which every directory is a package, so that Python 2.7 can import it."""
     top = tmp_path_factory.mktemp("tree")
     flows = top / "ansible_collections/midonet/diagnostics/plugins/module_utils/_host/flows"
     flows.mkdir(parents=True)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every fault in the smallest fleet that has room for it, and healthy fleets: exactly the expected causes are named."""
+"""The diagnosis names exactly the expected causes, in healthy fleets and for each fault in the smallest fleet that fits it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from simulator import inject, healthy_variants
 @pytest.mark.parametrize("fault", [one.id for one in inject.every()])
 def test_the_cause_is_named(fault: str) -> None:
     generation = inject.load(fault).generation or ("legacy", "v5")[int(fault[1:3]) % 2]
-    # Two faults in three hosts have consequences together.
+    # Compound faults need more hosts, because two faults would interact in a fleet of three.
     hosts = max(smallest((fault,), generation), 15 if fault.startswith("C") else 3)
     verdict = examine(Case((fault,), generation, hosts))
     assert verdict.problems() == []
@@ -43,7 +43,7 @@ def test_nothing_is_named_where_nothing_is_wrong(hosts: int) -> None:
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", healthy_variants.every())
-def test_nothing_is_named_where_things_are_merely_different(name: str) -> None:
+def test_no_cause_is_named_for_healthy_variants(name: str) -> None:
     assert examine(Case((), "v5", 14, variant=name)).problems() == []
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A record without names and addresses: the same diagnosis, and nothing of the cloud in any file."""
+"""An anonymised record gives the same diagnosis, and no file contains the cloud's names or addresses."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 ADDRESSES = re.compile(
     r"(?<![0-9])(?:[0-9]{1,3}\.){3}[0-9]{1,3}(?![0-9])|(?:[0-9a-f]{2}:){5}[0-9a-f]{2}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 )
-# Netmasks, links to oneself and to nobody, the agent's own link to its BGP daemon, and the releases of software.
+# Kept on purpose: netmasks, loopback and other special addresses, the agent's link to its BGP daemon, and version numbers.
 MEANT = re.compile(r"(?:0|127|169\.254|172\.23|22[4-9]|2[3-5][0-9])\.|(?:00:|ff:){5}|[0-9a-f][13579bdf]:|[0-9]\.[0-9]")
 
 
@@ -51,7 +51,10 @@ def test_the_diagnosis_stays(fault: str, generation: str, tmp_path: Path) -> Non
 
 
 def test_structure_stays() -> None:
-    """Networks and what lies in them, names of domains, columns; in JSON also behind a line feed. Ordinary words are no names."""
+    """Anonymising preserves subnet membership, domain structure, columns and ordinary words.
+
+    Names that follow an escaped newline in JSON are replaced too.
+    """
     text = """\
 ==== underlay.names round=1
 ### node-7.fra.acmecloud.net

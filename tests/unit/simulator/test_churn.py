@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cloud that moves: NSDB follows the model, and servers pass through the states that a real Nova showed."""
+"""In the changing cloud, NSDB follows the model and VMs pass through the states that a real Nova showed."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def seen(cloud: Cloud, port: Row, host: Host) -> Seen:
 
 
 def contents(nodes: Nodes) -> dict[str, list[bytes]]:
-    """Without the writers, and in no order."""
+    """Return each node's sorted fields by path, omitting the nodes that record an object's writers."""
     return {path: sorted(fields_of(node.data)) for path, node in nodes.items() if "/objects/" not in path}
 
 
@@ -111,7 +111,7 @@ def test_a_deleted_port_is_inactive_first_and_leaves_its_address_behind(cloud: C
 
 
 @pytest.mark.parametrize("name", injected_faults.FAULTS)
-def test_a_planted_fault_changes_nsdb(cloud: Cloud, name: str) -> None:
+def test_an_injected_fault_changes_nsdb(cloud: Cloud, name: str) -> None:
     before = dict(cloud.tree.nodes)
     assert injected_faults.inject(cloud, name).marks
     assert cloud.tree.nodes != before

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Every harmless anomaly listed in testbed/simulator/README.md appears in the evidence.
 
-One predicate for each number of the list, over the text that the hosts' tools print. Nothing here knows how a decoy is laid.
+Each numbered entry has a predicate over the hosts' command output. The predicates do not depend on how decoys are injected.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ ROOT = Path(__file__).resolve().parents[3]
 HOSTS = 40  # observers need 30
 FLOWS = 100  # of each dump
 SEEDS = (1, 2, 3, 4)
-# Decoys that the seed lays or not, because a fleet cannot be both.
+# Decoys that appear only for some seeds, because their alternatives exclude each other.
 BY_THE_SEED = {22, 31}
-# What every fleet has, with decoys or without.
+# Anomalies that every fleet has, even without decoys.
 INHERENT = {1, 17}
 
 
 @dataclass(frozen=True)
-class CommandResult:
+class FleetOutput:
     """A fleet's (stdout, stderr, exit code) by host, command and round, and its flow dumps by host."""
 
     old: bool
@@ -44,20 +44,20 @@ class CommandResult:
         return any(re.search(pattern, text, re.MULTILINE) for text in self.texts(command_id))
 
     def both(self, one: str, other: str) -> Iterator[tuple[str, str]]:
-        """The texts of two items of the same host."""
+        """Pair the outputs of two commands for each host that ran both."""
         hosts = {host for host, name, _round in self.outputs if name == one}
         return (
             (self.outputs[host, one, 1][0], self.outputs[host, other, 1][0]) for host in sorted(hosts) if (host, other, 1) in self.outputs
         )
 
     def twice(self, command_id: str) -> Iterator[tuple[str, str]]:
-        """Each host's output in both rounds."""
+        """Pair each host's outputs of a command from rounds 1 and 2."""
         return ((text, self.outputs[host, name, 2][0]) for (host, name, number), (text, *_rest) in self.outputs.items()
                 if name == command_id and number == 1 and (host, name, 2) in self.outputs)  # fmt: skip
 
 
 @cache
-def said(generation: Generation, seed: int, laid: bool = True) -> CommandResult:
+def fleet_output(generation: Generation, seed: int, laid: bool = True) -> FleetOutput:
     fleet_state, _expected = generate.fleet(HOSTS, generation, seed, (), None if laid else ())
     outputs = {
         (host, one.command_id, one.round): (one.stdout, one.stderr, one.exit_code)
@@ -66,7 +66,7 @@ def said(generation: Generation, seed: int, laid: bool = True) -> CommandResult:
         for one in told
     }
     small = [host for host in fleet_state.fleet.agents if host.datapath and host.datapath.flows < 5000]
-    return CommandResult(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
+    return FleetOutput(generation == "legacy", outputs, {host.name: "".join(islice(flows.dump(host), FLOWS)) for host in small})
 
 
 def _silent(text: str, name: str) -> bool:
@@ -79,25 +79,25 @@ def _number(text: str, name: str) -> int:
 
 
 def _counters(text: str, link: str) -> list[list[int]]:
-    """The rows of numbers below an interface: received, its errors, sent, its errors."""
+    """Return an interface's rows of counters: RX, RX errors, TX and TX errors."""
     part = re.search(rf"^[0-9]+: {link}[:@].*?(?=^[0-9]+: |\Z)", text, re.MULTILINE | re.DOTALL)
     return [[int(word) for word in line.split()] for line in part[0].splitlines() if re.fullmatch(r"[ 0-9]+", line)] if part else []
 
 
-def _own(text: str) -> str:
-    """Outside of the namespaces."""
+def _root_namespace(text: str) -> str:
+    """Return the output that precedes the sections of other network namespaces."""
     return text.partition("### ")[0]
 
 
-DECOYS: dict[int, Callable[[CommandResult], bool]] = {
-    # the tunnel port of the other protocol and those for other purposes count nothing
+DECOYS: dict[int, Callable[[FleetOutput], bool]] = {
+    # unused tunnel ports with zero counters
     1: lambda one: any(
         (_silent(text, "tngre-overlay") or _silent(text, "tnvxlan-overlay")) and _silent(text, "tnvxlan-vtep") and _silent(text, "midonet")
         for text in one.texts("overlay.datapath")
     ),
-    # a host to which nobody talks through tunnels
+    # a host without tunnel traffic
     2: lambda one: any(_silent(text, "tngre-overlay") and _silent(text, "tnvxlan-overlay") for text in one.texts("overlay.datapath")),
-    # lost packets of long ago, 17 million misses
+    # old packet losses, 17 million misses
     3: lambda one: any(
         0 < _number(before, "Lost") == _number(after, "Lost") and _number(before, "Misses") >= 17_000_000
         for before, after in one.twice("overlay.datapath")
@@ -107,11 +107,11 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
         20_000 < _number(table, "Flows") < _number(settings.replace('"=', ":"), "max_flow_count")
         for table, settings in one.both("overlay.datapath", "agent.settings")
     ),
-    # a machine that hears only broadcasts, one that hears nothing
+    # a VM that receives only broadcasts, and one that receives nothing
     5: lambda one: (
         one.any("overlay.datapath", r"tap.*rxPackets=0, txPackets=190") and one.any("overlay.datapath", r"tap.*rxPackets=0, txPackets=0,")
     ),
-    # cards that tell no speed; a tap that nobody holds
+    # NICs that report no speed; a tap that no process has open
     6: lambda one: (
         one.any("underlay.link_settings", r"Speed: Unknown!")
         and one.any("underlay.link_settings", "^driver: virtio_net")
@@ -125,12 +125,12 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
         and one.any("underlay.ip_link", r"docker0: <NO-CARRIER")
         and one.any("underlay.ip_link", r"tap.* state UNKNOWN")
     ),
-    # drops that grow where nobody sends
+    # rising drop counters on an idle interface
     8: lambda one: any(
         before and after[0][3] > before[0][3]
         for before, after in ((_counters(text, "eth4"), _counters(later, "eth4")) for text, later in one.twice("underlay.ip_link"))
     ),
-    # a session that is shut, AS numbers of four bytes, tables of either daemon
+    # a shut-down BGP session, four-byte AS numbers, tables from either daemon
     9: lambda one: (
         one.any("bgp.summary", r"Idle \(Admin\)")
         and one.any("bgp.summary", r"\b4200000777\b")
@@ -143,7 +143,7 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
     11: lambda one: (
         one.any("underlay.time_daemon", r"\b367\b") and one.any("underlay.time_daemon", r"^(NTP synchronized| Network time on)")
     ),
-    # observers; words that are not allowed; a latency of long ago
+    # observers; disallowed four-letter words; an old latency peak
     12: lambda one: (
         one.any("zookeeper.srvr", "^Mode: observer")
         and one.any("zookeeper.ruok", "not in the whitelist")
@@ -151,7 +151,7 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
     ),
     # requests that wait for a moment
     13: lambda one: one.any("zookeeper.srvr", r"^Outstanding: [1-9]"),
-    # a ring that cannot tell who owns what
+    # a Cassandra ring with unknown ownership
     14: lambda one: one.any("cassandra.nodetool_status", r"^UN .* \? "),
     # hosts that are gone and still listed
     15: lambda one: one.any("topology.nsdb", '"name":"retired1"'),
@@ -181,26 +181,26 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
             for text in one.texts("underlay.kernel_modules")
         )
     ),
-    # packet filters that drop what does not matter, or all but what does; chains of others
+    # firewalls that drop only irrelevant traffic or allow only the required traffic; unrelated chains
     20: lambda one: (
         one.any("underlay.firewall", "^:INPUT DROP")
         and one.any("underlay.firewall", r"-s 198\.51\.100\.0/24 -j DROP")
         and one.any("underlay.firewall", "^:DOCKER ")
     ),
-    # SELinux that refuses nothing, or nothing of ours; AppArmor that only complains
+    # SELinux without denials for MidoNet; AppArmor in complain mode
     21: lambda one: (
         any("### selinux\n1\n" in text and "avc:" not in text for text in one.texts("underlay.security"))
         and one.any("underlay.security", r'avc: +denied .*comm="logrotate"')
         and one.any("underlay.kernel_log", 'apparmor="ALLOWED"')
         and not one.any("underlay.security", r'comm="(java|bgpd|qemu[^"]*)"')
     ),
-    # large packets in the underlay, ordinary ones in the management network
+    # jumbo frames in the underlay, a standard MTU in the management network
     22: lambda one: (
         one.any("underlay.ip_link", r"eth1: .* mtu (1550|9000) ") and not one.any("underlay.ip_link", r"eth0: .* mtu (1550|9000) ")
     ),
-    # one of twenty packets
+    # one ping in twenty is lost
     23: lambda one: any("20 packets transmitted, 19 received" in text for text in one.texts("underlay.ping", 2)),
-    # what machines ask while they start
+    # requests from booting VMs
     24: lambda one: any(
         re.search(r"(0\.0\.0\.0.*255\.255\.255\.255|NetworkSrc=0\.0\.0\.0, NetworkDst=255\.255\.255\.255)", text)
         and "ff02:0:0:0:0:0:0:2" in text
@@ -212,7 +212,7 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
         before and after[0][1] > before[0][1] and after[2][1] == before[2][1] > 0
         for before, after in ((_counters(text, "eth2"), _counters(later, "eth2")) for text, later in one.twice("underlay.ip_link"))
     ),
-    # counters that begin again
+    # counters that were reset
     26: lambda one: any(0 <= _number(after, "Hits") < _number(before, "Hits") for before, after in one.twice("overlay.datapath")),
     # other names of one time zone
     27: lambda one: (
@@ -222,9 +222,9 @@ DECOYS: dict[int, Callable[[CommandResult], bool]] = {
     # the host's own routing daemon
     28: lambda one: (
         any("bgpd --daemon" in text for text in one.texts("agent.processes"))
-        and any(":179 " in _own(text) for text in one.texts("underlay.sockets"))
+        and any(":179 " in _root_namespace(text) for text in one.texts("underlay.sockets"))
     ),
-    # namespaces of others, and how the newer ip lists them
+    # unrelated namespaces, and the format in which a newer ip lists them
     29: lambda one: one.any("bgp.namespaces", "^(qdhcp|qrouter|vpn)-") and one.any("bgp.namespaces", r"\(id: 0\)$") is not one.old,
     # a tool that is not there, a log that may not be read
     30: lambda one: (
@@ -257,12 +257,12 @@ def test_every_number_of_the_list_has_a_predicate() -> None:
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 @pytest.mark.parametrize("number", DECOYS)
 def test_the_decoy_is_in_healthy_fleets(number: int, generation: Generation) -> None:
-    found = [DECOYS[number](said(generation, seed)) for seed in SEEDS]
+    found = [DECOYS[number](fleet_output(generation, seed)) for seed in SEEDS]
     assert any(found) if number in BY_THE_SEED else all(found), found
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_fleets_without_decoys_have_none(generation: Generation) -> None:
-    """So that a predicate that is always true is seen."""
-    assert {number for number, decoy in DECOYS.items() if decoy(said(generation, SEEDS[0], laid=False))} == INHERENT
+    """This catches predicates that are always true."""
+    assert {number for number, decoy in DECOYS.items() if decoy(fleet_output(generation, SEEDS[0], laid=False))} == INHERENT

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Generated fleets: their evidence is what the project's items ask for, its parsers read it whole, and the seed decides it all."""
+"""Generated evidence covers the collection's commands, parses completely, and depends only on the seed."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def host_outputs(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
 
 @cache
 def heavy(generation: Generation, hosts: int = HOSTS) -> HostOutputs:
-    """With what a run over a fleet leaves out."""
+    """Return the hosts' outputs, including the heavy commands that a fleet-wide run omits."""
     return dict(write.host_outputs(fleet_state(generation, hosts), heavy=True))
 
 
@@ -55,8 +55,8 @@ def texts(told: HostOutputs) -> dict[tuple[str, str, int], tuple[str, str, int |
     }
 
 
-def parts_read_whole(host: Host, rounds: tuple[list[Output], list[Output]]) -> dict[str, str]:
-    """The state of each part of a host's facts. Fails if a parser left a line unread."""
+def subsystem_states(host: Host, rounds: tuple[list[Output], list[Output]]) -> dict[str, str]:
+    """Return the state of each subsystem in a host's facts, and fail if any line is unparsed."""
     outputs = {(one.command_id, one.round): one for outputs in rounds for one in outputs}
     about = {"name": host.name, "groups": list(host.groups), "state": "complete", "reason": "", "clock": {}}
     told = facts.build(outputs, about)["about"]
@@ -67,11 +67,11 @@ def parts_read_whole(host: Host, rounds: tuple[list[Output], list[Output]]) -> d
 
 @pytest.mark.parametrize("generation", GENERATIONS)
 def test_parsers_read_every_line_of_a_healthy_fleet(generation: Generation) -> None:
-    """What is not known is what the host lacks a tool for."""
+    """A subsystem is unknown only if the host lacks the tool for it."""
     lacking = {"ethtool": {"link_settings"}, "dmesg": {"kernel_log", "security"}}
     for name, rounds in heavy(generation).items():
         host = fleet_state(generation).fleet.hosts[name]
-        unknown = {part for part, state in parts_read_whole(host, rounds).items() if state not in ("known", "not_applicable")}
+        unknown = {part for part, state in subsystem_states(host, rounds).items() if state not in ("known", "not_applicable")}
         missing = {part for tool in host.missing_tools for part in lacking[tool]}
         assert unknown - {"kernel", "agent", "topology", "tunnels"} == missing, name
 
@@ -85,7 +85,7 @@ def test_a_fault_changes_the_evidence_and_parsers_read_every_line(generation: Ge
     assert texts(changed).items() - texts(heavy(generation, hosts)).items() or not all(host.powered for host in made.fleet.hosts.values())
     for name, rounds in changed.items():
         if made.fleet.hosts[name].powered:
-            parts_read_whole(made.fleet.hosts[name], rounds)
+            subsystem_states(made.fleet.hosts[name], rounds)
 
 
 @pytest.mark.parametrize("generation", GENERATIONS)
@@ -95,7 +95,7 @@ def test_each_host_has_output_for_its_commands(generation: Generation, hosts: in
     fleet = fleet_state(generation, hosts=hosts).fleet
     needs = {need: "x" for command in commands for need in command.needs}
     told = host_outputs(generation, hosts=hosts)
-    # Everything has a printer but what is asked for one network or for two machines. Without configured servers nobody connects, and only
+    # Every command has a printer, except queries for one network or two VMs. Connection probes need configured servers, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
     printed = {command.id for command in commands} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *topology_readers.API_DETAILS}
@@ -111,7 +111,7 @@ def test_each_host_has_output_for_its_commands(generation: Generation, hosts: in
 
 @pytest.mark.parametrize("generation", GENERATIONS)
 def test_every_command_of_the_collection_is_printed(generation: Generation) -> None:
-    """But for what only a person asks for: one network of a long table, flows of two machines, zebra, tools that are not there."""
+    """The exceptions run only on request: one network of a long table, flows between two VMs, zebra, and absent tools."""
     printed = {one.command_id for rounds in heavy(generation).values() for outputs in rounds for one in outputs}
     declared = {command.id for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.effect == "reads"}
     assert declared - printed == {
@@ -160,7 +160,7 @@ print(digest.hexdigest())
 
 
 def _digest(**environment: str) -> str:
-    """The digest of fleets generated in a separate process."""
+    """Generate fleets in a separate process and return their digest."""
     paths = [str(ROOT / "testbed"), str(ROOT / ".build")]
     told = subprocess.run(
         [sys.executable, "-c", _DIGEST, *paths], capture_output=True, text=True, check=True,
@@ -170,8 +170,8 @@ def _digest(**environment: str) -> str:
 
 
 @pytest.mark.slow
-def test_another_process_and_another_place_say_the_same() -> None:
-    """Whatever the order of sets, the locale and the time zone."""
+def test_output_is_the_same_in_another_process_and_locale() -> None:
+    """The output does not depend on set order, locale or time zone."""
     ours = _digest(PYTHONHASHSEED="1", LC_ALL="C", TZ="UTC")
     assert ours == _digest(PYTHONHASHSEED="2", LC_ALL="C.UTF-8", TZ="Asia/Tokyo")
 
@@ -181,7 +181,7 @@ def test_what_waits_is_said_and_waits_for_something_that_is_not_there() -> None:
     for fault in inject.every():
         assert all(reason for reason in fault.waits.values())
         assert fault.waits or "meanwhile" not in fault.expect, fault.id
-        # A root whose check is built waits only where the fault itself hides it, or its evidence is collected on request only.
+        # A root cause whose check exists may be pending only if the fault hides it, or its evidence is collected only on request.
         assert fault.id in ("C03", "S54") or not {root.partition("@")[0] for root in fault.waits} & built, fault.id
 
 
@@ -200,7 +200,7 @@ def test_a_fault_says_what_is_expected(fault: str) -> None:
 
 def with_decoys(hosts: int, seed: int, *names: str) -> object:
     made = generate.fleet(hosts, "v5", seed, (), names)[0]
-    # The flows of the smallest datapath tell of machines that start.
+    # Booting VMs show up in the flows of even the smallest datapath.
     starting = {host.name: next(flows.dump(host)) for host in made.fleet.agents if host.booting}
     return texts(dict(write.host_outputs(made))), starting
 
@@ -211,7 +211,7 @@ without_decoys = cache(with_decoys)
 @pytest.mark.sweep
 @pytest.mark.parametrize("decoy", list(decoys.DECOYS))
 def test_every_decoy_is_in_the_evidence(decoy: str) -> None:
-    """Most show in a small fleet."""
+    """Most decoys already appear in a small fleet."""
     fleets = [(hosts, seed) for seed in range(6) for hosts in (6, 40)]
     assert any(without_decoys(*fleet) != with_decoys(*fleet, decoy) for fleet in fleets)
 

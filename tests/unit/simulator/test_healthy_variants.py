@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Healthy variants are what they say: each of their changes changes something."""
+"""Every edit of a healthy variant changes the evidence."""
 
 from __future__ import annotations
 

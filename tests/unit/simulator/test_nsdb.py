@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The nodes that the generator makes of a real API's listings are those that the real ZooKeeper held at that moment."""
+"""Given a real API's listings, the generator produces the nodes that the real ZooKeeper held at that moment."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ LEGACY_LEFT_OUT = {
 
 @cache
 def trees(name: str = "5.6.0-agents") -> tuple[dict[str, nsdb.Node], dict[str, nsdb.Node]]:
-    """The real one, and the generator's."""
+    """Return (recorded tree, generated tree), each as nodes by path."""
     pair = json.loads(lzma.decompress((RECORDED / f"{name}.json.xz").read_bytes()))
     real = {
         path: nsdb.Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", "")), node.get("ephemeral", False))
@@ -59,7 +59,7 @@ def below(tree: dict[str, nsdb.Node], pattern: str) -> dict[str, nsdb.Node]:
 
 
 def fields(node: nsdb.Node) -> dict[str, list[str]]:
-    """The texts of an object's fields by name. Only the order of a chain's rules has a meaning."""
+    """Return the texts of an object's fields by name, sorted except for a chain's rules, whose order matters."""
     found = defaultdict(list)
     for field in FIELD.finditer(node.data.decode()):
         found[field[1]].append(field[0])
@@ -110,7 +110,10 @@ def test_a_gateway_holds_the_route_that_it_learned() -> None:
 
 
 def legacy_nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
-    """The real ones and the generator's, without the version at the end of a table's entry, which the API does not show."""
+    """Return the (recorded, generated) 2015.06 nodes whose paths match the pattern.
+
+    The version suffix of table entries is removed, because the API does not show it.
+    """
     return tuple(
         {re.sub(r",\d{10}$", "", path): node for path, node in tree.items() if re.fullmatch(f"{nsdb_legacy.ROOT}/({pattern})", path)}
         for tree in trees("2015.06-agents")
@@ -118,7 +121,7 @@ def legacy_nodes(pattern: str) -> tuple[dict[str, nsdb.Node], ...]:
 
 
 def differences(real: Any, made: Any, name: str = "") -> set[str]:
-    """The names of the fields that the generator leaves out or gets wrong."""
+    """Return the names of the fields that differ between a recorded and a generated object."""
     if not isinstance(real, dict) or not isinstance(made, dict):
         return set() if real == made else {name}
     return (real.keys() ^ made.keys()).union(*(differences(real[field], made[field], field) for field in real.keys() & made.keys()))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""No value that a host prints breaks our code: numbers that are none, other separators, lines that end early, words that are missing."""
+"""Malformed output never crashes our code: invalid numbers, wrong separators, truncated lines and missing words."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ NUMBERS = ("\u00b2", "1e999", "-1", "9" * 23, "NaN", "0x", "", "\u0663", "1_000"
 ADDRESSES = ("999.1.1.1", "10.0.0.1/33", "fe80::1%eth0", "::1", "10.0.0.01", "10.0.0.0/0", "host.", "-", "1.1", "ff02::1", "10.0.0.1;2")
 
 
-def odd(line: str, rng: random.Random) -> str:
-    """The line as no program prints it."""
+def corrupt(line: str, rng: random.Random) -> str:
+    """Corrupt the line in a randomly chosen way."""
     return rng.choice(
         (
             lambda: line.replace(",", ";"),
@@ -38,7 +38,7 @@ def test_nothing_breaks(seed: int, tmp_path: Path) -> None:
     record = write(made, tmp_path / "record", heavy=True)
     for path in record.path.rglob("*.evidence"):
         lines = path.read_text(errors="surrogateescape").split("\n")
-        changed = [odd(line, rng) if line[:4] != "====" and rng.random() < 0.1 else line for line in lines]
+        changed = [corrupt(line, rng) if line[:4] != "====" and rng.random() < 0.1 else line for line in lines]
         path.write_text("\n".join(changed), errors="surrogateescape")
     told = pipeline.diagnose(record)
     assert told["tool_errors"] + pipeline.render(record, told) == []

@@ -27,7 +27,7 @@ def recorded(name: str) -> str:
 
 
 def fleet_of(generation: Generation = "v5", version: str = "5.6.0") -> Fleet:
-    """A fleet like the recorded one, with one VXLAN zone."""
+    """Build a fleet like the recorded one, with one VXLAN zone."""
     fleet = layout.build(9, generation, 1)
     for host in fleet.agents:
         assert host.agent is not None
@@ -46,13 +46,13 @@ def anonymous(text: str) -> str:
 
 
 def links(text: str) -> dict[str, dict[str, Any]]:
-    """The links of `ip -d -s link` without the NICs, which differ between machines."""
+    """Parse `ip -d -s link` into links by name, omitting the NICs, which differ between hosts."""
     parsed = ip_link.parse(anonymous(text)).data
     return {link["name"]: {name: link[name] for name in LINK_FIELDS} for link in parsed if link["kind"] != "ether"}
 
 
 def link_heads(text: str) -> set[tuple[str, ...]]:
-    """The name, flags, MTU, master and state of each link in `ip addr`, without the NICs."""
+    """Return the name, flags, MTU, master and state of each link in `ip addr`, omitting the NICs."""
     return {head for head in LINK_HEAD.findall(anonymous(text)) if not head[0].startswith(("eth", "old"))}
 
 
@@ -62,7 +62,7 @@ def built_in_ports(text: str) -> set[tuple[int, str, str]]:
 
 
 def masks(text: str, pattern: str) -> set[str]:
-    """The masks of the flows whose match has the pattern."""
+    """Return the masks of the flows whose match contains the pattern."""
     return {mask for match, mask in re.findall(r"Match: (.*)\n *Mask: +(.*)", text) if re.search(pattern, match)}
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A generated fleet's answers of the REST API are what the collector itself gets of it: its own commands, against an API on loopback."""
+"""The generator's REST output equals the output of the collector's own commands against an API on loopback."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ PRINTERS = {
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
 def test_the_collector_gets_what_the_generator_prints(generation: Generation, tmp_path: Path) -> None:
     api = topology.api(generate.fleet(6, generation, 1)[0])
-    # Hosts of 5.x are told apart by their packages, which this machine has not.
+    # The collector recognises 5.x by its packages, which are not installed where the tests run.
     printers = PRINTERS | ({"topology.host_bindings": printer.host_bindings} if generation == "legacy" else {})
     with served(api, tmp_path):
         commands = [COMMANDS[name] for name in printers]

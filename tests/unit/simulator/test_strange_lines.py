@@ -16,15 +16,15 @@ from fact_support import with_topology
 from simulator import generate, write
 
 STRANGE = "@@ 17 none of ours"
-# Files of settings, where a line may be anything, and single words of which the absence is told by the value itself.
+# Exempt: configuration files, where any line is valid, and single words whose absence shows in the fact's value.
 FREE = {"api.config", "api.http", "cassandra.config", "underlay.ping_servers", "underlay.security"}
-LINES = 12  # of each item
+LINES = 12  # per command
 # Any line may follow a log record, as the rest of its message.
 LOG_RECORD = re.compile(r"\d{4}[.-]\d\d[.-]\d\d \S+ .*(WARN|ERROR)")
 
 
-def _changes(text: str) -> Iterator[str]:
-    """The text with one of its lines in words that no tool has."""
+def _garbled_texts(text: str) -> Iterator[str]:
+    """Yield copies of the text, each with one line garbled."""
     lines = text.split("\n")
     places = [place for place, line in enumerate(lines) if line.strip() and not line.startswith(("#", "==="))]
     for place in places[:LINES]:
@@ -38,8 +38,8 @@ def _facts(outputs: Any, host: Any) -> dict[str, Any]:
     return {**found, "topology": as_data(found["topology"])}
 
 
-def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
-    """Whether the facts report a gap or are unchanged."""
+def _is_reported_or_unchanged(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
+    """Return whether the facts report a gap or are unchanged."""
     if any(after["about"][name] != about for name, about in before["about"].items()):
         return True
     # This gap has a field of its own, because it must not make the rest of the topology unknown.
@@ -50,7 +50,7 @@ def _told(before: Mapping[str, Any], after: Mapping[str, Any]) -> bool:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("generation", ["legacy", "v5"])
-def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
+def test_an_unparsed_line_is_reported(generation: Any) -> None:
     made, _expected = generate.fleet(12, generation, 1)
     seen: set[str] = set(FREE)
     silent = []
@@ -61,7 +61,7 @@ def test_a_line_that_is_not_understood_is_told(generation: Any) -> None:
         for key, output in outputs.items():
             if key[0] not in seen:
                 seen.add(key[0])
-                changed = (_facts({**outputs, key: replace(output, stdout=text)}, host) for text in _changes(output.stdout))
-                silent += [key[0] for found in changed if not _told(known, found)]
+                changed = (_facts({**outputs, key: replace(output, stdout=text)}, host) for text in _garbled_texts(output.stdout))
+                silent += [key[0] for found in changed if not _is_reported_or_unchanged(known, found)]
     assert sorted(set(silent)) == []
     assert len(seen) > 40

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Of a real Neutron's objects, the generator makes the nodes that the real translator made."""
+"""Given a real Neutron's objects, the generator produces the same nodes as the real translator."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ RECORDED = Path(__file__).resolve().parents[2] / "recorded"
 FIELD = re.compile(r"^(\w+)(?::.*| \{\n(?:  .*\n)*\})$", re.MULTILINE)
 REFERENCE = re.compile(r"msb: (\d+)\s+lsb: (\d+)")
 UUID = re.compile(r"[0-9a-f-]{36}")
-# The part of the real cloud that has only what the generator draws.
+# The part of the real cloud that uses only features that the generator supports.
 ROUTERS = ("r-beta", "r-services")
 NETWORKS = ("app", "services")
 GROUPS_WITH_OTHER_PROTOCOLS = ("web", "protos")
@@ -71,7 +71,7 @@ def neutron() -> dict[str, list[dict[str, Any]]]:
 
 @cache
 def trees() -> tuple[dict[str, str], dict[str, str]]:
-    """The nodes' texts by path: the real ones, and the generator's."""
+    """Return (recorded tree, generated tree), each as node texts by path."""
     real = {path: node.get("text", "") for path, node in recording("nsdb-and-api/5.6.0-neutron-tree").items()}
     made = nsdb.nodes({**translator.translate(neutron()), "neutron": neutron()})
     return real, {path: node.data.decode("latin-1") for path, node in made.items()}
@@ -83,7 +83,7 @@ def references(text: str) -> list[str]:
 
 
 def objects(tree: dict[str, str], kind: str) -> dict[str, dict[str, list[str]]]:
-    """By ID, the texts of each object's fields by name."""
+    """Return the objects of one kind as {ID: {field name: texts}}."""
     found: dict[str, dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
     for path, text in tree.items():
         folder, _slash, identity = path.rpartition("/")
@@ -94,11 +94,11 @@ def objects(tree: dict[str, str], kind: str) -> dict[str, dict[str, list[str]]]:
 
 
 def stable_names(tree: dict[str, str]) -> dict[str, str]:
-    """The two translators derive other IDs. This has what an ID stands for on both sides."""
+    """Map each ID to a name that is the same in both trees, because the two translators derive different IDs."""
     names = {identity: identity for identity in UUID.findall(json.dumps({**neutron(), "firewalls": []}))}
     for group in list(names):
-        for way in ("EGRESS", "INGRESS"):  # also of the groups outside the part
-            names[translator._derived_id(f"OS_SG_{group}_{way}")] = f'name: "OS_SG_{group}_{way}"'
+        for direction in ("EGRESS", "INGRESS"):  # also of the groups outside the part
+            names[translator._derived_id(f"OS_SG_{group}_{direction}")] = f'name: "OS_SG_{group}_{direction}"'
     for identity, chain in objects(tree, "Chain").items():
         [name] = chain["name"]
         names[identity] = name

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""`make same` passes over changed words, and over nothing else."""
+"""`make same` tolerates changes of wording, but no other changes."""
 
 from __future__ import annotations
 

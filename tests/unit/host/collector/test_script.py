@@ -1,4 +1,4 @@
-"""The script as hosts run it: under every shell that this machine has."""
+"""Run the collector's script under every installed shell."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ ROOT = Path(__file__).resolve().parents[4]
 pytestmark = pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="the collector is for Linux")
 
 
-# What a shell does otherwise than the others, and no host is harmed by.
+# Harmless differences between the shells.
 QUIRKS = {
     "ksh93": {
         "test_much_output_is_cut_at_the_cap": "its pipes are sockets, which a writer is told of in other words",
@@ -53,7 +53,7 @@ def shell(request):
 
 
 def tools(directory: Path, *names: str) -> str:
-    """A directory with links to these programs only, to be used as PATH."""
+    """Link only these programs into the directory, and return it for use as PATH."""
     for name in names:
         found = shutil.which(name)
         assert found, name
@@ -64,7 +64,7 @@ def tools(directory: Path, *names: str) -> str:
 NEEDED = ("sh", "head", "cat", "date", "sleep", "tail", "kill", "sed", "grep", "tr")
 
 
-def test_what_ends_well(shell):
+def test_commands_that_finish(shell):
     run = Run(
         [
             make_command("out", "echo hello; echo 'it'\"'\"'s'"),
@@ -106,7 +106,7 @@ def test_what_ends_well(shell):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("lane", ["serial", "slow"])
-def test_a_hanging_family_is_ended(shell, lane):
+def test_a_hanging_process_tree_is_killed(shell, lane):
     hang = "echo begun; trap '' TERM; (trap '' TERM; sleep 301) & sh -c 'trap \"\" TERM; sleep 302; sleep 303'; sleep 304"
     run = Run([make_command("hang", hang, timeout_s=1, lane=lane), make_command("after", "echo after", lane=lane)], shell)
     assert run.collected.complete
@@ -129,7 +129,7 @@ def test_orphans_are_found_by_their_environment(shell):
 
 
 @pytest.mark.slow
-def test_who_escapes_every_mark_does_not_hold_up_the_others(shell):
+def test_an_untraceable_child_does_not_block_other_commands(shell):
     escape = "(env -i setsid sleep 17 &); sleep 0.1; echo away"
     run = Run([make_command("escape", escape, timeout_s=1), make_command("after", "echo after")], shell)
     assert run.outputs["escape"].stdout == "away\n" or run.outputs["escape"].state == "abandoned"
@@ -176,7 +176,7 @@ def test_the_nonce_is_nowhere_a_command_could_print_it(shell):
 
 
 def test_a_command_holds_no_descriptor_of_the_collector(shell):
-    # Of the shell itself and of a program: 0 is /dev/null, 1 and 2 are pipes of the item, nothing else.
+    # In both the shell and a child, 0 is /dev/null, 1 and 2 are the command's pipes, and nothing else is open.
     look = "read -r me rest </proc/self/stat; sleep 0.5 & p=$!; sleep 0.2; ls -l /proc/$me/fd /proc/$p/fd; wait"
     filtered = make_command("filtered", look, scrub=("ini_secrets",))
     run = Run([make_command("look", look), make_command("slow", look, lane="slow"), filtered], shell)
@@ -249,7 +249,7 @@ def test_without_the_tools_that_may_be_missing(shell, tmp_path):
     assert run.left == []
 
 
-def test_network_words_say_when_no_tool_is_there(tmp_path):
+def test_network_helpers_report_a_missing_tool(tmp_path):
     # /usr/sbin is always searched; no tool for TCP lives there.
     path = tools(tmp_path, *NEEDED)
     run = Run([make_command("say", "printf ruok | say 127.0.0.1 1"), make_command("connect", "connect 127.0.0.1 1")], "dash", path=path)
@@ -258,13 +258,13 @@ def test_network_words_say_when_no_tool_is_there(tmp_path):
 
 
 def network_tools() -> list[str]:
-    """Every program for TCP that this machine has, the kinds of nc apart."""
+    """List the installed TCP clients, with each variant of nc separately."""
     return [name for name in ("bash", "nc.openbsd", "nc.traditional", "ncat", "busybox") if shutil.which(name)]
 
 
 @pytest.fixture(params=network_tools())
 def only_tool(request, tmp_path):
-    """A PATH on which this is the only program for TCP."""
+    """Return a PATH that has only one TCP client."""
     path = tools(tmp_path, *NEEDED, "true")
     name = "nc" if request.param.startswith("nc.") else request.param
     (tmp_path / name).symlink_to(shutil.which(request.param))
@@ -272,11 +272,14 @@ def only_tool(request, tmp_path):
 
 
 class Server(threading.Thread):
-    """Answers one connection after another. close: as ZooKeeper does; else it keeps the connection, as Cassandra does."""
+    """A TCP server that sends a fixed response.
 
-    def __init__(self, answer: bytes, close: bool) -> None:
+    With `close`, it then closes the connection like ZooKeeper. Otherwise it keeps it open like Cassandra.
+    """
+
+    def __init__(self, response: bytes, close: bool) -> None:
         super().__init__(daemon=True)
-        self.collected, self.close, self.heard, self.kept = answer, close, b"", []
+        self.response, self.close, self.heard, self.kept = response, close, b"", []
         self.socket = socket.create_server(("127.0.0.1", 0))
         self.port = self.socket.getsockname()[1]
         self.start()
@@ -291,8 +294,8 @@ class Server(threading.Thread):
                 connection.settimeout(5)
                 heard = connection.recv(100)
                 self.heard += heard
-                if heard and self.collected:
-                    connection.sendall(self.collected)
+                if heard and self.response:
+                    connection.sendall(self.response)
             if self.close:
                 connection.close()
             else:
@@ -324,7 +327,7 @@ def test_say(only_tool):
 
 def test_connect(only_tool):
     kept, full = Server(b"", False), socket.create_server(("127.0.0.1", 0), backlog=0)
-    # A full queue answers nothing more: the same as a host that drops packets.
+    # With a full accept queue, the server behaves like a host that drops packets.
     fillers = [socket.socket() for _ in range(4)]
     for filler in fillers:
         filler.setblocking(False)
@@ -367,7 +370,7 @@ def test_log_records(shell, tmp_path):
     assert lines[0] == f"### {tmp_path}/one.log" and lines[-2] == f"### {tmp_path}/empty.log"
     kept = [line for line in LOG.split("\n") if line and not any(word in line for word in ("all is well", "nothing", "four", "five"))]
     assert lines[1:-2] == [*kept[:5], "\tat four", *kept[5:]]
-    # The newest, from the beginning of a record.
+    # The newest lines are kept, starting at a record boundary.
     assert outputs["few"].stdout.split("\n")[2:] == [*kept[-3:], ""]
     assert (outputs["none"].stdout, outputs["none"].stderr.strip()) == ("", f"no log: {tmp_path}/none*.log")
 
@@ -400,7 +403,7 @@ def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
     assert read() == ("", ["7200", "600", "30"])
     # The first line of the part that was read is cut, so the records are complete from the second on.
     assert read(log_bytes="80") == (f" from {times[30]}", ["30"])
-    # What does not fit is left out from its old end.
+    # The oldest records are dropped to make the output fit.
     few = Run([make_command("few", f"log_records 50 '' {log}")], shell).outputs["few"].stdout.splitlines()
     assert few[1:] == [f"### {log} from {times[30]}", f"{times[30]}.000 ERROR [main] x -  30"]
 
@@ -413,7 +416,7 @@ def test_a_log_that_is_no_file_is_not_read(shell, tmp_path):
     assert output.stderr.startswith("no log: ")
 
 
-def test_where_somebody_listens():
+def test_finding_the_listening_address():
     with contextlib.ExitStack() as stack:
         ports = []
         for family, address in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::ffff:127.0.0.2"), (socket.AF_INET6, "::")):
@@ -439,8 +442,8 @@ def test_the_port_of_zookeeper(tmp_path):
     assert Run([make_command("port", command)], "dash").outputs["port"].stdout.split() == ["2182", "2183", "2184", "2181"]
 
 
-def through_a_terminal(command: list[str], **more) -> bytes:
-    """A command's output on a terminal."""
+def run_on_terminal(command: list[str], **more) -> bytes:
+    """Run a command on a pseudo-terminal and return its output."""
     reader, terminal = pty.openpty()
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=terminal, stderr=terminal, **more):
         os.close(terminal)
@@ -453,14 +456,14 @@ def through_a_terminal(command: list[str], **more) -> bytes:
 
 
 def test_the_argument_form(shell, tmp_path):
-    """Plain text, through a terminal, also where nothing can be said to that."""
+    """The script is passed as plain text, and its output survives a terminal even with a minimal PATH."""
     every = 'i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done; echo e >&2'
     commands = [make_command("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), make_command("every", every)]
     command = f"echo motd; {script.compile_argument(commands, 'ab' * 16, 30)}; echo logout"
     assert "while [ \\$i -lt 256 ]" in command and "base64" not in command and "eval" not in command.partition("umask")[0]
     program, *options = SHELLS[shell]
     for path in (os.environ["PATH"], tools(tmp_path, *NEEDED)):
-        said = through_a_terminal([shutil.which(program) or program, *options, "-c", command], env={"PATH": path})
+        said = run_on_terminal([shutil.which(program) or program, *options, "-c", command], env={"PATH": path})
         answer = decode(said, "ab" * 16, commands)
         assert answer.complete and answer.outputs[0].stdout == "it's ~ \\midolman 2\n"
         assert answer.outputs[1].stdout.encode("utf-8", "surrogateescape") == bytes(range(256)) and answer.outputs[1].stderr == "e\n"
@@ -511,7 +514,7 @@ def test_all_commands_of_the_roles_are_shell(shell):
 def test_generations():
     both = Command("test.both", "test", "x", {"legacy": "echo old", "v5": "echo new; false"})
     with_prefix = Run([both], "dash")
-    # Neither jar nor package on a machine that is no MidoNet host: B was tried and failed, so A's answer counts.
+    # Without a MidoNet jar or package, the generation is unknown: B is tried and fails, so A's output is used.
     if with_prefix.collected.generation is None:
         assert with_prefix.outputs["both"].stdout == "old\n"
 

@@ -1,4 +1,4 @@
-"""Secrets planted in every kind of place that evidence has; and text that only looks like it."""
+"""Secrets are redacted wherever they appear in evidence, and text that only resembles a secret is kept."""
 
 from __future__ import annotations
 
@@ -93,7 +93,10 @@ def test_a_planted_secret_goes(place):
 
 
 def test_forms_of_secrets():
-    """More than a hundred, each with lines around it that stay. The file tells which secrets may be ordinary words."""
+    """Over a hundred forms of secret are redacted, and the surrounding lines are kept.
+
+    secret_forms.txt says in which forms the secret may be an ordinary word.
+    """
     _head, words, looks = re.split(r"^#.*\n", (Path(__file__).parent / "secret_forms.txt").read_text(), flags=re.MULTILINE)
     left = []
     for forms, secrets in ((words, ("wolkenkuckuck", "Zq7vLm2RtX9k")), (looks, ("Zq7vLm2RtX9k", "k3J9sLq0Zx81Vb7NcQ2mRt5Yw8Ea4Ud6"))):
@@ -135,11 +138,11 @@ INNOCENT = [
 
 
 @pytest.mark.parametrize("text", INNOCENT)
-def test_the_innocent_is_left_alone(text):
+def test_harmless_text_is_unchanged(text):
     assert SCRUB(text) == text
 
 
-def test_letters_that_grow_when_made_small_move_nothing():
+def test_letters_that_expand_in_lower_case_do_not_shift_offsets():
     assert all(len(chr(one).lower()) == 1 for one in range(sys.maxunicode + 1) if one != 0x130)
     assert SCRUB(f"{chr(0x130) * 99}\npassword {CANARY}\nafter\n").endswith("***\nafter\n")
 
@@ -158,11 +161,11 @@ def test_all_of_an_output_is_scrubbed():
 
 
 @pytest.mark.parametrize("text", ["", "\udcff password=\udcfe\udcfd x", "pass" * 3000, "<name>" * 3000, "-" * 9000])
-def test_hostile_text_is_no_trouble(text):
+def test_hostile_text_is_handled(text):
     assert isinstance(SCRUB(text), str)
 
 
-# What surrounds a secret decides what a text means, so no replacement may take any of it along.
+# The syntax around a secret carries meaning, so redaction must leave it intact.
 AROUND = [
     '-A INPUT -m comment --comment "password: see the wiki" -p udp --dport 6677 -j DROP\n',
     '-A INPUT -p udp -m comment --comment "neighbor x password y" --dport 6677 -j DROP\n',
@@ -220,8 +223,8 @@ ON_HOST = {
 }
 
 
-def on_host(rule, text, shell="dash", sed="sed", key=SAME.host_key, path=None):
-    """The text as the collector hides its secrets: the very section of its script."""
+def redact_on_host(rule, text, shell="dash", sed="sed", key=SAME.host_key, path=None):
+    """Redact the text with the actual redaction section of the collector's script."""
     program = [
         "LC_ALL=C; export LC_ALL; nl='\n'",
         f'sed() {{ {SEDS[sed]} "$@"; }}' if sed != "sed" else "",
@@ -247,7 +250,7 @@ def on_host(rule, text, shell="dash", sed="sed", key=SAME.host_key, path=None):
 def test_host_and_controller_say_the_same(shell, rule):
     """Equal values have equal pseudonyms, wherever they were hidden; and the pseudonym is all that changes."""
     text = "".join(PLACES[place] for place in ON_HOST[rule])
-    clean = on_host(rule, text, shell)
+    clean = redact_on_host(rule, text, shell)
     assert clean == SAME.scrub_text(text) and CANARY not in clean
     assert SAME.scrub_text(clean) == clean
 
@@ -256,19 +259,19 @@ def test_host_and_controller_say_the_same(shell, rule):
 @pytest.mark.parametrize(("rule", "place"), [(rule, place) for rule, places in ON_HOST.items() for place in places])
 def test_every_sed_and_no_key(sed, rule, place):
     text = PLACES[place]
-    assert on_host(rule, text, sed=sed) == SAME.scrub_text(text)
-    without = on_host(rule, text, sed=sed, key="")
+    assert redact_on_host(rule, text, sed=sed) == SAME.scrub_text(text)
+    without = redact_on_host(rule, text, sed=sed, key="")
     assert without == re.sub(r"\(len=\d+,sha8=\w+\)", "", SAME.scrub_text(text)) and "sha8" not in without
 
 
 @pytest.mark.parametrize("shell", available_shells())
 @pytest.mark.parametrize("rule", HOST_RULES)
-def test_rules_on_the_host_leave_the_innocent_alone(shell, rule):
+def test_rules_on_the_host_keep_harmless_text(shell, rule):
     innocent = (INNOCENT[1], INNOCENT[8], INNOCENT[10], INNOCENT[11], "num_tokens: 256\nkeystore: x\nseeds: a,b\n")
     for text in (*innocent, "", "\n", "\n\n \n", "no end", "\\n %s * $x `y` \\\n"):
         # BusyBox's sed ends the last line once it has used the hold space.
         may_gain_newline = shell == "busybox" and text == "no end"
-        assert on_host(rule, text, shell) in (text, text + "\n" * may_gain_newline)
+        assert redact_on_host(rule, text, shell) in (text, text + "\n" * may_gain_newline)
 
 
 @pytest.mark.parametrize("shell", available_shells())
@@ -289,11 +292,11 @@ def test_values_of_any_kind(shell):
         "12 34  5",
     ):
         text = f"password = {value}\nlast"
-        clean = on_host("ini_secrets", text, shell)
+        clean = redact_on_host("ini_secrets", text, shell)
         assert clean == SAME.scrub_text(text) and "sha8" in clean, value
-    # The separators are no way around it, nor what lies in each other.
+    # Neither embedded separators nor nested secrets bypass redaction.
     for text in (f"password = {CANARY}{CLOSE} {CANARY}\n", f"{OPEN}password = {CANARY}\n", f"password = tcp://a:{CANARY}@h {CANARY}\n"):
-        clean = SCRUB(on_host("ini_secrets", text, shell))
+        clean = SCRUB(redact_on_host("ini_secrets", text, shell))
         assert CANARY not in clean and clean.count("\n") == 1 and OPEN not in clean and CLOSE not in clean
 
 
@@ -301,7 +304,7 @@ def test_values_of_any_kind(shell):
 def test_many_secrets_do_not_take_for_ever(shell):
     """Only a limited number get distinct pseudonyms, but all are hidden."""
     text = "".join(f"password = {CANARY}{number}\npassword = same\n" for number in range(300))
-    clean = on_host("ini_secrets", text, shell)
+    clean = redact_on_host("ini_secrets", text, shell)
     assert CANARY not in clean and "same" not in clean
     assert clean.count("\n") == 600 and 50 < clean.count("sha8") < 400
 
@@ -316,7 +319,7 @@ def test_tools_of_the_host(shell, tools, words, tmp_path):
     if shell == "busybox" and "sha8" not in words:
         pytest.skip("busybox sh may run its own sha256sum")
     text = f"password = {CANARY}\n"
-    clean = on_host("ini_secrets", text, shell, path=str(tmp_path))
+    clean = redact_on_host("ini_secrets", text, shell, path=str(tmp_path))
     assert words in clean and CANARY not in clean
     if words == "sha8":
         assert clean == SAME.scrub_text(text)
@@ -325,11 +328,11 @@ def test_tools_of_the_host(shell, tools, words, tmp_path):
 @pytest.mark.parametrize("text", ["password zebra_password\n", "enable password zebra_password\n"])
 def test_the_default_password_is_told_apart(text):
     told = text.replace("zebra_password", "***REDACTED(default)***")
-    assert on_host("quagga_secrets", text) == told == on_host("quagga_secrets", text, key="") == SAME.scrub_text(text)
+    assert redact_on_host("quagga_secrets", text) == told == redact_on_host("quagga_secrets", text, key="") == SAME.scrub_text(text)
 
 
 def test_a_command_of_which_secrets_are_hidden(tmp_path):
-    """In the whole script, over a file: the key of the run makes the pseudonyms, and no process or environment shows it."""
+    """The full script derives pseudonyms from the run's key, which no command line or environment exposes."""
     file = tmp_path / "x.conf"
     file.write_text(f"password = {CANARY}\n" + "a = b\n" * 10 + "secret: zebra_password")
     look = "cat /proc/*/cmdline /proc/*/environ 2>/dev/null | tr '\\000' '\\n' | grep -c KEY; env | grep -c KEY".replace(
@@ -361,7 +364,7 @@ def test_a_parameter_over_many_lines(sed):
         f"<context-param>\n <param-name>\n keystone-admin_token\n </param-name>\n<param-value>{CANARY}\n a-token-{CANARY}</param-value>\n"
         "</context-param>\n<context-param>\n<param-name>host</param-name>\n<param-value>\nafter\n</param-value>\n</context-param>\n"
     )
-    clean = on_host("xml_secrets", text, sed=sed)
+    clean = redact_on_host("xml_secrets", text, sed=sed)
     assert CANARY not in clean and "after" in clean and clean.count("\n") == text.count("\n")
 
 
@@ -384,7 +387,7 @@ def test_the_deadline_interrupts_one_huge_text_and_spares_the_others():
     assert [output.state for output in clean] == ["not_run", "ok"] and CANARY not in str(clean)
 
 
-def test_a_filter_has_limited_processor_time_and_its_failure_is_told():
+def test_a_filter_has_limited_processor_time_and_its_failure_is_reported():
     commands = [make_command("a", f"echo password={CANARY}", scrub=("ini_secrets",), timeout_s=20)]
     assert Run(commands, prefix="sed() { ulimit -t; }\n").outputs["a"].stdout == "11\n"
     output = Run(commands, prefix="sed() { return 137; }\n").outputs["a"]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The ports that the probes go to, and the probes from a client."""
+"""Test which ports are probed, and how a client probes a remote server."""
 
 from __future__ import annotations
 

@@ -28,7 +28,7 @@ HOST = """
 
 
 @pytest.fixture
-def ask(tmp_path, monkeypatch):
+def collect(tmp_path, monkeypatch):
     """Run commands on a host with one service, and return the output of the last."""
     if subprocess.run(f"{CONTAINER} {AS_USER} unshare -Ur true", shell=True, check=False, capture_output=True).returncode:
         pytest.skip("needs root and namespaces")
@@ -43,18 +43,18 @@ def ask(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("shell", available_shells())
-def test_a_tool_runs_with_the_environment_of_the_container(ask, shell):
-    variables = ask("in_service agent tool", shell=shell).stdout
+def test_a_tool_runs_with_the_environment_of_the_container(collect, shell):
+    variables = collect("in_service agent tool", shell=shell).stdout
     assert "JAVA_HOME=/jvm" in variables
     assert "secret" not in variables
 
 
-def test_an_undo_script_finds_the_container_again(ask):
-    assert "JAVA_HOME=/jvm" in ask('sh -c "$c_services in_service agent tool"').stdout
+def test_an_undo_script_finds_the_container_again(collect):
+    assert "JAVA_HOME=/jvm" in collect('sh -c "$c_services in_service agent tool"').stdout
 
 
-def test_the_container_is_listed(ask):
-    assert ask("find_service agent; list_containers | grep -c .; $service_entry ls /mnt").stdout == "1\ntool\n"
+def test_the_container_is_listed(collect):
+    assert collect("find_service agent; list_containers | grep -c .; $service_entry ls /mnt").stdout == "1\ntool\n"
 
 
 @pytest.mark.parametrize(
@@ -62,30 +62,30 @@ def test_the_container_is_listed(ask):
     [{"isolation": "unshare --mount"}, {"isolation": f"{CONTAINER} -Ur"}, {"isolation": f"{CONTAINER} --net"}, {"owner": AS_USER}],
     ids=["PrivateTmp", "user namespace", "own network", "not root"],
 )
-def test_what_is_not_the_container_of_an_agent(ask, service):
-    assert ask('find_service agent; pgrep -cx java; echo "[$service_root$service_entry]"', **service).stdout == "1\n[]\n"
+def test_what_is_not_the_container_of_an_agent(collect, service):
+    assert collect('find_service agent; pgrep -cx java; echo "[$service_root$service_entry]"', **service).stdout == "1\n[]\n"
 
 
 @pytest.mark.parametrize(("owner", "uid"), [(AS_USER, "1234"), ("setpriv --bounding-set -sys_admin", "65534")])
-def test_a_confined_service_does_not_get_root(ask, owner, uid):
-    status = ask("in_service cassandra cat /proc/self/status", owner=owner, main_class="CassandraDaemon").stdout
+def test_a_confined_service_does_not_get_root(collect, owner, uid):
+    status = collect("in_service cassandra cat /proc/self/status", owner=owner, main_class="CassandraDaemon").stdout
     assert f"Uid:\t{uid}\t{uid}" in status
     assert "NoNewPrivs:\t1" in status
 
 
-def test_a_container_with_its_own_network_is_read_but_not_entered(ask):
+def test_a_container_with_its_own_network_is_read_but_not_entered(collect):
     command = 'find_service cluster; ls "$service_root/mnt"; echo "[$service_entry]"'
-    assert ask(command, isolation=f"{CONTAINER} --net", main_class="ClusterNode").stdout == "tool\n[]\n"
+    assert collect(command, isolation=f"{CONTAINER} --net", main_class="ClusterNode").stdout == "tool\n[]\n"
 
 
-def test_a_timeout_ends_what_was_started_inside(ask):
+def test_a_timeout_ends_what_was_started_inside(collect):
     hanging = make_command("hanging", "in_service agent sh -c '(sleep 777 &); sleep 777'", timeout_s=1)
-    assert ask("pgrep -cf '^sleep 777'", before=[hanging]).stdout == "0\n"
+    assert collect("pgrep -cf '^sleep 777'", before=[hanging]).stdout == "0\n"
 
 
-def test_without_nsenter_the_reason_is_given(ask, tmp_path):
+def test_without_nsenter_the_reason_is_given(collect, tmp_path):
     (tmp_path / "grep").symlink_to(shutil.which("grep"))
-    assert "without nsenter" in ask(f"PATH={tmp_path}; in_service agent tool").stderr
+    assert "without nsenter" in collect(f"PATH={tmp_path}; in_service agent tool").stderr
 
 
 @pytest.mark.parametrize(("engine", "group"), [("podman", "/libpod_parent/libpod-"), ("docker", "/docker/")])

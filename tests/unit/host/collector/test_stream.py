@@ -1,4 +1,4 @@
-"""Streams as hosts in trouble send them."""
+"""Decode the collector's output stream, including noisy and truncated streams."""
 
 from __future__ import annotations
 

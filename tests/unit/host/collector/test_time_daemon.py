@@ -1,4 +1,4 @@
-"""timedatectl starts a systemd service, so it only runs if no time daemon answers."""
+"""timedatectl starts a systemd service, so it only runs if no time daemon responds."""
 
 from __future__ import annotations
 

@@ -23,7 +23,7 @@ FALLBACK = ("topology.rest", "topology.neutron_copy", "topology.subnets", "topol
 
 @contextmanager
 def serving(home, bodies: dict, request_s: float = 0) -> Iterator[list]:
-    """Serves the listings, and gives the list of requests."""
+    """Serve the listings from a fake API, and yield the list in which it records requests."""
     with recorded_api.api("midonet-5.6.0", home) as server:
         server.request_s = request_s
         for path, body in bodies.items():

@@ -24,7 +24,7 @@ ROOT = Path(__file__).parents[4]
 DUMPS = sorted((ROOT / "tests" / "golden" / "data").rglob("dump-*.txt"))
 AWKS = [words for words in (["mawk"], ["gawk"], ["gawk", "--posix"], ["busybox", "awk"], ["original-awk"]) if shutil.which(words[0])]
 
-# Shows and dumps what $DATA holds, and writes down what it was called with.
+# A fake mm-dpctl that prints the contents of $DATA and logs its arguments.
 TOOL = """#!/bin/sh
 echo "$(ps -o ni= -p $$ 2>/dev/null) $*" >>"$DATA/calls"
 case " $* " in
@@ -38,8 +38,8 @@ def approx(number: int) -> object:
     return number if abs(number) < 2**53 else pytest.approx(number, rel=1e-12)
 
 
-def summed(awk: list[str], text: bytes, directory: Path) -> tunnels.TunnelFlows:
-    """The output of tunnel_flows for a dump."""
+def run_tunnel_flows(awk: list[str], text: bytes, directory: Path) -> tunnels.TunnelFlows:
+    """Run the tunnel_flows shell function on a dump with this awk, and parse its output."""
     (directory / "awk").write_text(f'#!/bin/sh\nexec {" ".join([shutil.which(awk[0]) or "", *awk[1:]])} "$@"\n')
     (directory / "awk").chmod(0o755)
     script = f"{NORMAL_PRIORITY}{sections()['tunnel_flows']}tunnel_flows 400017 '#1 #2 #3 '\n"
@@ -58,7 +58,7 @@ def test_the_sums_are_those_of_flows_info(awk: list[str], tmp_path: Path) -> Non
         text = path.read_bytes()
         for part in (text, b"".join(text.splitlines(keepends=True)[:-7])):
             known = summary.reduce(io.BytesIO(part), keep=10**6)
-            found = summed(awk, part, tmp_path)
+            found = run_tunnel_flows(awk, part, tmp_path)
             assert (found["seen"], found["announced"], found["at_ms"]) == (known["flows"], known["announced"], 4_000_170), path
             peers = {(one["address"], one["direction"]): (one["flows"], one["packets"], one["bytes"]) for one in found["peers"]}
             # The numbers of awk are exact up to 2 ** 53; some of these dumps were made up with larger ones.
@@ -79,7 +79,7 @@ def test_flows_that_lead_nowhere(awk: list[str], generation: str, tmp_path: Path
         if not flow["actions"] and not row["tunnel_from"]:
             expected[row["in_port"], "drops"] += flow["packets"]
     assert {kind for _port, kind in +expected} == {"drops", "gone"}
-    assert Counter({(one["port"], one["kind"]): one["packets"] for one in summed(awk, path.read_bytes(), tmp_path)["losses"]}) == expected
+    assert Counter({(one["port"], one["kind"]): one["packets"] for one in run_tunnel_flows(awk, path.read_bytes(), tmp_path)["losses"]}) == expected
 
 
 @pytest.mark.parametrize("awk", AWKS, ids=" ".join)
@@ -93,7 +93,7 @@ def test_dropped_tunnel_packets_by_key(awk: list[str], generation: str, tmp_path
         if key and not flow["actions"] and path_flows.traffic_of(flow)["tunnel_from"]:
             expected[int(key[1])] += flow["packets"]
     assert +expected
-    assert {one["key"]: one["packets"] for one in summed(awk, path.read_bytes(), tmp_path)["key_drops"]} == +expected
+    assert {one["key"]: one["packets"] for one in run_tunnel_flows(awk, path.read_bytes(), tmp_path)["key_drops"]} == +expected
 
 
 @pytest.mark.parametrize(("flows", "calls"), [("200", 2), ("0", 1), ("100001", 1), ("1300000", 1)])
@@ -138,7 +138,7 @@ def test_only_the_overlay_leads_to_peers(generation: str, name: str, tmp_path: P
 @pytest.mark.parametrize("release", ["2015.06", "5.6.0"])
 def test_the_flows_of_a_connectivity_test_are_not_summed(release: str, tmp_path: Path) -> None:
     dump = max((path.read_bytes() for path in ROOT.glob(f"tests/recorded/agent-{release}/dpctl/dump*")), key=len)
-    of_vms = summed(AWKS[0], dump, tmp_path)
-    of_test = summed(AWKS[0], re.sub(rb"rc=(?:\w\w:){3}", b"rc=d2:a6:7e:", dump), tmp_path)
+    of_vms = run_tunnel_flows(AWKS[0], dump, tmp_path)
+    of_test = run_tunnel_flows(AWKS[0], re.sub(rb"rc=(?:\w\w:){3}", b"rc=d2:a6:7e:", dump), tmp_path)
     assert of_vms["peers"] and not of_test["peers"]
     assert of_test["seen"] == of_vms["seen"]

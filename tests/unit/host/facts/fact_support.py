@@ -22,13 +22,16 @@ def fixture(tool: str, name: str) -> str:
 
 
 def printed(stdout: str = "", stderr: str = "", exit_code: int | None = 0, **fields: Any) -> command.Output:
-    """A command's output as the collector returns it."""
+    """Build a command's output as the collector would return it."""
     defaults = {"state": "failed" if exit_code else "ok", "duration_ms": 3, "started": "2026-11-22T03:14:07Z"}
     return command.Output("", stdout=stdout, stderr=stderr, exit_code=exit_code, **{**defaults, **fields})
 
 
 def built(group: str, **evidence: str | command.Output) -> dict[str, Any]:
-    """The facts of a host in this group. Write "__" for the dot in a command's ID, and append "_2" for the second round."""
+    """Build the facts of a host in this group.
+
+    Each keyword is a command ID with "__" for the dot. Append "_2" for the second round.
+    """
     outputs = {
         (name.removesuffix("_2").replace("__", "."), 2 if name.endswith("_2") else 1): printed(text) if isinstance(text, str) else text
         for name, text in evidence.items()
@@ -44,6 +47,6 @@ def built(group: str, **evidence: str | command.Output) -> dict[str, Any]:
 
 
 def with_topology(found: Any, outputs: Any, host: Mapping[str, Any]) -> dict[str, Any]:
-    """A host's facts, with the topology as that host alone has read it."""
+    """Return the host's facts plus the topology built from this host's outputs alone."""
     topology, about = facts.build_subsystem(sources.SUBSYSTEM, outputs, host)
     return {**found, "topology": topology, "about": {**found["about"], "topology": about}}

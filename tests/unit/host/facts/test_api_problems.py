@@ -62,7 +62,7 @@ SILENT = Output("api.http", state="failed", exit_code=1)
         *(({"api__http": SILENT, "api__log": log(name)}, "is waiting for ZooKeeper") for name in CLOCKS if "without-zookeeper" in name),
     ],
 )
-def test_trouble(said: dict[str, str | Output], trouble: str | None) -> None:
+def test_api_problems(said: dict[str, str | Output], trouble: str | None) -> None:
     found = api(**said)["trouble"]
     assert found == trouble or (trouble is not None and found.startswith(trouble))
 
@@ -87,7 +87,7 @@ def test_who_is_to_blame_for_a_refusal(name: str, blamed: str) -> None:
 @pytest.mark.parametrize(
     ("keystone", "blamed"),
     [
-        # Keystone 30.0.0 about a token that had expired, one that it never gave, and the account of whoever asks.
+        # Keystone 30.0.0's errors for an expired token, a token that it never issued, and the caller's own account.
         ("code=404, message=Failed to validate token, title=Not Found", "token"),
         ("code=404, message=Could not recognize Fernet token, title=Not Found", "token"),
         ("code=401, message=The request you have made requires authentication., title=Unauthorized", "own_credentials"),
@@ -107,7 +107,7 @@ def test_a_database_that_cannot_be_read() -> None:
     assert (found["reads_database"], found["trouble"]) == (False, "responds, but cannot read the network state database")
 
 
-def test_our_own_questions_are_no_errors_of_the_api() -> None:
+def test_our_own_requests_do_not_count_as_api_errors() -> None:
     said = recorded("midonet-2015.06/api/midonet-api.log.keystone")
     records = logs.parse(f"### /var/log/tomcat7/midonet-api.log\n{said}").data["records"]
     bad = [one for one in records if one["level"] == "error" and not one["benign"]]

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From the outputs of one host to its facts: complete, missing, failed, garbage, and two samples."""
+"""Build a host's facts from complete, missing, failed and garbled output, and from two samples."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ SCHEMA = schema_of(facts.HostFacts)
 Outputs = dict[tuple[str, int], Any]
 
 
-def complete() -> Outputs:
-    """A compute host of 2015 on Ubuntu 14.04, everything well."""
+def healthy_outputs() -> Outputs:
+    """Return the outputs of a healthy compute host with MidoNet 2015 on Ubuntu 14.04."""
     time_daemon = "### chronyc\n### ntpq\n" + fixture("ntpq", "guide") + "### timedatectl\n"
     modules = fixture("proc_modules", "ubuntu_14.04") + "### modinfo\n" + fixture("modinfo", "ubuntu_14.04") + "### builtin\n"
     config = "### /etc/midolman/midolman.conf\n" + fixture("midolman_conf", "ini_2015")
@@ -56,7 +56,7 @@ OWN = ("host", "links", "addresses", "routes", "neighbours", "filesystems", "ker
 
 
 def build(outputs: Outputs, **host: Any) -> dict[str, Any]:
-    """The facts, which always validate."""
+    """Build the facts and validate them against the schema."""
     built = facts.build(outputs, {**HOST, **host})
     errors = [f"{list(error.path)}: {error.message}" for error in VALIDATOR.iter_errors(built)]
     assert errors == []
@@ -65,17 +65,17 @@ def build(outputs: Outputs, **host: Any) -> dict[str, Any]:
 
 
 def without(command_id: str, outputs: Outputs | None = None) -> Outputs:
-    return {key: value for key, value in (outputs or complete()).items() if key[0] != command_id}
+    return {key: value for key, value in (outputs or healthy_outputs()).items() if key[0] != command_id}
 
 
 def with_(command_id: str, number: int = 1, **changes: Any) -> Outputs:
-    outputs = complete()
+    outputs = healthy_outputs()
     outputs[command_id, number] = replace(outputs.get((command_id, number), printed()), **changes)
     return outputs
 
 
 def test_a_complete_host() -> None:
-    built = build(complete())
+    built = build(healthy_outputs())
     assert {name: built["about"][name]["state"] for name in OWN} == dict.fromkeys(OWN, "known"), {
         name: built["about"][name] for name in OWN if built["about"][name]["state"] != "known"
     }
@@ -213,7 +213,7 @@ def test_our_own_crash_stays_in_its_subsystem(monkeypatch: pytest.MonkeyPatch) -
         raise ZeroDivisionError("oops")
 
     monkeypatch.setattr(facts.SUBSYSTEMS["links"], "build", fail)
-    built = build(complete())
+    built = build(healthy_outputs())
     assert built["links"] is None
     assert built["about"]["links"]["state"] == "unknown"
     assert built["about"]["links"]["crash"].startswith("ZeroDivisionError: oops (test_build.py line ")
@@ -226,7 +226,7 @@ class TestTwoSamples:
     def second(self, old: str, new: str, started: str = "2026-11-22T03:14:17.5Z") -> dict[str, Any]:
         text = fixture("ip_link", "iproute2-3.12")
         assert old in text
-        outputs = complete()
+        outputs = healthy_outputs()
         outputs["underlay.ip_link", 2] = printed(text.replace(old, new), started=started)
         return {link["name"]: link["delta"] for link in build(outputs)["links"]}
 
@@ -258,11 +258,11 @@ class TestTwoSamples:
         assert self.second("2147483 ", "2147484 ", started)["eth0"] is None
 
     def test_without_a_second_round(self) -> None:
-        assert {link["delta"] for link in build(complete())["links"]} == {None}
+        assert {link["delta"] for link in build(healthy_outputs())["links"]} == {None}
 
 
 class TestClock:
-    """Any of three daemons may run, and the tools of the others be installed."""
+    """Any of three time daemons may be running while the others' tools are also installed."""
 
     def clock(self, text: str, stderr: str = "") -> tuple[Any, Any, Any]:
         built = build(with_("underlay.time_daemon", stdout=text, stderr=stderr))["clock"]
@@ -309,7 +309,7 @@ def test_rules_that_cannot_be_shown_are_not_no_rules() -> None:
 
 
 class TestKernel:
-    """The module's file, what is loaded, what is built in."""
+    """Facts about kernel modules that are on disk, loaded or built in."""
 
     def kernel(self, **changes: Any) -> Any:
         return build(with_("underlay.kernel_modules", **changes))["kernel"]
@@ -337,7 +337,7 @@ class TestKernel:
 
 
 class TestAgent:
-    """What a missing file must not turn into."""
+    """Missing evidence about the agent must not be mistaken for empty evidence."""
 
     def agent(self, command_id: str, **changes: Any) -> Any:
         return build(with_(command_id, **changes))["agent"]
@@ -397,7 +397,7 @@ def test_generation(shown: str, packages: str, seen: str | None, generation: str
 @pytest.mark.slow
 @given(data=st.data())
 def test_garbage_never_raises_and_always_validates(data: st.DataObject) -> None:
-    outputs = complete()
+    outputs = healthy_outputs()
     items = sorted(set(outputs) | {(command_id, 1) for part in facts.SUBSYSTEMS.values() for command_id in part.commands})
     for _ in range(data.draw(st.integers(1, 4))):
         key = data.draw(st.sampled_from(items))

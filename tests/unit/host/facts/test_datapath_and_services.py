@@ -1,4 +1,4 @@
-"""Facts of the datapath, the services, BGP and the topology, from evidence text; each also without its evidence."""
+"""Facts about the datapath, the services, BGP and the topology, with and without their evidence."""
 
 from __future__ import annotations
 
@@ -191,7 +191,7 @@ HEADING = "Netid State  Recv-Q Send-Q Local Address:Port Peer Address:PortProces
         # Nothing runs, or nothing listens where the configuration says.
         (False, "clientPort=2181\n", None, "refused", False),
         (True, "clientPort=2181\n", "tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:*\n", "refused", False),
-        # It was asked at the wrong address, or may have been.
+        # The probe went to the wrong address, or may have.
         (True, "clientPort=2181\n", "tcp LISTEN 0 50 [::ffff:192.0.2.11]:2181 *:*\n", None, None),
         (True, "clientPort=2181\n", None, None, None),
         (True, "secureClientPort=2281\n", "tcp LISTEN 0 50 *:2281 *:*\n", None, None),

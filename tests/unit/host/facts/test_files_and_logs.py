@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts of configuration files, of logs, of the settings in force and of what only one host is asked for."""
+"""Facts from configuration files, logs, effective settings and the commands that run on only one host."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def test_files_that_could_not_be_listed_are_not_missing() -> None:
     assert built("compute", agent__files=printed("", "stat: not found\n", 127))["files"] is None
 
 
-def test_a_file_behind_a_closed_door_is_not_missing() -> None:
+def test_an_inaccessible_file_is_not_missing() -> None:
     found = built(
         "compute", agent__files=printed(CLOCK + "1795349442 100 644 root /etc/midolman/midolman.conf\n", "/root: Permission denied\n")
     )
@@ -163,7 +163,7 @@ def test_a_log_that_is_not_there_or_not_readable_is_no_quiet_log() -> None:
         ("", None, False),
         (" from 2026-11-22 20:00:00", 7842.0, False),
         (" from 2026.11.22 22:00:42", 600.0, None),
-        # Then the oldest record tells, which may be the first of that part.
+        # Without a start time, the oldest record is used. It may be the first in the part that was read.
         (" from ?", 574.877, None),
     ],
 )
@@ -175,7 +175,7 @@ def test_a_log_tells_how_far_back_it_was_read(since: str, reaches_back_s: float 
     assert ("agent.log covers only the last 10 minutes" in found["about"]["agent"]["reason"]) is (lost is None)
 
 
-def test_what_stands_in_two_files_counts_once() -> None:
+def test_a_record_in_two_files_counts_once() -> None:
     line = "2026.11.22 22:01:07.123 ERROR ClusterNode -  Failure in Cluster startup\n"
     said = CLOCK + f"### /var/log/tomcat7/midonet-api.log\n{line}{line}### /var/log/tomcat7/catalina.out\n{line}{line}"
     log = built("api", api__log=said)["api"]["log"]
@@ -246,7 +246,7 @@ def test_tracers_and_meters() -> None:
 
 
 def test_a_tool_that_failed_does_not_hide_what_the_other_said() -> None:
-    """mm-meter came with 2015.01: before, there are tracers without it."""
+    """Releases before 2015.01 have tracers but no mm-meter."""
     missing = printed("", "/bin/sh: 1: eval: mm-meter: not found\n", 127)
     found = built("compute", agent__tracers="", agent__meters=missing, agent__log=LOG)
     assert (found["agent"]["tracers"], found["agent"]["meters"]) == ([], None)
@@ -385,7 +385,7 @@ def test_what_neutron_lists() -> None:
     assert [(one["status"], one["addresses"]) for one in neutron["ports"]] == [("active", ["10.0.0.3", "2001:db8::3"]), ("down", [])]
     assert [(one["host"], one["alive"]) for one in response["agents"]] == [("compute1", True), ("net1", False)]
     assert response["error"].startswith("Unable to establish connection")
-    # Those that were asked for later.
+    # These lists were added to the command later, so this output lacks them.
     assert (neutron["security_group_rules"], neutron["floating_ips"]) == (None, None)
     assert "rules" not in found["about"]["topology"]["reason"]
     rules = '### security_group_rules\n[{"id": "a", "port_range": "22:22", "security_group_id": "g"}]\n### floating_ips\n'
@@ -400,7 +400,7 @@ def test_a_host_without_a_client_of_neutron() -> None:
     assert "neutron" not in found["about"]["topology"]["reason"]
 
 
-# --- routes, rules, packet filters and probes in other words
+# --- routes, rules, packet filters and probes from alternative tools
 
 
 def test_rules_beside_the_routes() -> None:
@@ -481,7 +481,7 @@ PROCESSES = """\
 """
 
 
-def test_processes_are_told_by_file_or_class() -> None:
+def test_processes_are_identified_by_file_or_class() -> None:
     found = built("compute", agent__processes=PROCESSES)["processes"]
     assert [(one["pid"], one["program"]) for one in found] == [
         (10, "watchdog"),

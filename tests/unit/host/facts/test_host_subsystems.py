@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts of sockets, resources, access control, the kernel's log, nftables and time sources, from the texts of their items."""
+"""Facts about sockets, resources, access control, the kernel log, nftables and time sources, built from command output."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ import pytest
 from fact_support import built, fixture, printed
 
 
-def under(path: str, text: str) -> str:
-    """A file as `grep -H .` prints it."""
+def grep_output(path: str, text: str) -> str:
+    """Format a file's text as `grep -H .` prints it."""
     return "".join(f"{path}:{line}\n" for line in text.splitlines() if line)
 
 
 RESOURCES = (
-    under("/proc/meminfo", fixture("meminfo", "linux_6.18"))
+    grep_output("/proc/meminfo", fixture("meminfo", "linux_6.18"))
     + "/proc/sys/net/netfilter/nf_conntrack_count:65000\n/proc/sys/net/netfilter/nf_conntrack_max:65536\n/proc/sys/net/ipv4/ip_forward:1\n"
     "/proc/sys/net/ipv4/conf/all/rp_filter:0\n/proc/sys/net/ipv4/conf/eth0.100/rp_filter:1\n/proc/sys/net/ipv4/conf/eth1/rp_filter:2\n"
     "### swapped\n/proc/77/status:VmSwap:\t       8 kB\n/proc/1440/status:VmSwap:\t    2048 kB\n"
@@ -32,7 +32,7 @@ def test_memory_and_who_is_swapped_out() -> None:
 
 
 def test_available_memory_is_estimated_on_old_kernels() -> None:
-    resources = under("/proc/meminfo", "MemTotal: 16 kB\nMemFree: 1 kB\nBuffers: 2 kB\nCached: 4 kB")
+    resources = grep_output("/proc/meminfo", "MemTotal: 16 kB\nMemFree: 1 kB\nBuffers: 2 kB\nCached: 4 kB")
     memory = built("compute", underlay__resources=resources)["memory"]
     assert (memory["available_bytes"], memory["swap_total_bytes"]) == (7168, None)
 
@@ -44,14 +44,14 @@ def test_a_cpu_mode_that_the_kernel_lacks_is_unknown() -> None:
 
 
 def test_nobody_is_swapped_out() -> None:
-    assert built("compute", underlay__resources=under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
+    assert built("compute", underlay__resources=grep_output("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n")["memory"]["swapped"] == []
 
 
 HIDDEN = "processes of other users are hidden (hidepid)\n"
 
 
 def test_processes_that_the_kernel_hides_may_be_there() -> None:
-    """Of /proc mounted with hidepid an ordinary user sees the own processes only: that is no answer to what runs."""
+    """With hidepid on /proc, users see only their own processes, so an unlisted process may still be running."""
     own = built(
         "compute", agent__processes=printed(" 812 1 02:00 /bin/sh /usr/bin/wdog -- java org.midonet.midolman.Midolman\n", stderr=HIDDEN)
     )
@@ -65,7 +65,7 @@ def test_processes_that_the_kernel_hides_may_be_there() -> None:
 
 
 def test_swapped_memory_of_hidden_processes_is_unknown() -> None:
-    none = under("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n"
+    none = grep_output("/proc/meminfo", "MemTotal: 8 kB") + "### swapped\n"
     found = built("compute", underlay__resources=printed(none, stderr=HIDDEN))
     assert found["memory"]["swapped"] is None
     assert "hidepid" in found["about"]["memory"]["reason"]
@@ -77,7 +77,7 @@ def test_tracked_connections() -> None:
         "limit": 65536,
         "used_ratio": pytest.approx(0.991821),
     }
-    about = built("compute", underlay__resources=under("/proc/meminfo", "MemTotal: 8 kB"))["about"]["conntrack"]
+    about = built("compute", underlay__resources=grep_output("/proc/meminfo", "MemTotal: 8 kB"))["about"]["conntrack"]
     assert about["state"] == "not_applicable"
 
 
@@ -124,7 +124,7 @@ def test_sockets_of_the_host_and_of_a_namespace() -> None:
     ]
 
 
-def test_sockets_that_only_root_is_told_of() -> None:
+def test_sockets_that_only_root_can_see() -> None:
     found = built("compute", underlay__sockets=printed(fixture("listening", "ss-6.1") + "### bgp-0a1b2c3\n", "Operation not permitted\n"))
     assert found["sockets"]
     assert found["about"]["sockets"]["state"] == "partial"
@@ -204,7 +204,7 @@ def test_rules_of_nftables() -> None:
     assert targets == ["ACCEPT", "ACCEPT", "ACCEPT", "ACCEPT", "inet firewall cas", "ACCEPT", "REJECT"]
 
 
-def test_what_iptables_has_told_is_not_told_again() -> None:
+def test_iptables_rules_are_not_reported_twice() -> None:
     text = fixture("iptables_save", "nft_with_counters_1.8.9") + "### nft\n" + fixture("nft", "1.0.6_of_iptables")
     firewall = built("compute", underlay__firewall=text)["firewall"]
     assert len(firewall["rules"]) == 11

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sessions and tables of BGP, clients and limits of ZooKeeper, pools and schemas of Cassandra, from what the daemons printed."""
+"""Facts about BGP sessions and tables, ZooKeeper clients and limits, and Cassandra pools and schemas."""
 
 from __future__ import annotations
 
@@ -80,12 +80,12 @@ def test_what_open_vswitch_tells_of_itself() -> None:
     assert datapath("### bridges\n" + fixture("ovs_vsctl", "3.1") + '    ovs_version: "3.1.0"\n')["version"] == "3.1.0"
     told = built("compute", **{"overlay.datapath": SHOWN, "overlay.open_vswitch": "### linux_bridges\n" + fixture("brctl", "1.5_tabs")})
     assert told["datapath"]["linux_bridges"][0] == {"name": "br0", "ports": ["em1", "vnet0", "vnet1"]}
-    # Not asked; asked, and not installed; installed, and its database does not answer.
+    # Three cases: not collected, not installed, and installed with an unresponsive database.
     assert (datapath(None), datapath("")) == (None, None)
     assert datapath("### bridges\n") == {"version": None, "bridges": None}
 
 
-def test_clients_are_counted_by_address_without_the_question_itself() -> None:
+def test_clients_are_counted_by_address_without_our_own_query() -> None:
     found = built("zookeeper", **{"zookeeper.ruok": "imok", "zookeeper.cons": fixture("zookeeper_cons", "3.4")})["zookeeper"]
     assert found["clients"] == [
         {"address": "0:0:0:0:0:0:0:1", "connections": 1, "queued": 2, "latency_max_ms": 5},

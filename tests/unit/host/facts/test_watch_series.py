@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The series that a watch's samples become."""
+"""Build time series from the samples of a watch."""
 
 from __future__ import annotations
 

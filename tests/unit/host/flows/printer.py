@@ -30,7 +30,7 @@ def ipv4(rng: random.Random) -> str:
 
 
 def ipv6(rng: random.Random) -> str:
-    """As eight groups of four digits; every other one has a run of zeros."""
+    """Return a random IPv6 address as eight groups of four digits. About half have a run of zeros."""
     groups = [rng.randrange(0x10000) for _ in range(8)]
     if rng.randrange(2):
         groups[2:7] = [0] * 5
@@ -38,14 +38,14 @@ def ipv6(rng: random.Random) -> str:
 
 
 def tunnel(rng: random.Random, sent: bool) -> dict[str, Any]:
-    """One end is ours."""
+    """Return random tunnel metadata, with this host as the source if `sent` and as the destination otherwise."""
     near, far = "10.0.3.1", f"10.0.3.{rng.randrange(2, 30)}"
     source, destination = (near, far) if sent else (far, near)
     return {"key": rng.randrange(1, 4000), "src": source, "dst": destination, "tos": 0, "ttl": 255 if sent else 64, "flags": 0}
 
 
 def flow(rng: random.Random) -> dict[str, Any]:
-    """One flow: every value is what the kernel has."""
+    """Return a random flow, with its values as the kernel holds them."""
     protocol = rng.choice((6, 6, 6, 17, 17, 1, 132, 47, 89, 255))
     kind = rng.choice((0x0800,) * 8 + (0x86DD, 0x0806, 0x88CC))
     if kind == 0x86DD and protocol == 1:
@@ -89,7 +89,7 @@ def flow(rng: random.Random) -> dict[str, Any]:
 
 
 def actions(rng: random.Random) -> list[tuple]:
-    """Random actions, in order. An empty list means drop."""
+    """Return a random list of actions. An empty list means drop."""
     some: list[tuple] = []
     kind = rng.randrange(12)
     if kind == 0:
@@ -124,7 +124,7 @@ def tunnel_key(one: dict[str, Any]) -> dict[str, Any]:
 
 
 def keys_of(made: dict[str, Any]) -> list[dict[str, Any]]:
-    """The flow's keys in the kernel's order."""
+    """List the flow's keys in the kernel's order."""
     keys = [key("Priority", priority=0), *([tunnel_key(made["tunnel"])] if made["tunnel"] else [])]
     keys += [key("InPort", port=made["in_port"]), key("Ethernet", src=made["src_mac"], dst=made["dst_mac"])]
     inner = [key("EtherType", type=made["ethertype"]), *network_keys(made)]
@@ -153,7 +153,7 @@ def network_keys(made: dict[str, Any]) -> Iterator[dict[str, Any]]:
 
 
 def mask_of(one: dict[str, Any], exact: bool) -> dict[str, Any]:
-    """The mask of a key. Unless it is exact, it matches only the networks of IPv4 addresses, and ignores all other values."""
+    """Return a key's mask. Unless `exact`, it matches only the network part of IPv4 addresses and ignores other values."""
     ones = 0xFFFF if one["key"] in PORTS.values() else 0xFF if one["key"] == "ICMPv6" else -1
 
     def bits(value: Any) -> Any:
@@ -167,7 +167,7 @@ def mask_of(one: dict[str, Any], exact: bool) -> dict[str, Any]:
 
 
 def match_of(made: dict[str, Any], before_5_2: bool) -> dict[str, Any]:
-    """FlowMatch of 5.x. Before 5.2 it lacks the tunnel's TOS and TTL, and the packet's TTL is signed."""
+    """Return the flow's 5.x FlowMatch. Before 5.2 it lacks the tunnel's TOS and TTL, and the packet's TTL is signed."""
     fields = {"InputPortNumber": made["in_port"]}
     if one := made["tunnel"]:
         fields.update(TunnelKey=one["key"], TunnelSrc=one["src"], TunnelDst=one["dst"])
@@ -201,7 +201,7 @@ ACTIONS = {
 
 
 def midonet(made: dict[str, Any], layout: str) -> str:
-    """The flow as mm-dpctl prints it."""
+    """Format the flow as mm-dpctl prints it."""
     keys = keys_of(made)
     masks = [None if layout == OLD else mask_of(one, bool(made["wild"] & 1)) for one in keys]
     flags = mm_dpctl.flag_names(made["flags"] if made["protocol"] == 6 and made["packets"] else 0)
@@ -218,7 +218,7 @@ def midonet(made: dict[str, Any], layout: str) -> str:
 
 
 def dump(flows: list[dict[str, Any]], layout: str, announced: int | None = None) -> bytes:
-    """A whole dump."""
+    """Format a complete dump. `announced` overrides the flow count in its header."""
     number = len(flows) if announced is None else announced
     word = "flow" if layout == NEW and number == 1 else "flows"
     return (f"{number} {word}\n" + "".join(midonet(one, layout) for one in flows)).encode()
@@ -228,7 +228,7 @@ def dump(flows: list[dict[str, Any]], layout: str, announced: int | None = None)
 
 
 def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
-    """A flow's searchable values, by criterion."""
+    """Return the flow's searchable values in this layout, by filter criterion."""
     tunnels = [one[1] for one in made["actions"] if one[0] == "set_tunnel"]
     has_ports = made["ethertype"] in (0x0800, 0x86DD) and made["protocol"] in PORTS
     # FlowMatch has no ports of SCTP.
@@ -251,7 +251,7 @@ def shown(made: dict[str, Any], layout: str) -> dict[str, set]:
 
 
 def sums(flows: list[dict[str, Any]], layout: str) -> dict[str, Any]:
-    """The flows' totals, named as in the reducer's result."""
+    """Return the flows' totals under the keys that the reducer uses."""
     tables: dict[str, dict] = {name: {} for name in ("in_ports", "out_ports", "tunnel_peers", "ethertypes", "drops")}
 
     def add(table: str, name: object, made: dict[str, Any]) -> None:

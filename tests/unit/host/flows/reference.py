@@ -1,6 +1,6 @@
-"""A plain summary of a flow dump, one line after the other: what flow_dump.reduce() must agree with on any input.
+"""A simple line-by-line summary of a flow dump, which the reducer must agree with on any input.
 
-Written for reading, with nothing in common with the reducer but the rules: which lines belong to a flow, what of them is summed.
+It is written for clarity and shares only the rules with the reducer: which lines belong to a flow, and which values are summed.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ class Flow:
 
 
 def summary(data: bytes) -> dict:
-    """The sums by key, as Counters of (flows, packets, bytes), and what was not understood."""
+    """Sum a dump's flows, packets and bytes by key, and report the unparsed lines."""
     text = data.decode("latin-1")
     flows: list[Flow] = []
     flow: Flow | None = None
@@ -169,7 +169,7 @@ def match(flow: Flow, text: str) -> bool:
     inside = text[len("FlowMatch[") : -1]
     found: dict[str, str] = {}
     while inside:
-        # A MAC address is whatever has its length.
+        # Any 17 characters count as a MAC address.
         one = re.match(r"(Eth(?:Src|Dst))=(.{17})(?:, |\Z)", inside) or re.match(r"([A-Za-z]+)=(\[[^\]]*\]|[^,\]]*)(?:, |\Z)", inside)
         if not one:
             return False

@@ -1,4 +1,4 @@
-"""The reducer against the plain reference, against the truth of genuine dumps, and against what may happen to a dump."""
+"""Compare the reducer with the reference implementation and with known totals, on genuine and damaged dumps."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ reference = _load("flow_dump_reference", HERE / "reference.py")
 
 
 class Trickle(io.BytesIO):
-    """A stream that gives less than is asked for."""
+    """A stream that returns short reads."""
 
     def read(self, size=-1):
         return super().read(min(size, 4099) if size and size > 0 else size)
 
 
 def reduced(data: bytes, size: int = 1 << 18, **options) -> dict:
-    """The reducer's result in the reference's shape."""
+    """Run the reducer and convert its result to the reference's format."""
     result = summary.reduce(io.BytesIO(data), keep=10**9, size=size, **options)
     shown = {name: result[name] for name in ("announced", "flows", "packets", "bytes", "never_used", "unknown_lines", "unknown_flows")}
     shown["top"] = [flow["bytes"] for flow in result["top"]]
@@ -58,7 +58,7 @@ def reduced(data: bytes, size: int = 1 << 18, **options) -> dict:
 
 
 def without_masks(data: bytes) -> bytes:
-    """A dump of 2015 as 2014.11 printed it: no masks, and no line for what is not known."""
+    """Convert a 2015 dump to the 2014.11 layout, which omits masks and unknown values."""
     data = re.sub(rb"        mask: [^\n]*\n", b"", data)
     data = data.replace(b"    stats: FlowStats{packets=0, bytes=0}\n", b"").replace(b"    tcpFlags: \n", b"")
     return data.replace(b"    lastUsedTime: 0\n", b"")
@@ -123,7 +123,7 @@ def test_every_line_of_a_flow_is_understood(path):
 
 
 def test_usual_flows_take_the_fast_path(monkeypatch):
-    """A pattern that matches nothing would be right and slow."""
+    """A fast-path pattern that never matched would give correct results, only slowly."""
     taken = []
     monkeypatch.setattr(summary.Reader, "read", lambda self, line: taken.append(line))
     for name in ("2015.06/dump-06.txt", "v5/dump-06.txt"):
@@ -137,7 +137,7 @@ def test_usual_flows_take_the_fast_path(monkeypatch):
 
 @pytest.mark.parametrize("name", ["2015.06/dump-06.txt", "v5/dump-06.txt"])
 def test_sums_are_exact_however_large(name):
-    """As many flows with as large numbers as the fast path sums up in one go, then larger ones."""
+    """Sums are exact for a full batch of the fast path's largest counters, and for larger counters."""
     data = (ROOT / "tests" / "golden" / "data" / name).read_bytes()
     flow = re.search(rb"  Flow:?\n(?:(?!  Flow)[^\n]*\n)*?[^\n]*packets=[^\n]*\n[^\n]*\n[^\n]*\n", data)[0]
     assert summary.reduce(io.BytesIO(flow))["flows"] == 1
@@ -165,8 +165,8 @@ TEXTS += [without_masks(text) for text in TEXTS[:2]]
 LINES = sorted({line + b"\n" for text in TEXTS for line in text.split(b"\n")[:400]})
 
 
-def ends_of(data):
-    """The end of every line, and every seventh byte of one line of each kind."""
+def cut_offsets(data):
+    """Return the offset of every line end, and of every seventh byte in one line of each kind."""
     lines = list(re.finditer(rb".*\n", data))
     one_of_each_kind = {re.sub(rb"\b[0-9a-f]+\b", b"0", line[0]): line for line in lines}.values()
     return {line.end() for line in lines} | {end for line in one_of_each_kind for end in range(*line.span(), 7)}
@@ -176,7 +176,7 @@ def ends_of(data):
 @pytest.mark.parametrize("number", range(len(TEXTS)))
 def test_a_dump_may_end_anywhere(number):
     data = TEXTS[number]
-    for end in sorted(ends_of(data)):
+    for end in sorted(cut_offsets(data)):
         cut = data[:end]
         assert reduced(cut) == reference.summary(cut), end
         result = summary.reduce(io.BytesIO(cut))
@@ -199,7 +199,7 @@ DAMAGE = st.tuples(
 
 
 def damaged(data, damage) -> bytes:
-    """The dump after all that happened to it."""
+    """Apply each of the edits in `damage` to the dump."""
     data = bytearray(data)
     for place, kind, some, line in damage:
         at = place % (len(data) + 1)

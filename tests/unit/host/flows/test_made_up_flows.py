@@ -21,8 +21,8 @@ SIZES = st.sampled_from([97, 3000, 1 << 18])
 NUMBERS = st.integers(0, 40)
 
 
-def made_up(seed: int, number: int) -> list[dict[str, Any]]:
-    """Random flows in mm-dpctl's order, with unused ones first."""
+def random_flows(seed: int, number: int) -> list[dict[str, Any]]:
+    """Return random flows in mm-dpctl's order, with unused flows first."""
     rng = random.Random(seed)
     return sorted((printer.flow(rng) for _at in range(number)), key=lambda made: made["used"])
 
@@ -32,7 +32,7 @@ def read(data: bytes, **options: Any) -> dict[str, Any]:
 
 
 def summed(result: dict[str, Any]) -> dict[str, Any]:
-    """The result in the shape of printer.sums()."""
+    """Convert the reducer's result to the format of printer.sums()."""
     found = {name: result[name] for name in ("flows", "packets", "bytes", "never_used")}
     names = {"tunnel_peers": ("address", "direction"), "ethertypes": ("ethertype",)}
     for table in ("in_ports", "out_ports", "tunnel_peers", "ethertypes", "drops"):
@@ -50,7 +50,7 @@ def identity(flow: dict[str, Any]) -> tuple[int, int]:
 
 @given(st.sampled_from(printer.LAYOUTS), SEEDS, NUMBERS, SIZES, st.booleans())
 def test_the_sums_are_those_of_the_flows(layout: str, seed: int, number: int, size: int, of_windows: bool) -> None:
-    flows = made_up(seed, number)
+    flows = random_flows(seed, number)
     data = printer.dump(flows, layout)
     result = read(data.replace(b"\n", b"\r\n") if of_windows else data, size=size)
     assert (result["unknown"], result["unknown_lines"], result["unknown_flows"], result["others"]) == ([], 0, 0, {})
@@ -64,9 +64,9 @@ def test_the_sums_are_those_of_the_flows(layout: str, seed: int, number: int, si
 
 @given(st.data(), st.sampled_from(printer.LAYOUTS), SEEDS, st.integers(1, 40), SIZES)
 def test_filters_in_any_combination_find_what_has_it_all(data: Any, layout: str, seed: int, number: int, size: int) -> None:
-    flows = made_up(seed, number)
+    flows = random_flows(seed, number)
     its = [printer.shown(made, layout) for made in flows]
-    # Of one flow, so that something is found; and of any, so that something is not.
+    # Draw values from a single flow to get matches, and from any flow to get misses.
     one = data.draw(st.sampled_from(its))
     wanted = {}
     for name in data.draw(st.lists(st.sampled_from(CRITERIA_NAMES), min_size=1, max_size=4, unique=True)):
@@ -80,16 +80,16 @@ def test_filters_in_any_combination_find_what_has_it_all(data: Any, layout: str,
     result = read(printer.dump(flows, layout), size=size, top=most, match=FlowFilter(**wanted))
     assert (result["flows"], result["matched"], result["unknown_lines"]) == (number, len(expected), 0)
     assert [identity(flow) for flow in result["matches"]] == [identity(made) for made in expected[:most]]
-    # The number of flows is that of the dump, all else that of what matches.
+    # The flow count covers the whole dump. The other totals cover only the matches.
     assert summed(result) == {**printer.sums(expected, layout), "flows": number}
 
 
 @given(st.sampled_from(printer.LAYOUTS), SEEDS, st.integers(2, 12), st.integers(0, 10**6), SIZES)
 def test_a_dump_that_is_cut_keeps_every_whole_flow(layout: str, seed: int, number: int, place: int, size: int) -> None:
-    flows = made_up(seed, number)
+    flows = random_flows(seed, number)
     data = printer.dump(flows, layout)
     ends = [len(printer.dump(flows[:at], layout, number)) for at in range(number + 1)]
-    # 2014.11 prints nothing for what it does not know: of its last flow none can tell whether all of it came.
+    # 2014.11 omits unknown values, so a truncated last flow looks like a complete one.
     data = data[: place % ends[-2 if layout == printer.OLD else -1]]
     whole = sum(end <= len(data) for end in ends[1:])
     result = read(data, size=size)
@@ -102,14 +102,14 @@ def test_a_dump_that_is_cut_keeps_every_whole_flow(layout: str, seed: int, numbe
 @pytest.mark.parametrize("layout", printer.LAYOUTS)
 @pytest.mark.parametrize(("announced", "complete"), [(0, True), (19, True), (20, True), (21, False), (10**9, False)])
 def test_more_or_fewer_flows_than_announced(layout: str, announced: int, complete: bool) -> None:
-    result = read(printer.dump(made_up(7, 20), layout, announced))
+    result = read(printer.dump(random_flows(7, 20), layout, announced))
     assert (result["flows"], result["announced"], result["complete"]) == (20, announced, complete)
     assert ("grew" in result["note"], "early" in result["note"]) == (announced < 20, announced > 20)
 
 
 @pytest.mark.parametrize("layout", printer.LAYOUTS)
-def test_what_follows_the_last_flow_is_told(layout: str) -> None:
-    data = printer.dump(made_up(7, 20), layout)
+def test_what_follows_the_last_flow_is_reported(layout: str) -> None:
+    data = printer.dump(random_flows(7, 20), layout)
     result = read(data + b"Aborting")
     assert (result["flows"], result["complete"]) == (20, False)
     assert result["note"] == "something follows the last flow: 20 flows, 20 were announced"
@@ -119,8 +119,8 @@ def test_what_follows_the_last_flow_is_told(layout: str) -> None:
 
 @given(st.sampled_from(printer.LAYOUTS), SEEDS)
 def test_flows_in_full_have_the_values_of_the_flows(layout: str, seed: int) -> None:
-    flows = made_up(seed, 12)
-    # One after the other, so that each is among the flows with most bytes.
+    flows = random_flows(seed, 12)
+    # Read each flow separately, so that it is always among the top flows by bytes.
     for made in flows:
         made.update(packets=3, bytes=300, used=5)
         (found,) = read(printer.dump([made], layout))["top"]

@@ -1,4 +1,7 @@
-"""A flow shows its first packet, and carries all that its mask lets through. The dumps are a real agent's, and MidoNet's own classes'."""
+"""A flow shows its first packet but carries every packet that matches its mask.
+
+The dumps come from a real agent and from MidoNet's own classes.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Filters against the truth of genuine dumps: what is found by searching bytes is what the flows really hold."""
+"""Filters search the raw bytes of genuine dumps, and must find exactly the flows that have the value."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ def flattened(keys):
         yield from flattened(key["keys"]) if key["key"] == "Encap" else (key,)
 
 
-def has(flow, shows_sctp):
-    """An expected flow's searchable values, by criterion."""
+def searchable_values(flow, shows_sctp):
+    """Return an expected flow's searchable values, by filter criterion."""
     found = {name: set() for name, _kind, _sides in CRITERIA}
 
     def pair(kind, source, destination):
@@ -68,10 +68,10 @@ def test_a_value_is_found_in_exactly_the_flows_that_have_it(path):
     data = path.read_bytes()
     truth = json.loads(path.with_suffix(".json").read_text(encoding="utf-8"))
     # 5.x prints no ports of SCTP.
-    flows = [(flow, has(flow, b"FlowMatch" not in data)) for flow in truth["flows"]]
+    flows = [(flow, searchable_values(flow, b"FlowMatch" not in data)) for flow in truth["flows"]]
     for name, _kind, _sides in CRITERIA:
         everything = {value for _flow, found in flows for value in found[name]}
-        # Addresses of tunnels, and targets of actions, are the ones that a search of bytes finds by mistake.
+        # Tunnel addresses and action targets are the likely false matches of a byte search.
         tunnels = {key["ipv4_src"] for flow, _found in flows for key in flow["keys"] if key["key"] == "Tunnel"}
         for value in sorted(everything)[:: 1 + len(everything) // 8] + (sorted(tunnels)[:5] if name in ("address", "src", "dst") else []):
             expected = [identity(flow) for flow, found in flows if value in found[name]]
@@ -87,7 +87,7 @@ def test_a_value_is_found_in_exactly_the_flows_that_have_it(path):
 def test_criteria_are_all_to_be_met(name):
     path = ROOT / "tests/golden/data" / name
     truth = json.loads(path.with_suffix(".json").read_text(encoding="utf-8"))["flows"]
-    every = [(flow, has(flow, True)) for flow in truth]
+    every = [(flow, searchable_values(flow, True)) for flow in truth]
     data = path.read_bytes()
     for flow, found in every[::7]:
         names = ("src", "dst", "src_mac", "dst_port", "in_port", "out_port", "tunnel_key")

@@ -1,4 +1,4 @@
-"""The reader of ZooKeeper's files, on those of a real server. benchmarks/nsdb_history.py adds ensembles and a busy writer."""
+"""Read the data files of a real ZooKeeper server. benchmarks/nsdb_history.py adds ensembles and a busy writer."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def canonical(nodes: dict) -> set[str]:
 
 @pytest.fixture(scope="module", params=list(FOLDERS))
 def server(request, tmp_path_factory):
-    """A recorded tree after some transactions, with what the client read after each."""
+    """Load a recorded tree into ZooKeeper, run some transactions, and keep the client's view after each."""
     tree = recorded_nsdb.recording(f"{request.param}-every-kind")["tree"]
     nodes = {path: Node(node.get("text", "").encode() or base64.b64decode(node.get("base64", ""))) for path, node in sorted(tree.items())}
     folders = {str(parent): Node() for path in nodes for parent in reversed(Path(path).parents[:-1])}
@@ -53,7 +53,7 @@ def server(request, tmp_path_factory):
     peer, other_peer = (Node((PEERS[request.param] % number).encode()) for number in (64500, 64501))
     directory = tmp_path_factory.mktemp("zookeeper")
     with zookeeper_server.filled(folders | nodes, directory, zookeeper_server.DEBIAN_CLASSPATH) as session:
-        # The reader adds the time that its session took to open to a snapshot's, and on a busy machine that is long.
+        # Backdate the snapshot files: the reader adds its session's setup time to their timestamps, which is long under load.
         for snapshot in directory.glob("version-2/snapshot.*"):
             os.utime(snapshot, (0, time.time() - 600))
         states = []
@@ -85,7 +85,7 @@ def copy(server, tmp_path):
 
 
 def rewrite_log(log: Path, edit) -> None:
-    """edit: from the list of the transactions' bodies to another."""
+    """Rewrite a transaction log. `edit` takes the list of transaction bodies and returns the new list."""
     data, offset, bodies = log.read_bytes(), 16, []
     while size := struct.unpack_from(">i", data, offset + 8)[0]:
         bodies.append(data[offset + 12 : offset + 12 + size])
@@ -93,7 +93,7 @@ def rewrite_log(log: Path, edit) -> None:
     log.write_bytes(data[:16] + b"".join(struct.pack(">qi", zlib.adler32(body), len(body)) + body + b"B" for body in edit(bodies)))
 
 
-def test_the_present_and_each_past_equal_the_clients_snapshot(server):
+def test_current_and_earlier_states_equal_the_clients_snapshots(server):
     assert server.nsdb.is_confirmed
     assert canonical(server.nsdb.nodes) == canonical(server.now)
     assert nsdb_nodes.parse(server.nsdb.text).data.nodes["changes"] == server.now["changes"]
@@ -107,7 +107,7 @@ def test_no_secret_leaves_the_host_and_the_former_value_does(server):
     assert "64501, password true" in deletion.former
 
 
-def test_the_past_begins_when_the_snapshot_was_finished(server, copy):
+def test_history_begins_when_the_snapshot_file_was_finished(server, copy):
     time_ms, nodes = server.states[2]
     os.utime(copy.snapshot, ns=(0, time_ms * 10**6 + 500_000))
     nsdb = read_copy(copy.config, server.nsdb.zxid)

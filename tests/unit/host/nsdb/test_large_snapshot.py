@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A reading that outgrows the usual deadline, and its way from the host to the controller."""
+"""Read a snapshot that is too large for the usual deadline, and transfer it to the controller."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The program that reads the topology: what it asks, what leaves the host, and servers that fail or change under it."""
+"""Test the topology reader's requests and output, including against servers that fail or change during the read."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The facts from real trees of ZooKeeper equal those from the real API's listings of the same clouds, unless the API shows less."""
+"""Recorded ZooKeeper trees and API listings of the same cloud give the same facts, except where the API shows less."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 PAIRS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agents", "5.6.0-neutron")
 
-# The API's groups are known only as far as they were asked for.
+# From the API, only the requested groups are known.
 OF_THE_SOURCE = {"origin", "changes", "address_groups", "port_groups"}
 
 
 @cache
-def both(name: str) -> tuple[Topology, Topology]:
-    """The topology from NSDB, and that from the API."""
+def load_topologies(name: str) -> tuple[Topology, Topology]:
+    """Return a recording's topology as (read from NSDB, read from the API)."""
     if name == "5.6.0-neutron":
         pair = {"tree": recorded_nsdb.recording("5.6.0-neutron-tree"), "api": real_neutron.cloud().midonet}
     else:
@@ -40,7 +40,7 @@ def in_any_order(value: Any) -> Any:
 
 
 def hide_like_2015_06(data: dict[str, Any]) -> None:
-    """Its API hides tunnel keys and the targets of DNAT, and calls local routes normal."""
+    """Mimic the 2015.06 API, which hides tunnel keys and DNAT targets and shows local routes as normal."""
     assert any(port["tunnel_key"] for port in data["ports"])
     for port in data["ports"]:
         port["tunnel_key"] = None
@@ -51,7 +51,10 @@ def hide_like_2015_06(data: dict[str, Any]) -> None:
 
 
 def hide_like_the_recording_with_neutron(data: dict[str, Any]) -> None:
-    """The API shows a load balancer's port with its network's address. Interfaces, IPv6 leases and tenants' BGP were not requested."""
+    """Remove the details that the API recording of the Neutron cloud lacks.
+
+    The API shows a load balancer's port with its network's address. Interfaces, IPv6 leases and tenants' BGP were not requested.
+    """
     for port in (port for port in data["ports"] if port["address"] == "10.0.1.50"):
         port["address"] = "10.0.1.0"
     for host in data["hosts"]:
@@ -65,7 +68,7 @@ def hide_like_the_recording_with_neutron(data: dict[str, Any]) -> None:
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", PAIRS)
 def test_field_by_field(name):
-    from_nsdb, from_api = map(as_data, both(name))
+    from_nsdb, from_api = map(as_data, load_topologies(name))
     if name.startswith("2015.06"):
         hide_like_2015_06(from_nsdb)
     else:
@@ -83,17 +86,17 @@ def test_groups_have_the_same_members(name):
         groups = (*topology.address_groups.values(), *topology.port_groups.values())
         return {group.id: group.member_set for group in groups if group.member_set}
 
-    from_nsdb, from_api = map(members, both(name))
+    from_nsdb, from_api = map(members, load_topologies(name))
     assert from_nsdb == from_api
 
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_every_list_counts_as_read(name):
-    from_nsdb, from_api = both(name)
+    from_nsdb, from_api = load_topologies(name)
     assert (gaps(from_nsdb), from_nsdb.origin.reason, from_nsdb.all_broken(), from_api.all_broken()) == ([], "", [], [])
 
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_the_audit_finds_the_same(name):
-    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(topology)) for topology in both(name))
+    from_nsdb, from_api = (sorted(problem.text for problem in audit.problems(topology)) for topology in load_topologies(name))
     assert from_nsdb == from_api

@@ -48,7 +48,7 @@ def shown(reason: str) -> str:
     return recorded_nsdb.redacted(Output("topology.nsdb", state="failed", stderr=reason))[0].stderr
 
 
-def test_local_sessions_and_compressed_snapshots_have_a_past(server, tmp_path):
+def test_local_sessions_and_compressed_snapshots_have_a_history(server, tmp_path):
     members = {f"zk{number}": unpack(tmp_path / str(number), server, number) for number in (1, 2)}
     from_gz, from_snappy = read({"zk1": members["zk1"]}, since_s=1), read(members, since_s=1)
     assert from_snappy.oldest_ms < from_gz.oldest_ms and from_snappy.nodes == from_gz.nodes

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every parser, and every text that there is for it. Found, not listed: a new parser, a new fixture is tried like all the others."""
+"""Discover all parsers and their fixtures, so that new ones are tested automatically."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ Name = tuple[str, str]
 
 
 def _parsers_in(path: Path) -> dict[str, Parse]:
-    """The functions of a file that begin with `parse` and need nothing but a text, without their memo."""
+    """Return a module's `parse*` functions that require only a text, without their caching wrappers."""
     module = importlib.import_module(f"{PACKAGE}{path.parent.name}.{path.stem}")
     found = {}
     for name, member in inspect.getmembers(module, lambda member: inspect.isfunction(inspect.unwrap(member))):
@@ -37,7 +37,10 @@ def _parsers_in(path: Path) -> dict[str, Parse]:
 
 
 def _name_of(path: Path, function: str) -> Name:
-    """The tool under which a parser's fixtures are kept: that of its file, or in a file for several, the one in `parse_TOOL`."""
+    """Return a parser's (tool, function), where the tool names its fixture directory.
+
+    The tool is the module's name, or TOOL for `parse_TOOL` in a module that covers several tools.
+    """
     tool = function.removeprefix("parse_")
     return (tool, "parse") if (FIXTURES / tool).is_dir() else (path.stem, function)
 
@@ -83,7 +86,7 @@ def work(function: Callable[..., Any], *arguments: Any) -> int:
 
 
 def agrees(expected: Any, actual: Any, where: str = "data") -> None:
-    """An expected object may leave out keys; an expected list is complete."""
+    """Assert that the data matches. An expected dict may omit keys, but an expected list must be complete."""
     if isinstance(expected, dict):
         assert isinstance(actual, dict), where
         for key, value in expected.items():

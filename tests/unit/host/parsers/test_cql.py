@@ -1,4 +1,4 @@
-"""Frames as the protocol's specification lays them out (reconstructed; no server was asked)."""
+"""Parse CQL frames that were reconstructed from the protocol specification, not recorded from a server."""
 
 from __future__ import annotations
 

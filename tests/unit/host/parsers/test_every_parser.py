@@ -36,9 +36,9 @@ EXPECTED = sorted(
 )
 # Short enough to be cut at every byte, and to be the seed of mutations.
 SHORT = 4000
-# Nobody colours what comes over a socket.
+# Responses read from a socket never have colour codes.
 SOCKETS = {"four_letter_words", "cql", "http_response"}
-# White space is a message there like any other bytes.
+# In binary input, white space is data.
 BINARY = {("cql", "parse_frame")}
 
 
@@ -47,7 +47,7 @@ def _texts(tool: str) -> list[str]:
 
 
 def _examples(tool: str) -> list[str]:
-    """The examples in roles/*/commands.yml that this parser understands."""
+    """Return the examples in roles/*/commands.yml that this tool's parser accepts."""
     return [one["example"] for one in commands_with_examples() if _main(tool)(one["example"]).state == OK]
 
 
@@ -57,7 +57,7 @@ def _main(tool: str) -> Parse:
 
 
 def _check(parsed: Parsed[Any], text: str, name: tuple[str, str]) -> None:
-    """Invariants of every result."""
+    """Assert the invariants that hold for every parser's result."""
     assert parsed.state in STATES
     json.dumps(parsed.data)
     lines = text.split("\n")
@@ -103,13 +103,13 @@ def test_no_line_of_a_genuine_text_is_left_unparsed(path: Path) -> None:
         assert parsed.state in (OK, TOOL_ERROR)
 
 
-def test_the_origin_of_every_fixture_is_told() -> None:
+def test_the_origin_of_every_fixture_is_documented() -> None:
     told = (FIXTURES / "README.md").read_text()
     assert [str(path) for path in TEXTS if f"| {path.stem} |" not in told and path.stem not in told] == []
 
 
 def _cuts(text: str) -> Iterator[int]:
-    """The offsets before, inside and after each token. Of lines that differ only in their numbers, the first is enough."""
+    """Yield offsets before, inside and after each token, skipping lines that repeat an earlier one with other numbers."""
     for line in {re.sub(r"\d+", "0", line[0]): line for line in reversed(list(re.finditer(r".*\n?", text)))}.values():
         tokens = re.finditer(r"[A-Za-z]+|\d+| +|.|\n", line[0])
         yield from {line.start() + at for token in tokens for at in (token.start(), token.end() - 1)}
@@ -133,7 +133,7 @@ def test_a_cut_text_gives_a_valid_result(name: tuple[str, str]) -> None:
 
 
 MAX_PLACES = 40
-# Lists that are no records of lines.
+# Cases whose lists are not line-by-line records.
 NOT_RECORDS = {
     ("rest_application", "v5.2"): "one object",
     ("rest_application", "v1_2015"): "one object",
@@ -141,14 +141,14 @@ NOT_RECORDS = {
 
 
 def _lists(data: Any) -> dict[str, list[Any]]:
-    """The lists of records in what a parser returned: itself, or the members of an object."""
+    """Return the lists of records in a parser's result by key. A top-level list has the key ""."""
     if isinstance(data, list):
         return {"": data}
     return {key: value for key, value in data.items() if isinstance(value, list)} if isinstance(data, dict) else {}
 
 
-def _alike(some: list[Any], whole: list[Any]) -> int:
-    """How many are the same, from the first on."""
+def _common_prefix_length(some: list[Any], whole: list[Any]) -> int:
+    """Count the leading records that are equal in both lists."""
     return next((number for number, (one, other) in enumerate(zip(some, whole, strict=False)) if one != other), min(len(some), len(whole)))
 
 
@@ -169,8 +169,8 @@ def test_a_cut_text_gives_every_complete_record_before_the_cut(path: Path) -> No
     for at in sorted({*ends, *(end - 1 for end in ends), *spread}):
         found = _lists(parse(text[:at]).data)
         for key, records in whole.items():
-            alike = _alike(found.get(key, []), records)
-            # The last record that was read may still have something to come.
+            alike = _common_prefix_length(found.get(key, []), records)
+            # The last parsed record may be incomplete.
             assert len(found.get(key, [])) <= alike + 1, f"{key or 'records'}, cut at {at}"
             assert alike >= before.get(key, 0) - 1, f"{key or 'records'}, cut at {at}"
             before[key] = max(before.get(key, 0), alike)
@@ -178,10 +178,10 @@ def test_a_cut_text_gives_every_complete_record_before_the_cut(path: Path) -> No
     last = bare.rfind("\n") + 1 if "\n" in bare else len(bare) - 2
     found = _lists(parse(text[:last]).data)
     for key, records in whole.items():
-        assert _alike(found.get(key, []), records) >= len(records) - 1, key or "records"
+        assert _common_prefix_length(found.get(key, []), records) >= len(records) - 1, key or "records"
 
 
-# Where a line that nobody knows may be part of something: all places of a tool, or those of one case.
+# Tools and single cases in which an arbitrary line can be valid content.
 ANYTHING_GOES = {
     "http_response": "a body",
     "logback_xml": "the inside of an element",
@@ -200,7 +200,7 @@ MAX_WITH_STRANGERS = 20000
 
 
 @pytest.mark.parametrize("path", sorted(TEXTS), ids=lambda path: f"{path.parent.name}/{path.stem}")
-def test_a_line_that_nobody_knows_is_reported_wherever_it_stands(path: Path) -> None:
+def test_an_unknown_line_is_reported_at_any_position(path: Path) -> None:
     tool, text = path.parent.name, TEXTS[path]
     if tool not in tools() or {tool, f"{tool}/{path.stem}"} & set(ANYTHING_GOES):
         pytest.skip(ANYTHING_GOES.get(tool) or ANYTHING_GOES.get(f"{tool}/{path.stem}") or "not of a parser")
@@ -310,13 +310,13 @@ PIECES = [
 @pytest.mark.sweep
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
 def test_work_grows_with_the_text_and_no_faster(name: tuple[str, str]) -> None:
-    """As far as it is Python that works: make bench NAME=parser_scaling measures what regular expressions cost."""
+    """Only function calls are counted; `make bench NAME=parser_scaling` measures the regular expressions."""
     parse = FUNCTIONS[name]
     lines = [line for text in _texts(name[0])[:2] for line in text.split("\n")[:4] if len(line) < 250]
     for piece in [*PIECES, *(line + "\n" for line in lines), *(line + " " for line in lines)]:
         if not piece.strip("\n"):
             continue
-        # Documents that nest cost more the deeper they do, down to where none is read any more.
+        # Nested documents cost more with depth, up to the nesting limit.
         copies = max(50, 600 // len(piece))
         small, large = piece * copies, piece * 4 * copies
         _check(parse(large), large, name)

@@ -98,7 +98,10 @@ def neighbour_of(entry: Entry) -> Iterator[Entry]:
 
 
 def expected(convert: Any, document: str) -> list[Entry]:
-    """What our parser must return. Of two members with one name the first counts: a second "dst" is a tunnel's far end."""
+    """Convert the tool's JSON to the records that our text parser must return.
+
+    If a key appears twice, the first value wins: a second "dst" is a tunnel's remote end.
+    """
     entries = json.loads(document, object_pairs_hook=lambda pairs: dict(reversed(pairs)))
     return [converted for entry in entries for converted in convert(entry)]
 

@@ -75,7 +75,7 @@ def test_meminfo() -> None:
 
 def test_netstat_routes() -> None:
     text = _text("netstat_routes", "net-tools-1.60")
-    # They keep the signs that stand for nothing.
+    # jc keeps the placeholders for empty values.
     theirs = [
         [None if row[name] in ("0.0.0.0", "*", "-") else row[name] for name in ("gateway", "iface")]
         for row in jc.parse("route", text, quiet=True)
@@ -104,5 +104,5 @@ def test_tracepath(case: str) -> None:
     theirs = jc.parse("tracepath", text, quiet=True)
     ours = probes.parse_tracepath(text).data
     assert (ours["path_mtu_bytes"], ours["reached"]) == (theirs["pmtu"], theirs["hops"][-1]["reached"])
-    # Without an address they give what stands in its place: [LOCALHOST].
+    # For a hop without an address, jc returns the placeholder [LOCALHOST].
     assert ours["hops"] == [row["host"] if row["host"] and row["host"][0].isdigit() else None for row in theirs["hops"]]

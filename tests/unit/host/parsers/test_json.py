@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import neutron_list
 from parser_cases import FILES, FIXTURES, FUNCTIONS, Parse, work
 
-# The path of a record in a document, its steps with a blank between them. A function that is not called parse stands behind a colon.
+# Patterns for the space-separated path of a record in a document. Keys are "tool", or "tool:function" if that is not `parse`.
 TOP = r"\d+"
 RECORDS = {
     "neutron_list": TOP,
@@ -35,7 +35,10 @@ def parse_links(text: str) -> Any:
 
 
 def _values(text: str) -> Iterator[tuple[str, int, str]]:
-    """(path, where it ends, what would close the document there) of every value, by a reading of its own: one character after the other."""
+    """Yield (path, end offset, brackets that would close the document there) for every JSON value.
+
+    This scans character by character, independently of the parser under test.
+    """
     steps: list[Any] = []
     closers: list[str] = []
     at = 0
@@ -90,7 +93,7 @@ def test_the_reference_scanner_finds_each_value() -> None:
 
 
 def _lists(data: Any) -> Any:
-    """Heads and counts of a document do not matter here."""
+    """Keep only the result's lists, if it has any, ignoring headers and counts."""
     lists = {key: value for key, value in data.items() if isinstance(value, list)} if isinstance(data, dict) else {}
     return lists or data
 
@@ -123,8 +126,8 @@ def test_every_parser_of_json_has_a_document_that_is_cut() -> None:
 @pytest.mark.parametrize(
     ("name", "path"), CASES, ids=lambda value: value if isinstance(value, str) else f"{value.parent.name}-{value.stem}"
 )
-def test_what_stands_before_a_cut(name: str, path: Path) -> None:
-    """The same as of the document that ends with the last record before the cut."""
+def test_records_before_a_cut_are_kept(name: str, path: Path) -> None:
+    """A truncated document gives the same records as one that ends after its last complete record."""
     parse, text = _parser(name), path.read_text().rstrip()
     ends = [(end, closers) for place, end, closers in _values(text) if re.fullmatch(RECORDS[name], place)]
     assert ends or path.stem in ("none", "not_found") or "one" in path.stem or parse(text).data in ([], {})
@@ -209,7 +212,7 @@ def _names(text: str) -> tuple[str, list[str], list[tuple[int, int]]]:
         (LINKS.encode("utf-16").decode("utf-8", "surrogateescape"), ("not_understood", [], [(1, 1)])),
     ],
 )
-def test_what_stands_around_a_document(text: str, told: Any) -> None:
+def test_text_around_a_document(text: str, told: Any) -> None:
     assert _names(text) == told
 
 

@@ -256,7 +256,7 @@ def test_errors_of_the_tool(text: str) -> None:
     assert parsed.error
 
 
-def test_a_key_that_nobody_knows_is_named() -> None:
+def test_an_unknown_flow_key_is_named() -> None:
     keys = "      InPort{3}\n      Recirc{7}\n        mask: Recirc{-1}\n      VLAN{x}\n"
     (flow,) = flow_parser.flows(f"1 flows\n  Flow:\n    match keys:\n{keys}    actions: empty\n    lastUsedTime: 4\n")
     assert flow["unknown"] == ["Recirc{7}", "mask: Recirc{-1}", "VLAN{x}"]

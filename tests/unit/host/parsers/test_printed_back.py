@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 uuids = st.uuids().map(str)
 octets = st.integers(0, 255)
 ipv4 = st.tuples(octets, octets, octets, octets).map(lambda four: ".".join(map(str, four)))
-# Java does not shorten them.
+# Java does not abbreviate IPv6 addresses.
 ipv6 = st.lists(st.integers(0, 0xFFFF), min_size=8, max_size=8).map(lambda eight: ":".join(f"{one:x}" for one in eight))
 macs = st.lists(octets, min_size=6, max_size=6).map(lambda six: ":".join(f"{one:02x}" for one in six))
 interfaces = st.from_regex(r"[a-z][A-Za-z0-9.@_-]{0,14}", fullmatch=True)
@@ -106,7 +106,7 @@ def _quoted(text: str) -> str:
 
 
 def _double(number: float) -> str:
-    """As Java prints it: below a thousandth and from ten million on with an exponent."""
+    """Format a double like Java, which uses an exponent below 0.001 and from ten million upwards."""
     if number and not 1e-3 <= abs(number) < 1e7:
         digits, exponent = f"{number:e}".split("e")
         return f"{float(digits)}E{int(exponent)}"

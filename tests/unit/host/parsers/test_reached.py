@@ -21,7 +21,7 @@ def file_of(module: Path) -> Path:
 
 @cache
 def names_used_by(path: Path) -> set[tuple[Path, str]]:
-    """The names that a file takes from other files, each with its file. A file's own names are included."""
+    """Return (source file, name) for each name that a file uses, whether imported or its own."""
     nodes = list(ast.walk(ast.parse(path.read_text())))
     used = {(path, node.id) for node in nodes if isinstance(node, ast.Name)}
     modules = {}

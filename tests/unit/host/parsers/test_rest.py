@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Answers of the REST API: errors and cuts."""
+"""Parse error responses and truncated responses from the REST API."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_errors_are_not_data() -> None:
     assert rest.parse_rest_hosts("").state == "empty"
 
 
-def test_what_was_cut_gives_what_stands_before_the_cut() -> None:
+def test_a_truncated_response_keeps_its_complete_objects() -> None:
     text = fixture("rest_hosts/v5.2.txt")
     whole = rest.parse_rest_hosts(text).data
     for at in range(1, len(text) - 3, 13):
@@ -38,7 +38,7 @@ def test_what_was_cut_gives_what_stands_before_the_cut() -> None:
         assert len(parsed.unparsed) == 1
 
 
-def test_an_object_of_another_kind_is_told() -> None:
+def test_an_object_of_another_kind_is_reported() -> None:
     parsed = rest.parse_rest_hosts('[\n {"id": "x"},\n {"id":"y","alive":true}]')
     assert (parsed.state, parsed.data) == ("partial", ["y"])
     assert [(one.line, one.column) for one in parsed.unparsed] == [(2, 2)]

@@ -137,7 +137,7 @@ member = st.fixed_dictionaries(
 @pytest.mark.parametrize("dynamic", [False, True])
 @given(members=st.lists(member, min_size=1, max_size=7), port=st.integers(1, 65535), tick=st.integers(1, 10**5))
 def test_an_ensemble_out_of_conf_and_out_of_its_file(dynamic: bool, members: list[Model], port: int, tick: int) -> None:
-    """3.4 has no membership in conf; 3.5 and newer have, with the clients' address after a semicolon."""
+    """Since 3.5, `conf` lists the members, each with its client address after a semicolon."""
     kinds = {True: ":observer", False: ":participant" if dynamic else ""}
     tail = f";0.0.0.0:{port}" if dynamic else ""
     listed = "".join(

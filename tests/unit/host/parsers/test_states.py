@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Every parser distinguishes empty output, an error message, unrelated text and partial output.
 
-That nothing was collected at all is not a parser's business: the facts raise Missing then, before any parser is asked.
+Parsers never see uncollected commands: the fact builders raise Missing before calling them.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import EMPTY, NOT_UNDERSTOOD, TOOL_ERROR
 from parser_cases import FIXTURES, FUNCTIONS, NAMES
 
-# What shells, libc, interpreters and virtual machines print in place of a tool's output, and the line of it that tells what is wrong.
+# Errors that shells, libc, interpreters and runtimes print instead of a tool's output, each with the line that gives the reason.
 COMPLAINTS = {
     "dash": "sh: 1: TOOL: not found\n",
     "bash": "bash: TOOL: command not found\n",
@@ -87,7 +87,7 @@ Traceback (most recent call last):
     load_entry_point('python-midonetclient')()
 ImportError: No module named readline
 """
-# The part of a text that tells nothing of the tool: not an error either.
+# Text that is neither the tool's output nor an error message.
 FOREIGN = {
     "prose": "lorem ipsum dolor sit amet\n",
     "binary": "\x00\x01\x02\udcff\udcfe binary\n",
@@ -97,7 +97,7 @@ FOREIGN = {
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
-def test_a_complaint_is_an_error_of_the_tool(name: tuple[str, str]) -> None:
+def test_an_error_message_is_a_tool_error(name: tuple[str, str]) -> None:
     for what, text in COMPLAINTS.items():
         parsed = FUNCTIONS[name](text.replace("TOOL", name[0].split("_", maxsplit=1)[0]))
         assert parsed.state == TOOL_ERROR, what
@@ -107,7 +107,7 @@ def test_a_complaint_is_an_error_of_the_tool(name: tuple[str, str]) -> None:
 
 
 @pytest.mark.parametrize("name", NAMES, ids=".".join)
-def test_what_is_neither_output_nor_complaint_is_pointed_at(name: tuple[str, str]) -> None:
+def test_unrelated_text_is_reported_as_unparsed(name: tuple[str, str]) -> None:
     for what, text in FOREIGN.items():
         parsed = FUNCTIONS[name](text)
         assert (parsed.state, parsed.error) == (NOT_UNDERSTOOD, None), what
@@ -121,7 +121,7 @@ def test_white_space_is_empty_output(name: tuple[str, str]) -> None:
         assert (parsed.state, parsed.unparsed, parsed.error) == (EMPTY, [], None)
 
 
-def test_the_line_that_tells() -> None:
+def test_the_line_that_explains_an_error() -> None:
     assert error_message("\n\nsh: 1: ip: not found\nmore\n") == "sh: 1: ip: not found"
     assert error_message("one two three\nsh: 1: ip: not found\n") is None
     assert error_message("2: eth0: <UP> mtu 1500\n") is None
@@ -134,13 +134,13 @@ LOGS = ("logs", "watchdog_log", "kernel_log", "metrics_log", "access_denials")
 
 @pytest.mark.parametrize("path", [path for tool in LOGS for path in sorted((FIXTURES / tool).glob("*.txt"))], ids=lambda path: path.stem)
 def test_a_log_that_ends_in_the_middle_of_a_line_is_not_whole(path: Path) -> None:
-    """Its last record may go on, and what came after it would be the newest of all."""
+    """The last record may be incomplete, and the newest records may be missing."""
     parse, text = FUNCTIONS[path.parent.name, "parse"], path.read_text(errors="surrogateescape")
     if parse(text).state != "ok":
         pytest.skip("an error of the tool")
     start = text.index("\n") + 1 if text.count("\n") > 1 else 1
     tried = range(start, len(text) - 1, 1 + len(text) // 150)
-    # Half of an entry of journalctl's own is one, too.
+    # Skip cuts in journalctl's own "-- " lines, which still look valid when truncated.
     cuts = [at for at in tried if text[:at].split("\n")[-1].strip() and not text[:at].split("\n")[-1].startswith("-- ")]
     assert cuts
     assert [at for at in cuts if parse(text[:at]).state == "ok"] == []

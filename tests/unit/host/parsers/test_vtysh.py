@@ -70,7 +70,7 @@ def test_the_same_table_in_every_layout(peers: list[dict[str, Any]]) -> None:
         assert [{name: row[name] for name in peer.wrapped_strategy.mapping} for row in parsed.data["peers"]] == wanted
 
 
-def test_a_state_that_nobody_knows_is_null() -> None:
+def test_an_unknown_session_state_is_null() -> None:
     peers = [{"address": "10.0.0.2", "remote_as": 1, "state": "idle", "prefixes_received": 0, "uptime_s": 1}]
     parsed = vtysh.parse_summary(quagga(peers).replace("    Idle\n", " Pondering\n"))
     assert parsed.data["peers"][0]["state"] is None
@@ -85,7 +85,7 @@ def test_a_configuration_without_its_end_is_partial() -> None:
 
 
 def test_a_neighbour_of_an_interface_whose_number_is_not_known_yet() -> None:
-    """FRR from 10 on: remote-as auto, and nobody has answered."""
+    """With `remote-as auto` (FRR 10 and later), the AS is unknown until the peer responds."""
     text = (
         "BGP neighbor on eth0: (unspec), remote AS Unspecified, local AS 64513, unspecified link\n"
         "  BGP version 4, remote router ID 0.0.0.0, local router ID 203.0.113.31\n"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""BGP tables and sessions, printed as Quagga's and FRR's own code formats them, and read back: the same model out of every layout."""
+"""BGP tables and sessions parse to the same data in every layout that Quagga and FRR print."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ table = st.dictionaries(network, st.lists(path, min_size=1, max_size=3), min_siz
 
 
 def routes_of(networks: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any]]:
-    """The expected routes. The first path to a network is the best, if it is valid."""
+    """Return the expected routes. The first path to a network is the best, if it is valid."""
     found = []
     for name, paths in networks.items():
         for number, one in enumerate(paths):
@@ -48,7 +48,7 @@ def routes_of(networks: dict[str, list[dict[str, Any]]]) -> list[dict[str, Any]]
 
 
 def classful(name: str) -> str:
-    """As Quagga prints it: without the length that the class of the address has."""
+    """Format a prefix like Quagga, which omits the length if it is the default for the address class."""
     address, size = name.split("/")
     first = int(address.split(".")[0])
     natural = "8" if first < 128 else "16" if first < 192 else "24"
@@ -91,7 +91,7 @@ def frr_table(networks: dict[str, list[dict[str, Any]]], mark: str = "") -> str:
 
 
 def frr_9_table(networks: dict[str, list[dict[str, Any]]]) -> str:
-    """With the RPKI column."""
+    """Format the table like FRR 9, with the RPKI column."""
     return frr_table(networks, " ")
 
 
@@ -254,7 +254,7 @@ def test_sessions_are_the_same_in_every_layout(layout: str, many: list[dict[str,
     text = SESSIONS[layout](many)
     parsed = vtysh_neighbors.parse(text)
     assert (parsed.state, parsed.unparsed) == ("ok", [])
-    # Quagga does not tell its timer for the next attempt.
+    # Quagga does not print its connect retry timer.
     left_out = {"connect_retry_s"} if layout == "quagga" else set()
     wanted = [{name: value for name, value in wanted_session(one).items() if name not in left_out} for one in many]
     assert [{name: one[name] for name in wanted[0]} for one in parsed.data] == wanted
