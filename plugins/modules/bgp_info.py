@@ -216,7 +216,7 @@ bgp:
                 shutdown: {description: Whether it is administratively shut down., type: bool}
             networks: {description: Prefixes configured for announcement., type: list, elements: str}
             denials:
-              description: Where a filter is certain to keep one of them in, or the default route out.
+              description: Filters that are certain to block an announced prefix or the incoming default route.
               type: list
               elements: dict
               contains:

@@ -124,7 +124,7 @@ datapath:
         lost: {description: Number of packets lost before they reached the agent in that time., type: int}
         misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
-        flows: {description: Number of by how many the installed flows rose or fell., type: int}
+        flows: {description: Number of change in the number of installed flows., type: int}
         sent_packets: {description: Number of packets that all ports sent in that time; null if ports came or went., type: int}
     samples:
       description: When the counters and flows were read.
@@ -186,8 +186,8 @@ tunnels:
           description: Traffic between the two samples (a lower bound); null without a second sample.
           type: dict
           contains:
-            active: {description: Whether a packet used one of the flows in that time; null if only flows that ended could
-                tell., type: bool}
+            active: {description: Whether a packet used one of the flows in that time; null if unknown because flows expired.,
+              type: bool}
             packets: {description: Number of packets in that time., type: int}
             bytes: {description: Bytes in that time., type: int}
             large_packets: {description: Number of new packets in flows that average at least 1200 bytes per packet.,
@@ -213,7 +213,7 @@ tunnels:
       elements: dict
       contains:
         address: {description: Tunnel address of the peer., type: str}
-        key: {description: 'The tunnel key, which stands for a virtual port.', type: int}
+        key: {description: 'The tunnel key, which identifies a virtual port.', type: int}
         packets: {description: 'Number of packets, at least.', type: int}
   sample:
     flows: 0

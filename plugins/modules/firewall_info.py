@@ -74,8 +74,8 @@ firewall:
           contains:
             field: {description: 'The matched field, such as protocol, source, port or state. Concatenations are joined
                 with '' . ''. Null if not understood.', type: str}
-            one_of: {description: 'The values, networks or ranges to match; eth+ stands for all names that begin with
-                eth, VALUE/MASK for some bits of a mark or of TCP''s flags.', type: list, elements: str}
+            one_of: {description: 'The values, networks or ranges to match; eth+ matches all names that begin with eth,
+                and VALUE/MASK matches some bits of a mark or of TCP''s flags.', type: list, elements: str}
             negated: {description: Whether the match is negated., type: bool}
         packets: {description: Number of packets that matched since the counters were reset., type: int}
         bytes: {description: Bytes that matched since the counters were reset., type: int}

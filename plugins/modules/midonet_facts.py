@@ -109,7 +109,7 @@ ansible_facts:
             missing: {description: 'IDs of commands that were skipped, could not start or did not finish.', type: list,
               elements: str}
             broken:
-              description: What a service needs and nobody can use; null if no command met any.
+              description: A damaged namespace, file or file system that a service needs; null if none was found.
               type: dict
               contains:
                 kind: {description: 'A network namespace, a log, or another file or mount point. One of V(namespace),
@@ -244,8 +244,8 @@ ansible_facts:
             ovs_file: {description: The file that would be loaded for the Open vSwitch module., type: str}
             ovs_matches_running: {description: Whether the module file exists and was built for the running kernel., type: bool}
             modules: {description: Names of the loaded modules., type: list, elements: str}
-            nftables_in_use: {description: 'Whether something other than a module holds nf_tables, as each of its rules
-                does.', type: bool}
+            nftables_in_use: {description: 'Whether nf_tables has more references than dependent modules, which indicates
+                nftables rules.', type: bool}
         clock:
           description: The system clock and its synchronisation.
           type: dict
@@ -432,7 +432,7 @@ ansible_facts:
               description: Where the host answers ARP requests for addresses that it routes elsewhere; null if unknown.
               type: dict
               contains:
-                links: {description: The interfaces with proxy_arp on; all stands for every interface., type: list, elements: str}
+                links: {description: The interfaces with proxy_arp on; all means every interface., type: list, elements: str}
                 entries:
                   description: Proxy entries for single addresses; null if they could not be listed.
                   type: list
@@ -560,7 +560,7 @@ ansible_facts:
                 age_s: {description: 'Age of the last occurrence, in seconds.', type: float}
                 message: {description: The latest message., type: str}
             datapath:
-              description: What the datapath and the path of packets logged in the last hour, by message.
+              description: The last hour's datapath and packet checksum messages, grouped by message.
               type: list
               elements: dict
               contains: &id003
@@ -755,8 +755,9 @@ ansible_facts:
                     received: {description: Number of packets that the datapath passed up., type: int}
                     processed: {description: 'Number of packets that the workers finished, including flow state and those
                         that a rule drops.', type: int}
-                    flow_state: {description: Number of those of them that carried flow state., type: int}
-                    abandoned: {description: Number of packets that they gave up after an error or a timeout., type: int}
+                    flow_state: {description: Number of processed packets that carried flow state., type: int}
+                    abandoned: {description: Number of packets that the workers gave up on after an error or a timeout.,
+                      type: int}
             tracers:
               description: Tracers in the agent; null if not requested.
               type: list
@@ -808,7 +809,7 @@ ansible_facts:
             nova_result: {description: 'The result of connecting to Nova, such as open, refused or timeout; null if not
                 tried.', type: str}
         libvirt:
-          description: libvirt's guests. Only root can read them.
+          description: libvirt's VMs. Only root can read them.
           type: dict
           contains:
             version: {description: The installed daemon's version; null if it is not on the host's path., type: str}
@@ -880,10 +881,11 @@ ansible_facts:
                     records.
                   type: dict
                   contains:
-                    completed: {description: 'Number of those after which the sender went on, so it got an answer.', type: int}
-                    failed: {description: Number of those in which it only repeated its SYN., type: int}
+                    completed: {description: 'Number of handshakes after which the sender continued, so it got a reply.',
+                      type: int}
+                    failed: {description: Number of handshakes in which the sender only repeated its SYN., type: int}
         path_flows:
-          description: Flows between two virtual machines, in both directions.
+          description: Flows between two VMs, in both directions.
           type: dict
           contains:
             seconds: {description: 'Time between the two samples, in seconds.', type: float}
@@ -918,14 +920,15 @@ ansible_facts:
                 in_port: {description: Number of the ingress datapath port., type: int}
                 tunnel_from: {description: Tunnel source address; null for local traffic., type: str}
                 tunnel_to: {description: Tunnel destination addresses., type: list, elements: str}
-                tunnel_keys: {description: Tunnel keys that the packets are sent with; a key stands for a virtual port.,
+                tunnel_keys: {description: Tunnel keys that the packets are sent with; a key identifies a virtual port.,
                   type: list, elements: int}
                 out_ports: {description: Output port numbers; empty for dropped traffic., type: list, elements: int}
                 packets: {description: Number of packets since the flows were created., type: int}
                 more: {description: Number of packets between the samples; a lower bound., type: int}
                 mean_bytes: {description: 'Mean packet size between the samples, in bytes; 0 without packets.', type: int}
                 active: {description: Whether a packet used one of the flows between the samples., type: bool}
-            unread: {description: 'Why the flows could not be read; empty if they were, or were left alone.', type: str}
+            unread: {description: 'Why the flows could not be read; empty if they were read, or no dump was attempted.',
+              type: str}
             ports:
               description: Totals of all flows by port; empty above 20,000 flows.
               type: list
@@ -1018,11 +1021,11 @@ ansible_facts:
             received: {description: Number of replies received., type: int}
             rtt_avg_ms: {description: 'Mean round trip, in milliseconds.', type: float}
         connectivity:
-          description: The results of the playbook connectivity.
+          description: The results of the connectivity playbook.
           type: dict
           contains:
             endpoints:
-              description: Those on the test's two bridges, then any on the external network.
+              description: The endpoints on the test's two bridges, then any on the external network.
               type: list
               elements: dict
               contains:
@@ -1077,11 +1080,11 @@ ansible_facts:
                 error: {description: Why the endpoint could not be set up., type: str}
                 answered: {description: 'The connections that were answered, by source port or ping identifier.', type: list,
                   elements: int}
-                lost: {description: The connections that were not., type: list, elements: int}
+                lost: {description: The connections that were not answered., type: list, elements: int}
                 is_erratic: {description: 'Whether when the connections were repeated after a loss, many of them had the
                     opposite result.', type: bool}
             uplinks:
-              description: What the host's uplinks carried of that test.
+              description: The connections of the gateway test that were seen on the host's uplinks.
               type: list
               elements: dict
               contains:
@@ -1100,7 +1103,7 @@ ansible_facts:
             start_s: {description: 'When sampling began, in seconds since 1970 by the controller''s clock.', type: float}
             end_s: {description: 'When it ended, likewise.', type: float}
             samples: {description: Number of samples that gave a result., type: int}
-            bad_samples: {description: Number of those that were bad., type: int}
+            bad_samples: {description: Number of samples that showed a failure., type: int}
             episodes:
               description: When it was bad.
               type: list

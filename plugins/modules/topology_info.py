@@ -73,7 +73,7 @@ topology:
             server: {description: 'The server that was queried, as address:port.', type: str}
             mode: {description: 'Its role, such as follower.', type: str}
             nodes: {description: Number of nodes that were to be read., type: int}
-            unread: {description: Number of those of them that were not read., type: int}
+            unread: {description: Number of nodes that were not read., type: int}
     hosts:
       description: The hosts of agents.
       type: list
@@ -532,7 +532,7 @@ topology:
       type: list
       elements: dict
       contains:
-        host: {description: The host with whose evidence it is kept., type: str}
+        host: {description: The host under which the record stores this response., type: str}
         objects:
           description: Neutron's own lists.
           type: dict
@@ -569,10 +569,10 @@ topology:
       contains:
         kind: {description: 'Its class in NSDB, such as Chain.', type: str}
         id: {description: 'Its UUID, or that of the object that it belongs to.', type: str}
-        missing: {description: UUID of the rule or route that it lists in vain; null if the object itself is malformed.,
+        missing: {description: UUID of the missing rule or route that it lists; null if the object itself is malformed.,
           type: str}
     test_chains:
-      description: One for each connectivity test. No other list has a test's objects.
+      description: One chain per connectivity test. Other lists omit test objects.
       type: list
       elements: dict
       contains: *id005

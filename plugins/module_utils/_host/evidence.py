@@ -17,7 +17,7 @@ from .collector.command import DEADLINE_PASSED
 from .parsing.lines import strip_ansi
 from .parsing.memo import memoised
 from .parsing.parsed import EMPTY, NOT_UNDERSTOOD, OK, PARTIAL, TOOL_ERROR, Parsed
-from .parsing.sections import Section, with_absolute_lines, sections
+from .parsing.sections import Section, sections, with_absolute_lines
 
 T = TypeVar("T")
 U = TypeVar("U")

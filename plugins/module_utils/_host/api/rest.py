@@ -28,7 +28,7 @@ from ..parsing.json_text import get_int, get_str
 from ..parsing.lines import first_unparsed, list_outcome, outcome
 from ..parsing.parsed import NOT_UNDERSTOOD, PARTIAL, TOOL_ERROR, Parsed
 from ..parsing.parsed import OK as UNDERSTOOD
-from ..parsing.sections import Section, with_absolute_lines, spans, without_codes
+from ..parsing.sections import Section, spans, with_absolute_lines, without_codes
 from . import http_response
 
 T = TypeVar("T")

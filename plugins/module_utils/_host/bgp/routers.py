@@ -15,7 +15,7 @@ from ..evidence import Evidence, Missing, Parser, convert_each, file_sections, s
 from ..parsing.errors import error_message
 from ..parsing.lines import each_line, outcome
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, blank
-from ..parsing.sections import Section, with_absolute_lines, sections
+from ..parsing.sections import Section, sections, with_absolute_lines
 from ..services import log_summary, shell_variables
 from ..underlay import ip_addr, ip_link, ip_neigh
 from . import vtysh, vtysh_config, vtysh_neighbors, vtysh_rib, zebra

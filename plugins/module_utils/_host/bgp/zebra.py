@@ -14,7 +14,9 @@ from .model import NextHop, Version, ZebraRoute
 from .vtysh import ERROR, uptime
 
 _VERSION = re.compile(r"(Quagga|FRRouting|FRR) ([0-9]\S{0,60})(?: \([^()\s]{0,255}\))?(?: on .{1,200})?\.?")
-_VERSION_BOILERPLATE = re.compile(r"Copyright .*|This is (?:free|a git build).*|configured with:?.*|.*--[a-z]+.*|Built from.*|This software .*")
+_VERSION_BOILERPLATE = re.compile(
+    r"Copyright .*|This is (?:free|a git build).*|configured with:?.*|.*--[a-z]+.*|Built from.*|This software .*"
+)
 
 
 def parse_vtysh_version(text: str) -> Parsed[Version]:

@@ -104,6 +104,7 @@ def _is_nested(line: str) -> bool:
 
 def _build_config(settings: dict[str, str], seeds: str | None) -> Config:
     """Convert the raw top-level settings and the comma-separated seeds to typed values."""
+
     def optional_string(name: str) -> str | None:
         """Return a setting's value, or None if it is absent or a YAML null."""
         value = settings.get(name, "")

@@ -190,7 +190,9 @@ class _BlockReader:
             False if the block is not inside the right parent, such as a Port outside a Bridge.
         """
         indentation = _INDENTATION[kind]
-        self._open_blocks = {block_indentation: block for block_indentation, block in self._open_blocks.items() if block_indentation < indentation}
+        self._open_blocks = {
+            block_indentation: block for block_indentation, block in self._open_blocks.items() if block_indentation < indentation
+        }
         parent = self._open_blocks.get(indentation - _INDENT, _Block("", ""))
         if parent.kind != _PARENT_KIND.get(kind, ""):
             return False

@@ -196,7 +196,9 @@ _SAFE_ROUTING_STATEMENT = re.compile(
 )
 _STATEMENT = re.compile(r"[ \t]*(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]*[ \t]|exit\S*|end$)?")
 # Lines that start scripts, the JVM and loggers mix into a tool's output. The tool's own lines all have a number or a label.
-_STRAY_MESSAGE = re.compile(r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))")
+_STRAY_MESSAGE = re.compile(
+    r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))"
+)
 _DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')
 
 
@@ -319,7 +321,9 @@ def tool(text: str, context: Context) -> str:
     return "\n".join(map(mask_line, text.split("\n")))
 
 
-def _mask_unknown_words(is_known: Callable[[str], bool], text: str, context: Context = _NO_CONTEXT, is_identifier: _TokenTest | None = None) -> str:
+def _mask_unknown_words(
+    is_known: Callable[[str], bool], text: str, context: Context = _NO_CONTEXT, is_identifier: _TokenTest | None = None
+) -> str:
     """Mask the unknown words of a text, and the random-looking components of its paths.
 
     Args:
@@ -453,6 +457,7 @@ def _is_key(token: re.Match[str]) -> bool:
 
 def _mask_path(path: str, context: Context) -> str:
     """Mask the components of a file path that look like passwords or tokens."""
+
     def is_ordinary(name: str) -> bool:
         """Return whether a path component is made of known words, does not look random, or appears in the host's other output."""
         if len(name) > _MAX_WORD_LENGTH:

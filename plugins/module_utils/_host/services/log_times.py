@@ -38,6 +38,7 @@ def correct(log: Log, file_ages_s: Mapping[str, int]) -> Log:
 
 def _shift_times(log: Log, file: str, seconds: int) -> Log:
     """Return a copy of the log with `seconds` added to all times of one file. "" selects the records without a file name."""
+
     def shifted(path: str | None, time_s: float | None) -> float | None:
         """Add the correction to a time if the time is known and belongs to the file that is being corrected."""
         if time_s is None or (path or "") != file:

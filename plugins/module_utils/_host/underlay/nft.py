@@ -84,7 +84,9 @@ _PROTOCOLS_WITH_PORTS = ("tcp", "udp", "sctp", "dccp", "udplite", "th")
 _FIELD_PREFIXES = frozenset(
     [*_PROTOCOLS_WITH_PORTS, *"ip ip6 icmp icmpv6 igmp arp ether vlan ct meta esp ah comp gre geneve vxlan frag rt hbh dst mh".split()]
 )
-_META_KEYS = frozenset("iif oif iifname oifname iiftype oiftype mark skuid skgid pkttype cpu iifgroup oifgroup cgroup nftrace l4proto".split())
+_META_KEYS = frozenset(
+    "iif oif iifname oifname iiftype oiftype mark skuid skgid pkttype cpu iifgroup oifgroup cgroup nftrace l4proto".split()
+)
 _INEQUALITIES = ("<", "<=", ">", ">=")
 _HIGHEST_PORT = 65535
 # Statements that neither test the packet nor accept or drop it.

@@ -21,7 +21,7 @@ from typing import Literal, TypedDict
 from ..annotated import Annotated
 from ..parsing.lines import Scan
 from ..parsing.parsed import EMPTY, OK, PARTIAL, Parsed, UnparsedLine, blank
-from ..parsing.sections import with_absolute_lines, sections
+from ..parsing.sections import sections, with_absolute_lines
 
 PingError = Literal["frag_needed", "message_too_long", "unreachable", "failed"]
 

@@ -13,7 +13,7 @@ from ..evidence import Evidence, subsystem
 from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed, blank
-from ..parsing.sections import Section, with_absolute_lines, sections
+from ..parsing.sections import Section, sections, with_absolute_lines
 
 
 class _NextHop(TypedDict):

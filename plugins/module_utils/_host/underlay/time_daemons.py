@@ -336,7 +336,16 @@ _SYNCHRONIZED = ("System clock synchronized", "NTP synchronized")
 _ENABLED = ("NTP service", "NTP enabled", "Network time on")
 _TIMESYNCD = "systemd-timesyncd.service active"
 _ZONE = ("Time zone", "Timezone")
-_IGNORED_FIELDS = ("Local time", "Universal time", "RTC time", "RTC in local TZ", "DST active", "Last DST change", "Next DST change", "Warning")
+_IGNORED_FIELDS = (
+    "Local time",
+    "Universal time",
+    "RTC time",
+    "RTC in local TZ",
+    "DST active",
+    "Last DST change",
+    "Next DST change",
+    "Warning",
+)
 _SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_IGNORED_FIELDS))
 _SYSTEMD_FIELD = re.compile(r"([A-Za-z][A-Za-z. -]{1,40}): ?(.*)")
 _DST_CHANGE = re.compile(r"[A-Z][a-z]{2} [0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8} \S{1,10}")

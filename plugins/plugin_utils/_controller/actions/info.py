@@ -34,7 +34,7 @@ from ..run.gc_tuning import without_garbage_collection
 from ..run.options import HostOptions
 from ..schema import did_you_mean
 from ..topology import sources
-from ..topology.explain.show_object import port_state, object_by_source
+from ..topology.explain.show_object import object_by_source, port_state
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..trace.partial_read import UserQuery
@@ -416,7 +416,9 @@ class QueryRun:
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
         self._fallback_ids = _api_fallback_command_ids(query)
-        commands = [nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)]
+        commands = [
+            nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)
+        ]
         if is_explicit:
             self._groups = _groups_to_collect(self._host.groups, commands)
             self._commands = commands

@@ -115,7 +115,9 @@ class TopologyReader:
         if brief_listing and brief_listing.state != "ok":
             return
         missing_ids = [
-            command_id for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS) if (command_id, 1) not in earlier_outputs
+            command_id
+            for command_id in (*topology_readers.API_LISTS, *topology_readers.API_DETAILS)
+            if (command_id, 1) not in earlier_outputs
         ]
         commands = host.commands(*missing_ids)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
@@ -139,7 +141,8 @@ class TopologyReader:
         if source == "part" and not user_queries:
             return
         commands = [
-            nsdb_partial_read.restrict_to_queries(command, user_queries, with_copies) for command in host.commands(topology_readers.NSDB_COMMAND)
+            nsdb_partial_read.restrict_to_queries(command, user_queries, with_copies)
+            for command in host.commands(topology_readers.NSDB_COMMAND)
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.

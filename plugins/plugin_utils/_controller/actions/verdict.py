@@ -102,7 +102,10 @@ def _refusals_for_maintenance(host: str, arguments: Mapping[str, Any]) -> list[s
         if host in members.get(group, ()):
             other_members.update(out_of_service)
     other_members.discard(host)
-    return [f"{other} (in the same group as {host}) is out of service, and does not count as a working member." for other in sorted(other_members)]
+    return [
+        f"{other} (in the same group as {host}) is out of service, and does not count as a working member."
+        for other in sorted(other_members)
+    ]
 
 
 def _refusals_for_uncollected(host: str, arguments: Mapping[str, Any]) -> list[str]:

@@ -21,9 +21,9 @@ __all__ = [
     "EdgeError",
     "Edges",
     "RootCauses",
-    "required_passing_checks",
     "find",
     "read_edges",
-    "symptom_lookup",
+    "required_passing_checks",
     "required_passing_values",
+    "symptom_lookup",
 ]

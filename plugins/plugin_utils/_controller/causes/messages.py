@@ -38,7 +38,9 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: Fin
     cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), index) | blamed_hosts
     only_on_failing_hosts = chain.from_iterable(_unique_to(cause_position_by_host, message) for message in messages)
     # Old errors (status info) are quoted only from blamed hosts, not from those that suffer from a fault elsewhere.
-    unassigned = {id(finding): finding for finding in only_on_failing_hosts if finding.status != "info" or finding.subject.host in blamed_hosts}
+    unassigned = {
+        id(finding): finding for finding in only_on_failing_hosts if finding.status != "info" or finding.subject.host in blamed_hosts
+    }
 
     quotes_by_cause = [_take_symptoms(cause, unassigned) for cause in causes]
     for finding in unassigned.values():

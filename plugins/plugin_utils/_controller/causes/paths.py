@@ -45,7 +45,9 @@ def group_connections(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     # A client that reaches nothing, while others do, is itself the suspect.
     isolated_clients = set()
     if connected_clients:
-        isolated_clients = {client for client in servers_missed.keys() - connected_clients if servers_missed[client] == servers_tried[client]}
+        isolated_clients = {
+            client for client in servers_missed.keys() - connected_clients if servers_missed[client] == servers_tried[client]
+        }
     remaining = [root for root in roots if root.subject.host in isolated_clients]
     groups = []
     for server, failures in group_by(without(roots, remaining), server_of).items():

@@ -34,7 +34,7 @@ from .joins import ports_of
 from .labels import Labels
 from .messages import by_message, failing_hosts, with_quotes
 from .multipath import merge_scattered
-from .partitions import isolated_hosts, find_partitions
+from .partitions import find_partitions, isolated_hosts
 from .unevaluated import find_suspects
 
 NOT_EVALUATED = frozenset({"unknown", "error"})
@@ -87,7 +87,12 @@ class _Analysis:
     """State shared by the steps of one analysis. Findings cannot be hashed, so they are looked up by id()."""
 
     def __init__(
-        self, findings: Sequence[Finding], edges: Edges, labels: Labels, unreported_of: UnreportedLookup | None, effect_checks: Collection[str]
+        self,
+        findings: Sequence[Finding],
+        edges: Edges,
+        labels: Labels,
+        unreported_of: UnreportedLookup | None,
+        effect_checks: Collection[str],
     ) -> None:
         """Build the cause graph, and classify the findings that nothing explains. The arguments are the same as for find().
 

@@ -178,7 +178,12 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     other_hosts = [host for host in unmentioned if host != first.subject.host]
     if len(hosts) > 1 and not other_hosts:  # "Change it on either a or b" already covers b
         return text
-    placeholders = {"hosts": join_names(other_hosts), "commands": _other_commands(findings), "names": _other_names(findings), "n": len(findings) - 1}
+    placeholders = {
+        "hosts": join_names(other_hosts),
+        "commands": _other_commands(findings),
+        "names": _other_names(findings),
+        "n": len(findings) - 1,
+    }
     return t("title.fix_likewise", fix=text, **placeholders)
 
 

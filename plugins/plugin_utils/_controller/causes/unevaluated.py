@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator, Sequence
 
 from ..model import Finding, PossibleCause
-from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, values_to_match, is_missing, value_of
+from .conditions import AnyOf, Condition, HostCondition, Match, all_hold, is_missing, value_of, values_to_match
 from .edges import Edge, Edges
 from .finding_index import PASSED, FindingIndex, by_check
 from .joins import Key, cause_keys, effect_keys, links_of

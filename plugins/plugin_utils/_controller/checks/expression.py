@@ -495,7 +495,9 @@ def _compile_limit(node: ast.Call, scope: Scope) -> Expression:
     return Expression(run, _types_of_value(default))
 
 
-def _compile_plain_function(compute: Callable[..., Any], argument_types: frozenset[str], result_types: frozenset[str], node: ast.Call, scope: Scope) -> Expression:
+def _compile_plain_function(
+    compute: Callable[..., Any], argument_types: frozenset[str], result_types: frozenset[str], node: ast.Call, scope: Scope
+) -> Expression:
     """Compile a call with one or two arguments, such as ``len(x)`` or ``max(a, b)``. The result is None if an argument is None."""
     operands = _compile_operands(node.args, argument_types, scope)
     if len(operands) == 1:

@@ -429,7 +429,9 @@ def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence
     affected = {port for cause in causes for port in affected_ports(cause)}
     # A finding is "overtaken" if the cloud changed before the finding could be confirmed.
     in_transition = {
-        info.subject.key for info in index.with_status("info") if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
+        info.subject.key
+        for info in index.with_status("info")
+        if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
     }
     unchecked = _unchecked_ports(inputs, index.with_status("unknown"))
 

@@ -71,7 +71,9 @@ class Functions:
         A working function may still fail on hosts where no VM depends on it. The detail text names those hosts and counts waived failures.
         """
         problem = self._assess_broken(function) or self._assess_unconfirmed(function) or self._assess_unknown(function)
-        assessment = problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
+        assessment = (
+            problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
+        )
         idle_failing_hosts = set() if problem else self._impact.failing_hosts[function]
         detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
         return FunctionStatus(
@@ -184,7 +186,12 @@ class Functions:
         if not is_seen:
             return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
-        detail = t("function_detail.seen", means=listed(sorted(set(shown_by.values()))), where=self._format_host_share(function, seen_on), pairs=pairs)
+        detail = t(
+            "function_detail.seen",
+            means=listed(sorted(set(shown_by.values()))),
+            where=self._format_host_share(function, seen_on),
+            pairs=pairs,
+        )
         return _Assessment("seen_working", detail, seen_on)
 
     def _shows_every_gateway(self, checks: Collection[str]) -> bool:

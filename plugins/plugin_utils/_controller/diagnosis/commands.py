@@ -177,7 +177,9 @@ def prove(
         summaries: All hosts, by inventory name.
     """
     by_check = group_by(cause["findings"], lambda finding: finding["check"])
-    commands = dict.fromkeys(_proof_command(details[check].proof, findings, login, host_by_group, summaries) for check, findings in by_check.items())
+    commands = dict.fromkeys(
+        _proof_command(details[check].proof, findings, login, host_by_group, summaries) for check, findings in by_check.items()
+    )
     return list(filter(None, commands))[:_MAX_COMMANDS]
 
 
@@ -215,7 +217,9 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
     if proof.both_ends:
         return list(filter(None, (subject["host"], subject["peer"])))
     command = _fill_placeholders(proof.run, findings[0])
-    same_command_hosts = [finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _fill_placeholders(proof.run, finding) == command]
+    same_command_hosts = [
+        finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _fill_placeholders(proof.run, finding) == command
+    ]
     return list(dict.fromkeys(filter(_SAFE_HOST_NAME.fullmatch, same_command_hosts))) or [subject["host"]]
 
 

@@ -429,7 +429,10 @@ def count_vms(vms: Iterable[Vm]) -> int:
 def _affected_projects(vms: Iterable[Vm]) -> list[AffectedProject]:
     """Count the VMs of each OpenStack project, listing the project with the most VMs first."""
     by_project = group_by((vm for vm in vms if vm.project), lambda vm: vm.project)
-    projects = [AffectedProject(id=project, name=project_vms[0].project_name, vm_count=count_vms(project_vms)) for project, project_vms in by_project.items()]
+    projects = [
+        AffectedProject(id=project, name=project_vms[0].project_name, vm_count=count_vms(project_vms))
+        for project, project_vms in by_project.items()
+    ]
     return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
 
 

@@ -244,11 +244,15 @@ class Suppression(Struct, frozen=True, dict=True):
             at_fault: The hosts to blame for failures between two hosts.
         """
         zookeeper_failures = [failure for failure in failures if failure.check.startswith("zookeeper.")]
-        edge_failures = [failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host]
+        edge_failures = [
+            failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host
+        ]
         if self.impact.losses(zookeeper_failures + edge_failures):
             return True
         host_failures = (failure for failure in failures if self.impact.vms_named_by(failure) is None)
-        return any(loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(host_failures, at_fault))
+        return any(
+            loss.function == "outside" and self.impact.is_last_gateway(loss.host) for loss in self.impact.losses(host_failures, at_fault)
+        )
 
     def _stops_service(self, finding: Finding) -> bool:
         """Return whether the finding is a failure that means a service is down, which a check declared `redundant` implies."""
@@ -303,7 +307,9 @@ class Suppression(Struct, frozen=True, dict=True):
         losses = self.impact.losses(waived, self._absent_hosts)
         ports_in_waivers = {self._port_by_name.get(rule.subject) for rule in self._unexpired_waivers}
         named_ports = ports_in_waivers.intersection(finding.subject.key for finding in waived)
-        unproven = [vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived_hosts or vm.port in named_ports)]
+        unproven = [
+            vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived_hosts or vm.port in named_ports)
+        ]
         return {vm.port for vm in unproven} | {vm.port for loss in losses for vm in loss.vms}
 
     def entries(self) -> Iterator[OutOfServiceEntry]:

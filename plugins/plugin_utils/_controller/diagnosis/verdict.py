@@ -136,7 +136,11 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
             run), "other_layers" (the hosts skipped needed commands) or "nothing" (no check was evaluated).
         **values: Further values for the text's placeholders.
     """
-    return {"text": t(f"gap.{kind}", hosts=hosts(host_names), **values), "hosts": sorted(host_names, key=natural), "fix": t(f"gap.{kind}_fix")}
+    return {
+        "text": t(f"gap.{kind}", hosts=hosts(host_names), **values),
+        "hosts": sorted(host_names, key=natural),
+        "fix": t(f"gap.{kind}_fix"),
+    }
 
 
 def unconfirmed(finding: Finding) -> NotChecked:

@@ -61,7 +61,9 @@ _ANY_ADDRESS = ("*", "0.0.0.0", "::")
 _COMPARED_AGENTS = 10  # a large enough sample to show whether agents are installed from packages
 _RECENT_S = 600
 # Log messages that only report that the peer is unreachable, without giving a cause.
-_PEER_UNREACHABLE = re.compile(r"(?i)\bdown\b|\bdead\b|timed? ?out|cannot open channel|connection (?:refused|reset|broken)|no route|broken pipe|eof")
+_PEER_UNREACHABLE = re.compile(
+    r"(?i)\bdown\b|\bdead\b|timed? ?out|cannot open channel|connection (?:refused|reset|broken)|no route|broken pipe|eof"
+)
 # An address, a host's name or its ID in NSDB.
 _HOST_IDENTIFIER = re.compile(r"(?:[0-9a-f]{1,4}:){7}[0-9a-f]{1,4}|\w[\w.-]*\w")
 
@@ -73,7 +75,11 @@ def build_obstacles(fleet: Fleet) -> Built[Iterable[BlockedService]]:
     blocked = []
     for host in fleet.hosts:
         for service in _services(host):
-            stages = (_missing_package_blocker(fleet, host, service), _client_port_blocker(host, service), complaints.get((host.name, service)))
+            stages = (
+                _missing_package_blocker(fleet, host, service),
+                _client_port_blocker(host, service),
+                complaints.get((host.name, service)),
+            )
             # Prefer a blocker with a remedy: a node that its peers reject never opens its client port, which is only a symptom.
             blockers = sorted(filter(None, stages), key=lambda blocker: blocker.remedy is None)
             if blockers:
@@ -204,7 +210,9 @@ def _blockers_from_logs(fleet: Fleet) -> dict[tuple[str, Service], Blocker]:
         services: tuple[Service, ...] = ("agent", "api") if known_message.refuses == "client" else (service,)
         for blocked_service in services:
             if remedy or (suspected_host.name, blocked_service) not in blockers:
-                blockers[suspected_host.name, blocked_service] = Blocker(reason=reason, remedy=remedy, host=server.name, item=f"{service}.log")
+                blockers[suspected_host.name, blocked_service] = Blocker(
+                    reason=reason, remedy=remedy, host=server.name, item=f"{service}.log"
+                )
     return blockers
 
 

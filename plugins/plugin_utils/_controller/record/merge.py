@@ -231,7 +231,9 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
     end_times = [record.run.finished or "" for record in records]
     manifest["finished"] = max(end_times) if all(end_times) else None
 
-    manifest["hosts"] = {host: structs.replace(recorded.record.planned(host), groups=recorded.entry.groups) for host, recorded in best_outputs.items()}
+    manifest["hosts"] = {
+        host: structs.replace(recorded.record.planned(host), groups=recorded.entry.groups) for host, recorded in best_outputs.items()
+    }
     return manifest
 
 

@@ -205,7 +205,9 @@ class _Comparison(TerminalPage):
         reason = shorten(plain(changes[0]["reason"]), 80) if len(changes) == 1 else ""
         names = hosts(change["host"] for change in changes)
         style = "" if state == "complete" else "yellow"
-        self.put(" ~  ", t("compare.collection_state", state=t(f"collection_state.{state}"), hosts=names, reason=reason), style, max_lines=2)
+        self.put(
+            " ~  ", t("compare.collection_state", state=t(f"collection_state.{state}"), hosts=names, reason=reason), style, max_lines=2
+        )
 
 
 def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:

@@ -76,7 +76,9 @@ def _excerpt_of_topology(output: str, pattern: re.Pattern[str] | None, hosts_sec
     `hosts_section` is the part of the dump that lists MidoNet hosts. It is used to replace host UUIDs with names.
     """
     host_names = {uuid: name for name, uuid in _NAME_AND_ID.findall(hosts_section)}
-    lines = [{"text": text, "marked": pattern is not None} for text in islice(_describe_objects(output, pattern, host_names), _MAX_MARKED_LINES)]
+    lines = [
+        {"text": text, "marked": pattern is not None} for text in islice(_describe_objects(output, pattern, host_names), _MAX_MARKED_LINES)
+    ]
     return lines or _excerpt(output, pattern)
 
 
@@ -188,7 +190,9 @@ def _excerpt(output: str, pattern: re.Pattern[str] | None) -> list[dict[str, Any
     shown = neighbours or set(range(2 * _MAX_MARKED_LINES))
     quoted = []
     for number in sorted(shown.intersection(range(len(lines)))):
-        quoted.append({"text": shorten(_escape_keeping_columns(lines[number][:_MAX_SEARCH_LENGTH]), _MAX_LINE_LENGTH), "marked": number in marked})
+        quoted.append(
+            {"text": shorten(_escape_keeping_columns(lines[number][:_MAX_SEARCH_LENGTH]), _MAX_LINE_LENGTH), "marked": number in marked}
+        )
         if number + 1 not in shown and number + 1 < len(lines):
             quoted.append({"text": "…", "marked": False})
     return quoted

@@ -160,4 +160,6 @@ def _drawn_endpoint(topology: Topology, project: str, node: Node) -> _Endpoint:
 
 def _undrawn_endpoint(topology: Topology, uuid: str, name: str) -> _Endpoint:
     """Build a minimal search entry for a sender or receiver that is in no drawing, such as a DHCP port."""
-    return _Endpoint(id=uuid, name=plain(name), project=topology.owner(uuid).project, vm_id="", is_port=False, addresses=[], also=[], marks=[])
+    return _Endpoint(
+        id=uuid, name=plain(name), project=topology.owner(uuid).project, vm_id="", is_port=False, addresses=[], also=[], marks=[]
+    )

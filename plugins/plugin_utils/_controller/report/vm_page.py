@@ -13,7 +13,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
 from .html import render
-from .path_screen import Notes, describe_endpoint, describe_deciding_stage
+from .path_screen import Notes, describe_deciding_stage, describe_endpoint
 from .project_drawing import Drawings
 
 _SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}

@@ -140,7 +140,9 @@ class CheckConfig(Struct, frozen=True, dict=True):
         These subjects are needed to rule out root causes, to show that cloud functions work, and to draw the report's pictures.
         """
         traits = self.edges.traits
-        for_causes = causes.required_passing_checks(self.edges, ()).union(*traits.having("ruled_out_by").values(), traits.having("shows_partition"))
+        for_causes = causes.required_passing_checks(self.edges, ()).union(
+            *traits.having("ruled_out_by").values(), traits.having("shows_partition")
+        )
         return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
 
     def without_slow_checks(self) -> CheckConfig:

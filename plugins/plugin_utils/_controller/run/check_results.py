@@ -227,7 +227,8 @@ def _add_unreported(
             for_pictures = checks_drawn(check_config.details).get(check.id, ())
             value_names = for_causes.union(for_pictures)
         results.quiet_subjects[check.id] = [
-            UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(value_names)) for verdict in evaluation.unreported
+            UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, verdict.values(value_names))
+            for verdict in evaluation.unreported
         ]
     return hosts
 

@@ -154,7 +154,10 @@ def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology:
     """Build a change stating that these VMs lost every connection; `edit` gives the responsible object and the reason."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     entry = _describe_change(diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
-    return {**entry, "text": t("connections.all_lost", sources=_short_list(endpoint["name"] for endpoint in entry["sources"]), reason=edit.text)}
+    return {
+        **entry,
+        "text": t("connections.all_lost", sources=_short_list(endpoint["name"] for endpoint in entry["sources"]), reason=edit.text),
+    }
 
 
 def _describe_change(change: diff.Change, context: _Context, topology: Topology) -> ConnectionChange:
@@ -219,7 +222,9 @@ def _sorted_endpoints(endpoints: Iterable[NamedEndpoint]) -> list[NamedEndpoint]
 
 def _endpoint_entry(endpoint: NamedEndpoint) -> ConnectionEnd:
     """Convert a source or destination to its entry in comparison.json."""
-    return ConnectionEnd(name=endpoint.name, id=endpoint.id, addresses=list(endpoint.addresses.prefixes), excepted=list(endpoint.addresses.excepted))
+    return ConnectionEnd(
+        name=endpoint.name, id=endpoint.id, addresses=list(endpoint.addresses.prefixes), excepted=list(endpoint.addresses.excepted)
+    )
 
 
 def _short_list(items: Iterable[object]) -> str:

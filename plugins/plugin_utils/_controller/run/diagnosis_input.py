@@ -109,7 +109,13 @@ def _build_suppression(record: Record, check_config: CheckConfig, overview: Host
     if record.run.playbook.is_role:
         being_verified = {host for host in in_maintenance if overview.hosts[host].responded}
     return Suppression(
-        impact, check_config.waivers, check_config.today, overview.hosts, in_maintenance, being_verified, check_config.edges.traits.having("effect")
+        impact,
+        check_config.waivers,
+        check_config.today,
+        overview.hosts,
+        in_maintenance,
+        being_verified,
+        check_config.edges.traits.having("effect"),
     )
 
 

@@ -90,6 +90,7 @@ class Verification:
 
     def _verify(self, sender: Connection) -> None:
         """Verify the intents in the child process, and send the progress and the result to the parent."""
+
         def send(message: object) -> None:
             sender.send_bytes(json.dumps(msgspec.to_builtins(message)).encode())
 

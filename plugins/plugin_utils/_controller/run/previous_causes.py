@@ -99,7 +99,9 @@ class PreviousCauses:
 
     def _is_still_reported(self, root: FindingEntry) -> bool:
         """Return whether a root finding of an earlier cause, or its counterpart in this run, belongs to a current cause."""
-        return entry_key(root) in self._cause_titles or any(finding_key(finding) in self._cause_titles for finding in self._results_for(root))
+        return entry_key(root) in self._cause_titles or any(
+            finding_key(finding) in self._cause_titles for finding in self._results_for(root)
+        )
 
     def _hosts_with_new_losses(self, earlier: Iterable[EarlierCause]) -> set[str]:
         """Return the hosts involved in intermittent causes that are not among the earlier causes.

@@ -19,7 +19,9 @@ class Announcements:
 
     def __init__(self, topology: Topology) -> None:
         self._topology = topology
-        self.networks = {edge: self._announced_prefixes(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._was_fully_read(edge)}
+        self.networks = {
+            edge: self._announced_prefixes(edge) for edge in topology.uplinks if self._depends_on_bgp(edge) and self._was_fully_read(edge)
+        }
 
     def is_missing(self, edge: str, address: str) -> bool:
         """Return whether an edge router should announce an address but does not.

@@ -161,7 +161,9 @@ def sharing_ports(topology: Topology, reserving_id: str, address: str) -> list[s
         reserving_id: The UUID of the unbound port.
     """
     neutron_ports = topology.neutron.ports
-    bound_ports = [neutron_ports[port.id] for port in topology.ports[reserving_id].device.ports.known if port.is_bound and port.id in neutron_ports]
+    bound_ports = [
+        neutron_ports[port.id] for port in topology.ports[reserving_id].device.ports.known if port.is_bound and port.id in neutron_ports
+    ]
     with_exact_pair = [port.id for port in bound_ports if {address, f"{address}/32"}.intersection(port.address_pairs or ())]
     reserving = neutron_ports.get(reserving_id)
     if with_exact_pair or reserving is None or reserving.device_id or reserving.host:

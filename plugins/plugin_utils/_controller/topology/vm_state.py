@@ -218,7 +218,9 @@ def _find_domain(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Int
         (domain, interface) if a domain uses the tap; (domain, None) if the port's VM is on this host but lacks the interface; otherwise
         (None, None).
     """
-    candidates = [(domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap]
+    candidates = [
+        (domain, interface) for domain in libvirt["domains"] for interface in domain["interfaces"] if interface["tap"] == port.tap
+    ]
     # A port that has moved to another VM can remain in the old VM's definition.
     candidates = [(domain, interface) for domain, interface in candidates if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
     if candidates:

@@ -74,7 +74,9 @@ def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropEx
     return all_conclusive and not any(_has_fault(endpoint, problems) for endpoint in endpoints)
 
 
-def _simulate_vm_prerequisites(part: Topology, endpoints: Iterable[ResolvedEndpoint], service: Service, explainer: DropExplainer) -> list[Answer]:
+def _simulate_vm_prerequisites(
+    part: Topology, endpoints: Iterable[ResolvedEndpoint], service: Service, explainer: DropExplainer
+) -> list[Answer]:
     """Simulate DHCP, metadata, egress and ingress for each endpoint that is a VM, and return all the results."""
     answers: list[Answer] = []
     for endpoint in endpoints:
@@ -110,4 +112,6 @@ def _has_fault(endpoint: ResolvedEndpoint, problems: Collection[audit.Problem]) 
     A fault counts even if the simulated packet avoids it, because a trace also simulates the traffic that it observes.
     """
     affecting = [problem for problem in problems if endpoint["port"] in problem.vms]
-    return bool(endpoint["troubles"]) or any(problem.kind in _FAULT_KINDS or problem.subject.id == endpoint["port"] for problem in affecting)
+    return bool(endpoint["troubles"]) or any(
+        problem.kind in _FAULT_KINDS or problem.subject.id == endpoint["port"] for problem in affecting
+    )

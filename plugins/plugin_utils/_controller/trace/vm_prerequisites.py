@@ -83,7 +83,9 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
         gateway=_gateway(topology, question_to("external")),
         metadata=None if has_no_lease else simulate(question_to("metadata")),
         egress={sample: simulate(question_to("external", sample)) for sample in outbound},
-        ingress={address: {sample: simulate(from_outside(address, sample)) for sample in inbound} for address in _public_addresses(topology, vm)},
+        ingress={
+            address: {sample: simulate(from_outside(address, sample)) for sample in inbound} for address in _public_addresses(topology, vm)
+        },
         named=_named_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
     )
 

@@ -137,7 +137,11 @@ def _with_vm_state(binding: Binding, host: Host, state: VmState | None) -> Bindi
 def router_bindings(fleet: Fleet, purposes: Purposes) -> list[Binding]:
     """Return the entries for all bound router ports and all other uplinks on inventory hosts."""
     router_ports = {port.id for port in fleet.topology.router_ports}
-    return [_binding_entry(fleet, nsdb_binding, purpose) for nsdb_binding, purpose in purposes.items() if purpose == "uplink" or nsdb_binding.port in router_ports]
+    return [
+        _binding_entry(fleet, nsdb_binding, purpose)
+        for nsdb_binding, purpose in purposes.items()
+        if purpose == "uplink" or nsdb_binding.port in router_ports
+    ]
 
 
 def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) -> Binding:

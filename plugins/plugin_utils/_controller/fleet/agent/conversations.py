@@ -17,7 +17,7 @@ from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry
 from ..hosts import Host
 from ..index import Fleet
-from .flows import MAX_FLOWS, FlowReplay, with_sample_provenance, sample_size
+from .flows import MAX_FLOWS, FlowReplay, sample_size, with_sample_provenance
 
 _NAT_BLOCK_PORTS = 64  # SNAT leases its ports to the agents in blocks of this size
 _MAX_FLOWS_READ = 20_000  # the most flows that roles/overlay/files/sample_flows.py reads
@@ -111,7 +111,9 @@ def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Convers
         # Skip drops, and requests that the topology would not deliver: the agent itself diverts BGP and metadata traffic.
         if sent is None or (replay.flow.is_opening and replay.outcome.disposition is not Disposition.DELIVERED):
             continue
-        egress_id = revalidator.host_id if replay.flow.output in revalidator.interfaces else revalidator.tunnel_hosts.get(replay.flow.output, "")
+        egress_id = (
+            revalidator.host_id if replay.flow.output in revalidator.interfaces else revalidator.tunnel_hosts.get(replay.flow.output, "")
+        )
         reverse_flows = by_ends.get(_protocol_and_addresses(sent.reply()), [])
         replies = [other for other in reverse_flows if _is_reply(other, replay, sent)]
         conversation = Conversation(replay, sent, fleet.member(egress_id), replies)
@@ -167,7 +169,9 @@ def build_new_connections(fleet: Fleet, conversations: list[Conversation]) -> Bu
 
     by_host = group_by(filter(is_counted, conversations), lambda conversation: conversation.host)
     entries = [
-        NewConnections(host=host, completed=sum(request.completed for request in requests), failed=sum(request.failed for request in requests))
+        NewConnections(
+            host=host, completed=sum(request.completed for request in requests), failed=sum(request.failed for request in requests)
+        )
         for host, requests in by_host.items()
     ]
     return with_sample_provenance(fleet, entries)

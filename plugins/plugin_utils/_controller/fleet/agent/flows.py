@@ -171,6 +171,7 @@ def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -
         port_id: The UUID of the virtual port at which the flow enters.
         output: The tunnel address or local interface that the flow sends to, if any.
     """
+
     def packet(ends: Ends) -> Packet:
         ether_type = ARP if sampled["protocol"] == "arp" else IPV4
         return Packet(**ends, protocol=_PROTOCOLS[sampled["protocol"]], ether_type=ether_type, ttl=sampled["ttl"], tos=sampled["tos"])
@@ -334,7 +335,9 @@ def _describe_actual(revalidator: Revalidator, flow: InstalledFlow) -> str:
         return t("flows.drops", packet=names.headers(flow.received))
     peer = revalidator.tunnel_hosts.get(flow.output)
     place = names.host(revalidator.topology, peer) if peer else flow.output
-    return t("flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_describe_nat(flow.received, flow.sent))
+    return t(
+        "flows.sends", packet=names.headers(flow.received), place=place or t("flows.nowhere"), nat=_describe_nat(flow.received, flow.sent)
+    )
 
 
 def _describe_expected(topology: Topology, flow: InstalledFlow, outcome: Outcome) -> str:

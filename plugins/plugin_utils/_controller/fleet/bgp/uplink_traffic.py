@@ -18,7 +18,7 @@ from msgspec import Struct
 from ...topology.announcements import is_peer_of
 from ...topology.flow_state import FlowState
 from ...topology.model import Port, group_by
-from ..agent.conversations import Conversation, addresses_of, has_whole_sample, has_conclusive_sample
+from ..agent.conversations import Conversation, addresses_of, has_conclusive_sample, has_whole_sample
 from ..agent.flows import with_sample_provenance
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry
@@ -203,7 +203,9 @@ def _has_partial_loss(via_uplink: Sequence[Conversation], via_others: Sequence[C
 def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
     """Return whether all failed connections go to one remote address, while enough connections to other addresses succeed."""
     failing_addresses = {conversation.sent.destination for conversation in conversations if conversation.failed}
-    other_successes = sum(conversation.completed for conversation in conversations if conversation.sent.destination not in failing_addresses)
+    other_successes = sum(
+        conversation.completed for conversation in conversations if conversation.sent.destination not in failing_addresses
+    )
     return len(failing_addresses) == 1 and other_successes >= _MIN_CONTROLS
 
 

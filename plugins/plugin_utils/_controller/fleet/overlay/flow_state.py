@@ -79,7 +79,9 @@ def _gets_no_replies(requests: Sequence[Conversation]) -> bool:
     return len(failing_ports) > 1 and not any(request.completed for request in requests)
 
 
-def _delivery_entry(fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_no_replies: bool, sender_ports: Sequence[str]) -> FlowStateDelivery:
+def _delivery_entry(
+    fleet: Fleet, peer: Host, requests: Sequence[Conversation], gets_no_replies: bool, sender_ports: Sequence[str]
+) -> FlowStateDelivery:
     """Summarise whether a peer forwards or drops the replies to one host's requests, which shows whether it got their flow state.
 
     Args:

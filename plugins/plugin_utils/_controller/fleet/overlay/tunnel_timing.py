@@ -155,5 +155,7 @@ class Timing(Struct, frozen=True):
         Besides both clock errors, it includes the difference in how long a sample took: the slower host may have read its flows that much
         later.
         """
-        lags_s = (abs(sender_s - receiver_s) for sender_s, receiver_s in zip(self.sender.durations_s, self.receiver.durations_s, strict=True))
+        lags_s = (
+            abs(sender_s - receiver_s) for sender_s, receiver_s in zip(self.sender.durations_s, self.receiver.durations_s, strict=True)
+        )
         return self.sender.error_s + self.receiver.error_s + max(lags_s)

@@ -48,7 +48,9 @@ class TunnelTraffic(Struct, kw_only=True):
     received_largest_bytes: Annotated[int | None, "Largest mean size of packets in a flow from this host, at the far end, in bytes."] = None
     received_mean_bytes: Annotated[int | None, "Mean size of the packets that the far end counted, in bytes."] = None
     dropped: Annotated[int | None, "Packets of this host that the far end dropped, because they match none of its ports (count)."] = None
-    for_stopped_guest: Annotated[bool | None, "The dropped packets may be for a VM that is stopped there; tunnel keys cannot confirm it."] = None
+    for_stopped_guest: Annotated[
+        bool | None, "The dropped packets may be for a VM that is stopped there; tunnel keys cannot confirm it."
+    ] = None
     delivered_ratio: Annotated[
         float | None,
         "Bytes per second at the far end, as a share of those sent; null if they cannot be compared. Cards merge packets, not bytes.",

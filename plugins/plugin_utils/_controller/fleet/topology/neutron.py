@@ -280,8 +280,12 @@ class _Comparison:
         label = self._label([pair])
         uuid = pair.either.id
         if uuid not in self._compared_ids:
-            return _difference_entry(label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed.")
-        return _difference_entry(label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.for_drifts([pair]))
+            return _difference_entry(
+                label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed."
+            )
+        return _difference_entry(
+            label, uuid, "is in state ERROR in Neutron, so MidoNet has missed or refused an update of it", self._fixes.for_drifts([pair])
+        )
 
     def _compare_mtus(self, networks: Iterable[NeutronObject]) -> Iterator[NeutronDifference]:
         """Yield an entry for each network on which MidoNet's DHCP gives a different MTU than Neutron has.
@@ -328,7 +332,9 @@ class _Comparison:
                     yield replace(_difference_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), in_use=True)
 
 
-def _difference_entry(name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None) -> NeutronDifference:
+def _difference_entry(
+    name: str, key: str, difference: str | None, fix: str = "", host: str = "", reason: str | None = None
+) -> NeutronDifference:
     """Build the entry for one Neutron object, or for a whole list of objects.
 
     Args:

@@ -72,12 +72,21 @@ class Fixes:
         if kind is kinds.PORTS:
             return self._fix_missing_port(in_neutron)
         if kind is kinds.NETWORKS:
-            return repair("copy", ids, "Copy it and its subnets from Neutron. This does not cover its router.", create_network(in_neutron.id))
+            return repair(
+                "copy", ids, "Copy it and its subnets from Neutron. This does not cover its router.", create_network(in_neutron.id)
+            )
         if kind is kinds.ROUTERS:
-            return repair("copy", ids, "Once MidoNet has its networks, copy it with its ports.", self._create_router_requests(in_neutron.id))
+            return repair(
+                "copy", ids, "Once MidoNet has its networks, copy it with its ports.", self._create_router_requests(in_neutron.id)
+            )
         if kind is kinds.FLOATING_IPS and in_neutron.router_id in self._missing_routers:
             purpose = "Once MidoNet has the networks, copy it from Neutron, with its router, which MidoNet lacks too."
-            return repair("copy", ids, purpose, [*self._create_router_requests(in_neutron.router_id), api_repairs.create(kind.resource, in_neutron.id)])
+            return repair(
+                "copy",
+                ids,
+                purpose,
+                [*self._create_router_requests(in_neutron.router_id), api_repairs.create(kind.resource, in_neutron.id)],
+            )
         if getattr(in_neutron, "protocol", None) in security_groups.REFUSED_PROTOCOLS:
             return _replace_refused_rule(in_neutron)
         return repair("copy", ids, "Copy it from Neutron.", [api_repairs.create(kind.resource, uuid) for uuid in ids])
@@ -173,7 +182,11 @@ class Fixes:
         disassociated. A subnet's fix includes advice on load balancers, if enough of the topology was read.
         """
         if kind is kinds.RULES:
-            return _delete_widened_rule(in_neutron) if _lost_its_protocol(in_neutron, in_midonet) else restore_rule(self._topology, in_neutron.id)
+            return (
+                _delete_widened_rule(in_neutron)
+                if _lost_its_protocol(in_neutron, in_midonet)
+                else restore_rule(self._topology, in_neutron.id)
+            )
         if kind is kinds.SUBNETS:
             with suppress(NotSimulated):
                 return self._fix_by_update(kind, in_neutron, in_midonet) + after_subnet_update(self._topology, in_neutron.network_id)
@@ -191,7 +204,9 @@ class Fixes:
         """
         uuid = in_neutron.id
         resend_fix = resend(kind.label, [uuid])
-        switched_off = {field.name for field in kinds.differing_fields(kind, in_neutron, in_midonet) if getattr(in_neutron, field.name) is False}
+        switched_off = {
+            field.name for field in kinds.differing_fields(kind, in_neutron, in_midonet) if getattr(in_neutron, field.name) is False
+        }
         if "admin_up" in switched_off:
             return keep_or_cut(enable_in_neutron(kind.label, uuid), f"all traffic through the {kind.label}", resend_fix)
         if "dhcp" in switched_off:

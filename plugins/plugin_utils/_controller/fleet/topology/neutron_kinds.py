@@ -101,7 +101,10 @@ PORTS = Kind(
     ),
 )
 FLOATING_IPS = Kind(
-    "floating_ips", "floating address", api_repairs.FLOATING_IPS, (Field("port_id", "port", may_be_unset=True), Field("fixed_address", "fixed address"))
+    "floating_ips",
+    "floating address",
+    api_repairs.FLOATING_IPS,
+    (Field("port_id", "port", may_be_unset=True), Field("fixed_address", "fixed address")),
 )
 SECURITY_GROUPS = Kind("security_groups", "security group", api_repairs.SECURITY_GROUPS)
 RULES = Kind(

@@ -60,7 +60,9 @@ class BrokenNode(Struct, kw_only=True):
     kind: Annotated[str, "Its class in NSDB, such as Chain."]
     key: Annotated[str, "Its UUID; empty in the placeholder entry when no node is broken."]
     name: Annotated[str, "Its name, or else its UUID."]
-    missing: Annotated[str | None, "UUID of the rule or route that it lists but that is missing; null if the node itself is malformed."] = None
+    missing: Annotated[str | None, "UUID of the rule or route that it lists but that is missing; null if the node itself is malformed."] = (
+        None
+    )
 
 
 Verifier = Callable[[Topology], list[TopologyProblem]]

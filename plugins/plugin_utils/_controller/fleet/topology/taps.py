@@ -175,7 +175,9 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
             id_to_enable = _neutron_id(port) if entry.disabled_in_neutron else port.id
             entry.fix = admin_state.enable(fleet.topology, "port", id_to_enable)
             has_vm = fleet.topology.owner(port.id).server
-            entry.vm = names.port(fleet.topology, port.id).name if has_vm else _fallback_vm_name(neutron_port.addresses, host.link(interface))
+            entry.vm = (
+                names.port(fleet.topology, port.id).name if has_vm else _fallback_vm_name(neutron_port.addresses, host.link(interface))
+            )
             if entry.attached is None:
                 entry.reason = host.why("links")
         yield entry

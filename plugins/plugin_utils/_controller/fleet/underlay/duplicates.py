@@ -143,7 +143,13 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
         # The MAC address may be the host's own, unless all of its interfaces are known.
         if foreign_mac and not (assigned.mac and fleet.by_name[assigned.host].is_complete("links")):
             foreign_mac = None
-        yield _held_address(assigned.host, assigned.link, assigned.address, _on_other_machines(assigned.host, holders[assigned.address], machines), foreign_mac)
+        yield _held_address(
+            assigned.host,
+            assigned.link,
+            assigned.address,
+            _on_other_machines(assigned.host, holders[assigned.address], machines),
+            foreign_mac,
+        )
     for mac, users in _users_of_repeated_macs(fleet):
         yield from _duplicate_macs(mac, users, machines, holders)
 

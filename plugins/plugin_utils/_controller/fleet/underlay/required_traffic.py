@@ -93,7 +93,9 @@ def tunnel_services(
         yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
 
 
-def _zone_tunnel(fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists) -> RequiredTraffic:
+def _zone_tunnel(
+    fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists
+) -> RequiredTraffic:
     """Return the incoming tunnel traffic of a zone member: from its peers to its tunnel address, in the zone's protocol.
 
     The sample packet comes from the first peer that the host pings, or else from a zone member outside the run. If there is neither and the

@@ -186,7 +186,9 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
         yield replace(pair, filtered=filtered, measured=traffic.tunnelled(pair.host, pair.peer))
 
 
-def _build_ping_filter_test(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Callable[[TunnelPair], bool]:
+def _build_ping_filter_test(
+    fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic
+) -> Callable[[TunnelPair], bool]:
     """Return a function that tests whether the network between the two hosts of a tunnel pair filters pings.
 
     Pings count as filtered between two subnets if no ping between them was answered, although a server responds to TCP connections across

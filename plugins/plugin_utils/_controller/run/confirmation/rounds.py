@@ -122,7 +122,9 @@ class ConfirmationRound:
             return vms
         # A partial snapshot does not show whether a network has external connectivity, so the earlier value is kept.
         earlier = self._earlier_vms
-        updated_vms = {port: replace(vm, has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()}
+        updated_vms = {
+            port: replace(vm, has_external_connectivity=earlier.get(port, vm).has_external_connectivity) for port, vm in vms.items()
+        }
         return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | updated_vms
 
     @property
@@ -291,7 +293,9 @@ class Confirmation(Struct):
         hosts.
         """
         results = self.results_so_far()
-        findings = (finding for role_results in results.values() for finding in role_results.reported() if finding.check not in self.rests_on)
+        findings = (
+            finding for role_results in results.values() for finding in role_results.reported() if finding.check not in self.rests_on
+        )
         self.resampling.open = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
             tests = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
@@ -370,7 +374,11 @@ class Confirmation(Struct):
         if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full
             return False
         supports_partial_read = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
-        return supports_partial_read and intent_verification.is_large_run(record, topology) and all(problem.fits_part for problem in self.open.values())
+        return (
+            supports_partial_read
+            and intent_verification.is_large_run(record, topology)
+            and all(problem.fits_part for problem in self.open.values())
+        )
 
     def _ids_for_partial_read(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
         """Return the UUIDs of these ports and hosts for a partial read of NSDB, or an empty list if everything must be read."""
@@ -489,7 +497,9 @@ class Confirmation(Struct):
 
         A VM is stored if its attachment is unproven although its port is not newly bound, or if it was stored before and is now plugged in.
         """
-        decided_ports = {finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values}
+        decided_ports = {
+            finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values
+        }
         for vm in this_round.vms.values():
             port = this_round.topology.ports.get(vm.port)
             if port is None or vm.host not in this_round.facts.renewed or vm.port in decided_ports:
@@ -532,7 +542,9 @@ class Confirmation(Struct):
         else:
             self._compare_with_previous(problem_key, before, now, this_round)
 
-    def _compare_with_previous(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
+    def _compare_with_previous(
+        self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound
+    ) -> None:
         """Confirm a problem if it is unchanged, clear it if it is gone, and keep it open if it has changed.
 
         `before` is the problem as last seen, and `now` as this round shows it. A problem that seems milder or gone stays open if the round
@@ -664,6 +676,7 @@ class Confirmation(Struct):
         It records the NSDB version of each object that the findings name, so that a later round can detect writes. Its hosts are the
         findings' hosts and peers and the hosts of their VMs, except those that never responded.
         """
+
         def version(uuid: str) -> int:
             """Return an NSDB object's version, but no less than the oldest version in the first snapshot.
 

@@ -83,7 +83,10 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     if 2 in plan.rounds:
         yield Step(title, jobs, confirmation=number)
         params_by_responsive_host = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
-        jobs = {host: WatchAgent(host_params) if host in plan.watched else Round(2, host_params) for host, host_params in params_by_responsive_host.items()}
+        jobs = {
+            host: WatchAgent(host_params) if host in plan.watched else Round(2, host_params)
+            for host, host_params in params_by_responsive_host.items()
+        }
     yield Step(title, jobs, then=snapshot_jobs(attempts), confirmation=number)
     number_secrets(round_record)
 

@@ -168,6 +168,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
 
 def _agent_jobs(run: RunState, test: ConnectivityTest, command_id: str, hosts: Iterable[str]) -> dict[str, Job]:
     """Return a job for each host that runs one command of the connectivity test with the host's parameters."""
+
     def job(params: dict[str, Any]) -> Job:
         """Return the job for one host's parameters, with a timeout that grows with its number of peers."""
         timeout_s = _WAITS_PER_COMMAND * _wait_timeout_s(run) + _SECONDS_PER_PEER * len(params.get("test_peers", ()))

@@ -33,7 +33,7 @@ from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology
 from ...trace import diagnose, topology_history
-from ...trace.conclude.causes import match_causes, add_provisional_caveat
+from ...trace.conclude.causes import add_provisional_caveat, match_causes
 from ...trace.conclude.conclusion import downgrade_silence_without_probes
 from ...trace.conclude.firewall import add_firewall_rule
 from ...trace.conclude.result import render_result
@@ -216,7 +216,11 @@ def show_status(run: RunState) -> None:
         stage["fix"] = with_login(stage["fix"], command_line(record))
 
     tool_results = {port.host: read_tool_results(record.outputs(port.host), [port.vm], {}) for port in evidence if port.host}
-    history_notes = _history_notes(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service)) if window else []
+    history_notes = (
+        _history_notes(window, topology_history.describe_vm_history(window, [port.vm for port in evidence], options.service))
+        if window
+        else []
+    )
     notes = _notes(tool_results, diagnosis) + history_notes
     run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))

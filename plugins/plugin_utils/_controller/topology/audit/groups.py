@@ -104,7 +104,9 @@ def lost_chain(topology: Topology, chain: str, device: str) -> tuple[NamedObject
     for group in dict.fromkeys(in_use):
         missing_directions = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
         if missing_directions:
-            return names.group(topology, group), f"Do not restart any agent yet. {_missing_chain_fix(topology, chain, group, missing_directions)}"
+            return names.group(
+                topology, group
+            ), f"Do not restart any agent yet. {_missing_chain_fix(topology, chain, group, missing_directions)}"
     fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
     return names.device(topology, device), fix
 

@@ -87,7 +87,9 @@ def dhcp(cloud: Cloud, neutron_subnet: NeutronSubnet) -> Iterator[Problem]:
     yield from _missing_leases(cloud, subject, midonet_subnets[0], vms)
 
 
-def _wrong_host_routes(cloud: Cloud, subject: NamedObject, neutron_subnet: NeutronSubnet, midonet_subnet: Subnet, vms: list[str]) -> Iterator[Problem]:
+def _wrong_host_routes(
+    cloud: Cloud, subject: NamedObject, neutron_subnet: NeutronSubnet, midonet_subnet: Subnet, vms: list[str]
+) -> Iterator[Problem]:
     """Yield a problem if a subnet's host routes differ between Neutron and MidoNet's DHCP settings.
 
     A missing route is a fault, while extra routes are only drift. The metadata route is ignored, because MidoNet adds it itself.
@@ -114,7 +116,9 @@ def _missing_subnet_fix(cloud: Cloud, neutron_subnet: NeutronSubnet) -> str:
     in_subnet = [port for port in ports if any(contains(neutron_subnet.prefix, address) for address in port.addresses or ())]
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, neutron_subnet.id), api_repairs.update(api_repairs.SUBNETS, neutron_subnet.id)]
     requests += [api_repairs.update(api_repairs.PORTS, port.id) for port in in_subnet]
-    return rebuild(cloud.topology, neutron_subnet.id, "Delete what is left of the subnet, and copy it and its ports from Neutron.", requests)
+    return rebuild(
+        cloud.topology, neutron_subnet.id, "Delete what is left of the subnet, and copy it and its ports from Neutron.", requests
+    )
 
 
 def after_subnet_update(topology: Topology, bridge: str, is_damaged: bool = False) -> str:

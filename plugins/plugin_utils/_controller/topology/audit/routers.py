@@ -178,7 +178,9 @@ def gateway(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
         yield gateway_problem(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), midonet_router.out_filters)
     elif neutron_router.snat and not _has_reverse_snat(_reachable_rules(topology, midonet_router.in_filters), port):
         fix = _missing_snat_fix(topology, router, port)
-        yield gateway_problem(f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), midonet_router.in_filters)
+        yield gateway_problem(
+            f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), midonet_router.in_filters
+        )
 
 
 def default_next_hop(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:

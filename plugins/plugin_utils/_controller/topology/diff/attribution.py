@@ -100,7 +100,11 @@ class Attribution:
         cause = self._simulator.cause(located.edit, sender.passing, witness)
         if sender.passing is None:  # the outside
             receivers = self._receivers_behind(located, witness, ()) or space.everything
-            return _Scope(cause, receivers & headers_in_scope(space, located, witness.connection, [space.client, space.server]), is_for_any_sender=False)
+            return _Scope(
+                cause,
+                receivers & headers_in_scope(space, located, witness.connection, [space.client, space.server]),
+                is_for_any_sender=False,
+            )
         sender_devices = self._cloud.home_of(sender.passing.port_id)
         behind_edit = self._receivers_behind(located, witness, sender_devices)
         receivers = behind_edit or self._receivers_as_far_as(witness, sender_devices)
@@ -144,7 +148,9 @@ class Attribution:
         outside = self._space.receiver.equal_to(OUTSIDE)
         neighbours = self._receivers_on(sender_devices[:1])
         networks = tuple(device for router in sender_devices[1:] for device in self._cloud.linked_to(router))
-        nearby = self._receivers_on((*sender_devices, *(device for device in networks if device not in self._topology.neutron.external_networks)))
+        nearby = self._receivers_on(
+            (*sender_devices, *(device for device in networks if device not in self._topology.neutron.external_networks))
+        )
         distances = (outside, neighbours, nearby - neighbours, ~(outside | nearby))
         return next(receivers for receivers in distances if receivers & witness.connection)
 
@@ -157,7 +163,9 @@ class Attribution:
     def _find_members(self, chain: str | None) -> Connections:
         """Return the connections to the members of the security group that owns a chain. The set is empty for other chains."""
         _role, group = self._topology.chain_owner(chain)
-        return self._received_by(port.id for port in self._topology.neutron.ports_by_group.get(group, ()) if port.id in self._topology.ports)
+        return self._received_by(
+            port.id for port in self._topology.neutron.ports_by_group.get(group, ()) if port.id in self._topology.ports
+        )
 
     def _received_by(self, uuids: Iterable[str]) -> Connections:
         """Return the connections that are received by any of these ports or routers."""

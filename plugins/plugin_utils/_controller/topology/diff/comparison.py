@@ -122,7 +122,9 @@ class _Differences:
         # `better` keeps its random choices, so that an example can name the port that SNAT must pick.
         always_failing = better - space.possibly(worse) - absent
         better_on_all_paths = space.certainly(space.receiver.forget(better))
-        sometimes_failing = ((better - worse_to_any_receiver) & better_on_all_paths & space.possibly(worse_to_any_receiver)) - always_failing
+        sometimes_failing = (
+            (better - worse_to_any_receiver) & better_on_all_paths & space.possibly(worse_to_any_receiver)
+        ) - always_failing
         self._failing_on_all_paths[always_failing].append(sender)
         self._failing_on_some_paths[sometimes_failing].append(sender)
 

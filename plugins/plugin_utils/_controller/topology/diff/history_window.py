@@ -100,7 +100,11 @@ class HistoryWindow:
 
     def last_event(self, uuid: str) -> Event:
         """Describe the last transaction that wrote an object's own ZooKeeper node. The history must contain such a transaction."""
-        newest_first = (transaction for transaction in reversed(self.history.by_object[uuid]) if any(write.node["at"] == [uuid] for write in transaction.writes))
+        newest_first = (
+            transaction
+            for transaction in reversed(self.history.by_object[uuid])
+            if any(write.node["at"] == [uuid] for write in transaction.writes)
+        )
         return self._describer.event(next(newest_first))
 
     def events_behind(self, edit: Edit, question: Question | None) -> list[Event]:
@@ -186,7 +190,11 @@ class HistoryWindow:
         current_results = _connection_results(self.now, question)
         if not self._has_rebuild_budget() or _connection_results(self.then, question) == current_results:
             return []
-        position = bisect_left(self.transactions, True, key=lambda transaction: _connection_results(self._topology_before(transaction.zxid + 1), question) == current_results)
+        position = bisect_left(
+            self.transactions,
+            True,
+            key=lambda transaction: _connection_results(self._topology_before(transaction.zxid + 1), question) == current_results,
+        )
         return self.transactions[position : position + 1]
 
     def _has_rebuild_budget(self) -> bool:

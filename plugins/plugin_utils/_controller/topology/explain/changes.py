@@ -110,7 +110,9 @@ def recent(topology: Topology, within_s: int) -> list[Event]:
         if change.kind == "Host" and not change.created:  # every binding rewrites its host
             continue
         owner, object_name = _owner_and_name(topology, change)
-        older_events.setdefault((owner.id, change.writer), Event(owner, change.age_s, change.writer, _describe_write(topology, object_name, change)))
+        older_events.setdefault(
+            (owner.id, change.writer), Event(owner, change.age_s, change.writer, _describe_write(topology, object_name, change))
+        )
     logged = [event for event in events.timeline(topology) if event.age_s <= within_s]
     return logged + sorted(older_events.values(), key=lambda event: (event.writer != "api", event.age_s))
 

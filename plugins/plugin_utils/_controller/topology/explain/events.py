@@ -323,7 +323,9 @@ class TransactionDescriber(Struct, frozen=True):
             texts = {name: self._format_value(value[name]) for name in value if name not in _HIDDEN_FIELDS}
             return ", ".join(f"{name} {text}" for name, text in texts.items() if text)
         if isinstance(value, list):
-            return names.listing(f"[{self._format_value(element)}]" if isinstance(element, dict) else self._format_value(element) for element in value)
+            return names.listing(
+                f"[{self._format_value(element)}]" if isinstance(element, dict) else self._format_value(element) for element in value
+            )
         if isinstance(value, bool):
             return str(value).lower()
         known = self._first_known_object([value])

@@ -139,7 +139,10 @@ def owner(port_owner: Owner, with_ids: bool = False) -> str:
     An unknown name is replaced by the ID. With `with_ids`, each name is followed by its ID in brackets.
     """
     words = []
-    for noun, object_id, name in (("VM", port_owner.server, port_owner.server_name), ("project", port_owner.project, port_owner.project_name)):
+    for noun, object_id, name in (
+        ("VM", port_owner.server, port_owner.server_name),
+        ("project", port_owner.project, port_owner.project_name),
+    ):
         if object_id and name:
             words.append(f"{noun} {quoted(name)} ({object_id})" if with_ids else f"{noun} {quoted(name)}")
         elif object_id:

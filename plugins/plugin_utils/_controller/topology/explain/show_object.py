@@ -120,7 +120,9 @@ def _bindings(topology: Topology, port_id: str) -> list[str]:
     bindings = topology.host_bindings.known or topology.bindings.known
     interfaces = {(binding.host_id, binding.interface) for binding in bindings if binding.port_id == port_id}
     on_same_interface = [binding for binding in bindings if (binding.host_id, binding.interface) in interfaces]
-    return [f"{binding.interface} on {topology.hosts.resolve(binding.host_id).name}: port {binding.port_id}" for binding in on_same_interface]
+    return [
+        f"{binding.interface} on {topology.hosts.resolve(binding.host_id).name}: port {binding.port_id}" for binding in on_same_interface
+    ]
 
 
 def _table_entries(topology: Topology, port_id: str, address: str) -> list[object]:

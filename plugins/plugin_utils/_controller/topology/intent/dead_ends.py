@@ -40,7 +40,9 @@ def problems(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> list[Pr
     """
     topology = cloud.topology
     inspections = [_dead_members(cloud, router) for router in topology.routers.values() if router.balancer_id]
-    inspections += [_unclaimed_failover_addresses(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id]
+    inspections += [
+        _unclaimed_failover_addresses(cloud, port) for port in topology.ports.values() if not port.is_bound and not port.peer_id
+    ]
     inspections += [_unannounced_networks(cloud, vms, explainer), _stopped_containers(cloud)]
     found: list[Problem] = []
     for inspection in inspections:

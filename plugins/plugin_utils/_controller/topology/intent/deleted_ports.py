@@ -50,7 +50,11 @@ class DeletedPorts:
         topology = self._topology
         if not self._stale_by_group:
             return
-        entries = (f"{address} in {names.group(topology, group).name}" for group, stale in self._stale_by_group.items() for address in sorted(stale))
+        entries = (
+            f"{address} in {names.group(topology, group).name}"
+            for group, stale in self._stale_by_group.items()
+            for address in sorted(stale)
+        )
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(entries)})"
         reuses = names.listing(
             dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
@@ -74,7 +78,9 @@ class DeletedPorts:
             for vm in vms.by_port.get(reuse.port, ()):
                 extra_access = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned_engine.reach(vm).labelled(Disposition.ANSWERED)
                 exposed = sorted(
-                    port_id for port_id in self._ports_admitting[reuse.group] if extra_access & space.receiver.equal_to(port_id) & space.valid
+                    port_id
+                    for port_id in self._ports_admitting[reuse.group]
+                    if extra_access & space.receiver.equal_to(port_id) & space.valid
                 )
                 if exposed:
                     subject = names.group(topology, reuse.group)
@@ -185,6 +191,8 @@ class DeletedPorts:
     @cached_property
     def _clean_up_advice(self) -> str:
         """The advice on deleting all leftover addresses from the security groups."""
-        deletions = [api_repairs.delete_address(group, address) for group, stale in self._stale_by_group.items() for address in sorted(stale)]
+        deletions = [
+            api_repairs.delete_address(group, address) for group, stale in self._stale_by_group.items() for address in sorted(stale)
+        ]
         purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
         return api_repairs.repair("addresses", ["all"], purpose, deletions)

@@ -154,7 +154,9 @@ class BlockedRoundTrip:
         subnet = subnet_of(self._topology, device_of(self._topology, sender), sender.address)
         if subnet is None:
             return False
-        destination = self._failed_leg.steps[0].packet.destination if self.round_trip.reply else str(self._goal.target_address or self._goal.address)
+        destination = (
+            self._failed_leg.steps[0].packet.destination if self.round_trip.reply else str(self._goal.target_address or self._goal.address)
+        )
         return next_hop(self._topology, sender, destination) not in (destination, subnet.gateway)
 
     def _is_denied_by_unknown_groups(self, policy: SecurityGroupPolicy) -> bool:

@@ -255,7 +255,11 @@ class Filters:
             fix = delete_rule(accept_rule, "Unless it was added on purpose, delete it")
             return DropExplanation(names.NamedObject("rule", accept_rule.id, accept_rule.id), text, fix, nodes=[accept_rule.id])
         address_group = accept_rule.condition.source_group if mismatch.direction == "ingress" else accept_rule.condition.destination_group
-        if address_group and address_group == neutron_rule.remote_group and not security_groups.admits_remote(topology, neutron_rule, remote):
+        if (
+            address_group
+            and address_group == neutron_rule.remote_group
+            and not security_groups.admits_remote(topology, neutron_rule, remote)
+        ):
             return self._explain_extra_addresses(address_group)
         return self._explain_rule_difference(neutron_rule, "wider in MidoNet than in Neutron")
 
@@ -341,7 +345,9 @@ class Filters:
                 yield Violation(Problem(Kind.TOO_OPEN, subject, text, fix, [port.id], nodes=[chain]))
 
 
-def _violation(explanation: DropExplanation, kind: Kind, mismatch: _Mismatch, witness: _Witness, suspects: Sequence[str | None] = ()) -> Violation:
+def _violation(
+    explanation: DropExplanation, kind: Kind, mismatch: _Mismatch, witness: _Witness, suspects: Sequence[str | None] = ()
+) -> Violation:
     """Build the violation for a port's filter mismatch, with the witness's trace command as its example.
 
     `suspects` has the UUIDs of further objects whose difference from Neutron would explain the violation.

@@ -99,7 +99,10 @@ class ImpliedIntents:
         """Return the TCP ports on which a router's load balancer listens, as {VIP address: connections to those ports}."""
         vips = (vip for vip in balancer.enabled_vips(self._topology, str(router.balancer_id)) if is_ipv4(vip.address) and vip.port)
         by_address = group_by(vips, lambda vip: vip.address)
-        return {ip: self._space.union(self._space.of_service(Service(TCP, vip.port)) for vip in listeners) for ip, listeners in by_address.items()}
+        return {
+            ip: self._space.union(self._space.of_service(Service(TCP, vip.port)) for vip in listeners)
+            for ip, listeners in by_address.items()
+        }
 
     def _admitted_by(self, router: Router) -> Connections:
         """Return the connections that the security groups of a load balancer's port allow in.

@@ -167,7 +167,9 @@ class NeutronIntents:
 
         A floating IP on the network of a router interface is omitted, because its traffic does not pass through the gateway.
         """
-        return self._on_gateway_network(router, (floating.address for floating in self._associated_floating_ips(vm) if floating.router_id in (None, router.id)))
+        return self._on_gateway_network(
+            router, (floating.address for floating in self._associated_floating_ips(vm) if floating.router_id in (None, router.id))
+        )
 
     def _on_gateway_network(self, router: NeutronRouter, addresses: Iterable[str]) -> dict[str, NeutronSubnet]:
         """Return {address: subnet} for the addresses that are on the router's external gateway network, or {} if it has no gateway."""

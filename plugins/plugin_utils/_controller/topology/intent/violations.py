@@ -84,7 +84,11 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
         if not explaining:
             unexplained.append(violation.problem)
             superseded.update(index for index in related if differences[index].fix == violation.problem.fix)
-    kept = (_grade_difference(difference, examples.get(index), verified_ports) for index, difference in enumerate(differences) if index not in superseded)
+    kept = (
+        _grade_difference(difference, examples.get(index), verified_ports)
+        for index, difference in enumerate(differences)
+        if index not in superseded
+    )
     return _one_per_lost_object([*kept, *_merge_duplicates(unexplained)])
 
 

@@ -155,7 +155,9 @@ class Experiments:
     def _explain_early_drop(self, router: str, rule: Rule) -> DropExplanation:
         """Build the explanation for a drop rule that runs before the router's NAT rules instead of after them."""
         complaint = f"drops packets ({names.conditions(self._topology, rule)}) before NAT has translated them"
-        return self._blame_rule(router, rule, complaint, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one"))
+        return self._blame_rule(
+            router, rule, complaint, delete_rule(rule, "Add the same rule behind the NAT rules, and then delete this one")
+        )
 
     def _explain_narrow_rule(self, router: str, rule: Rule, unmet: Condition) -> DropExplanation:
         """Build the explanation for a NAT rule that misses the packet. `unmet` holds only the match field that the packet fails."""

@@ -116,7 +116,9 @@ class _MatrixBuilder:
         one_way = [branch.only(self._space.one_way) for branch in arrived]
         return [branch for branch in (*answered, *one_way) if branch.connections]
 
-    def _split_by_result(self, disposition: Disposition, connections: Connections, to_any_receiver: Connections) -> Iterator[tuple[Result, Connections]]:
+    def _split_by_result(
+        self, disposition: Disposition, connections: Connections, to_any_receiver: Connections
+    ) -> Iterator[tuple[Result, Connections]]:
         """Split the connections to one receiver into (result, connections) pairs. A set may be empty.
 
         ARRIVED gives "one_way", for packets that expect no reply. ANSWERED gives "answered" if the connection works for all of MidoNet's
@@ -135,10 +137,14 @@ class _MatrixBuilder:
         yield "answered", possible - uncertain
         yield "on_some_paths", uncertain
 
-    def _results_by_receiver(self, disposition: Disposition, by_receiver: Mapping[str, Connections]) -> Iterator[tuple[str, Result, Connections]]:
+    def _results_by_receiver(
+        self, disposition: Disposition, by_receiver: Mapping[str, Connections]
+    ) -> Iterator[tuple[str, Result, Connections]]:
         """Split each receiver's connections by result, such as "answered", and yield each non-empty (receiver, result, connections)."""
         # Receivers can only stand in for each other where a random choice picks one, so it is enough to unite those few sets.
-        to_any_receiver = self._space.union(connections for connections in by_receiver.values() if connections != self._space.possibly(connections))
+        to_any_receiver = self._space.union(
+            connections for connections in by_receiver.values() if connections != self._space.possibly(connections)
+        )
         for receiver, connections in by_receiver.items():
             self._space.collect_garbage()
             for result, part in self._split_by_result(disposition, connections, to_any_receiver):
@@ -186,7 +192,11 @@ class _MatrixBuilder:
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
                     senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm_name)
         for (receiver, result, connections, outside_addresses), vms in senders.items():
-            entries = self._by_destination(receiver, connections) if outside_addresses is None else self._by_network(connections, outside_addresses)
+            entries = (
+                self._by_destination(receiver, connections)
+                if outside_addresses is None
+                else self._by_network(connections, outside_addresses)
+            )
             for destination, services in entries:
                 _add_senders(destination["from_vms"], FromVms(vms=list(vms), result=result, services=services))
 
@@ -211,10 +221,14 @@ class _MatrixBuilder:
         for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
             for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
                 destination["from_transits"].append({"transit": fan_out_id, **traffic})
-        destination_addresses = self._space.union(self._destination_addresses_of(connections) for _receiver, _result, connections in accepted)
+        destination_addresses = self._space.union(
+            self._destination_addresses_of(connections) for _receiver, _result, connections in accepted
+        )
         return LargeFanOut(id=fan_out_id, senders=list(self._sender_entries(disposition, incoming, destination_addresses)))
 
-    def _sender_entries(self, disposition: Disposition, incoming: Sequence[_VmBranch], destination_addresses: Connections) -> Iterator[ToFanOut]:
+    def _sender_entries(
+        self, disposition: Disposition, incoming: Sequence[_VmBranch], destination_addresses: Connections
+    ) -> Iterator[ToFanOut]:
         """Yield the "senders" entries of a fan-out, grouping the VMs that can send the same connections into it.
 
         Only connections to `destination_addresses`, the addresses behind the fan-out, are compared. "seen_as" holds each VM's source

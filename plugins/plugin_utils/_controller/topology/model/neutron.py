@@ -80,7 +80,9 @@ class NeutronSubnet(NeutronObject):
     dhcp: Annotated[bool | None, "DHCP is enabled.", named("enable_dhcp")] = None
     routes: Annotated[list[NeutronRoute], "Its host routes.", named("host_routes")] = field(default_factory=list)
     dns_servers: Annotated[list[str], "The name servers that DHCP gives.", named("dns_nameservers")] = field(default_factory=list)
-    pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _pool_ranges)] = None
+    pools: Annotated[list[str] | None, "Its allocation pools as FIRST-LAST; null if unknown.", named("allocation_pools", _pool_ranges)] = (
+        None
+    )
 
 
 class NeutronRouter(NeutronObject):

@@ -76,7 +76,9 @@ class Container(Struct):
         "running, starting, stopping, error, or stopped (also if no host reports on it); null without a port.",
         Keys("status_code", "", "statusCode", lower),
     ] = None
-    message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _truncate_message)] = None
+    message: Annotated[str | None, "The start of its status message.", Keys("status_message", "", "statusMessage", _truncate_message)] = (
+        None
+    )
 
 
 class TraceRequest(Struct):

@@ -166,7 +166,9 @@ def _parse_response(host: str, output: _Output, topology: Topology) -> NeutronRe
     difference from MidoNet.
     """
     section_texts = {} if output.is_cut else output.sections
-    response = NeutronResponse(host, NeutronObjects(), topology.neutron, _changed_during_read(section_texts, topology), output.error or None)
+    response = NeutronResponse(
+        host, NeutronObjects(), topology.neutron, _changed_during_read(section_texts, topology), output.error or None
+    )
     response.is_outage = bool(_OUTAGE.search(output.error))
     for name, objects in response.objects.catalogs.items():
         _fill_if_valid(objects, _parse_complete_list(section_texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))

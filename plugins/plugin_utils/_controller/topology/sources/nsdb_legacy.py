@@ -98,7 +98,9 @@ class LegacySource(NodeSource):
         if not self.have_arrived("Route", "LearnedRoute"):
             return
         routers = self.topology.routers.values()
-        self.fill_children({router.id: router.routes for router in routers}, "Route", _decode_configured_route, partial(get_str, name="routerId"))
+        self.fill_children(
+            {router.id: router.routes for router in routers}, "Route", _decode_configured_route, partial(get_str, name="routerId")
+        )
         learned_nodes = group_by((node for node in self.nodes("LearnedRoute") if node.get("learned") or "malformed" in node), uuid_of)
         for router in routers:
             learned = [self.try_decode("LearnedRoute", node, _decode_learned_route) for node in learned_nodes.get(router.id, ())]

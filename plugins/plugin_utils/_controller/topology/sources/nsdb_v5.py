@@ -210,6 +210,7 @@ class V5Source(NodeSource):
 
     def _fill_bgp(self) -> None:
         """Fill in each router's BGP peers and advertised networks."""
+
         def router_of(back_reference: str, node: Node) -> str | None:
             """Return the UUID of the router that a node names, or else of the router that lists the node in `back_reference`."""
             return get_str(node, "router_id") or self._find_owner("Router", back_reference, uuid_of(node))
@@ -226,6 +227,7 @@ class V5Source(NodeSource):
 
     def _fill_dhcp(self) -> None:
         """Fill in each bridge's DHCP subnets and their host entries."""
+
         def bridge_of(node: Node) -> str | None:
             """Return the UUID of the bridge that a DHCP node names, or else of the bridge that lists the node."""
             return get_str(node, "network_id") or self._find_owner("Network", "dhcp_ids", uuid_of(node))
@@ -267,7 +269,9 @@ class V5Source(NodeSource):
         topology = self.topology
         monitor_statuses = {str(node["at"][-1]): get_str(node, "status") for node in self.nodes("MemberStatus")}
         self.fill_balancers()
-        self.fill_catalog(topology.pool_members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"])
+        self.fill_catalog(
+            topology.pool_members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"]
+        )
         topology.pool_members.malformed.update(member for member, status in monitor_statuses.items() if status is None)
         self.fill_catalog(topology.containers, "ServiceContainer", self._decode_container, also_needs=("ContainerStatus", "Port"))
         self.fill_catalog(topology.traces, "TraceRequest", self._decode_trace_request)

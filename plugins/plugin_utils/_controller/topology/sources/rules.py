@@ -46,7 +46,9 @@ class RuleDecoder:
         # The first version of the API's media type leaves flowAction empty.
         action = raw.get("flowAction") or raw.get("action")
         action_after_nat = checked(str, action).lower() if action and kind.endswith("nat") else None
-        rule = decode(Rule, self._dialect, raw, type=kind, action=action_after_nat, condition=self._shared_condition(condition_fields), **extra_fields)
+        rule = decode(
+            Rule, self._dialect, raw, type=kind, action=action_after_nat, condition=self._shared_condition(condition_fields), **extra_fields
+        )
         if self._lacks_target(rule):
             raise Malformed(f"a {kind} rule without a target")
         return rule

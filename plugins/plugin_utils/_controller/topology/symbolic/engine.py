@@ -56,7 +56,9 @@ class Engine:
         """
         self.space.collect_garbage()
         gateways_with_state = self._context.flow_state.gateways_informed_by(vm.port_id)
-        request = self._context.request(vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, informed=gateways_with_state)
+        request = self._context.request(
+            vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, informed=gateways_with_state
+        )
         requests = _Requests(self._context, request, vm.port_id, partial(self._summary, pings_routers=among is None))
         flow = Flow(self.space.everything if among is None else among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), vm, flow)

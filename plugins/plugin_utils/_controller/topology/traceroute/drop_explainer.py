@@ -199,7 +199,11 @@ class DropExplainer:
         steps = [step for outcome in outcomes for step in outcome.steps]
         places = {*(step.device for step in steps), *(step.port for step in steps)}
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
-        on_path = [problem for problem in self.problems if problem.prefixes and problem.is_met_at(places) and _covers_any_address(problem, addresses)]
+        on_path = [
+            problem
+            for problem in self.problems
+            if problem.prefixes and problem.is_met_at(places) and _covers_any_address(problem, addresses)
+        ]
         on_path = [problem for problem in on_path if problem.kind in _FAULT_KINDS or _affected_packets(problem, steps)]
         on_path.sort(key=lambda problem: (problem.kind not in _FAULT_KINDS, "0.0.0.0/0" in problem.prefixes))
         return _as_explanation(on_path[0]) if on_path else None
@@ -277,7 +281,9 @@ class DropExplainer:
         topology = self._topology
         termination = outcome.terminations[0]
         destination = termination.packet.destination
-        ends_in_edge_router = termination.device in topology.uplinks and all(step.device == termination.device for step in outcome.steps[-2:])
+        ends_in_edge_router = termination.device in topology.uplinks and all(
+            step.device == termination.device for step in outcome.steps[-2:]
+        )
         if not ends_in_edge_router:
             return None
         external = [bridge for bridge in neighbours(topology, termination.device) if bridge in topology.neutron.external_networks]

@@ -344,7 +344,9 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     # Arriving and replying
 
-    def _send_request(self, port_id: str, packet: Packet, prior_conditions: Sequence[str], state: State | None = None) -> Iterator[RoundTrip]:
+    def _send_request(
+        self, port_id: str, packet: Packet, prior_conditions: Sequence[str], state: State | None = None
+    ) -> Iterator[RoundTrip]:
         """Send the request into a port, and yield each round trip that can follow.
 
         Args:
@@ -447,7 +449,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             else:
                 yield from with_state
 
-    def _reply_by(self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str], state: State) -> Iterator[RoundTrip]:
+    def _reply_by(
+        self, port: Port, request: Outcome, arrival: Termination, prior_conditions: Sequence[str], state: State
+    ) -> Iterator[RoundTrip]:
         """Send the reply into `port` with this flow state, and yield a round trip for each outcome that fits the prior conditions."""
         for reply in self._simulate(port.id, self._reply_packet(port, arrival.packet), state):
             conditions = _merge_conditions(prior_conditions, reply.conditions)

@@ -117,7 +117,9 @@ def with_missing_ports(topology: Topology, ports: list[ResolvedEndpoint]) -> lis
     name = _NameMatcher(topology, first["asked"].strip().lower())
     in_midonet = {port.vif or port.id for port in topology.ports.values()}
     vm_ports = (port for port in _neutron_objects(topology).ports.values() if first["server"] and port.device_id == first["server"])
-    missing = [port.id for port in vm_ports if name.matches_neutron_port(port) and port.id not in in_midonet and topology.ports.lacks(port.id)]
+    missing = [
+        port.id for port in vm_ports if name.matches_neutron_port(port) and port.id not in in_midonet and topology.ports.lacks(port.id)
+    ]
     problems = first["troubles"] + [t("locate.missing_port", port=port) for port in missing]
     return [{**first, "troubles": problems}, *others]
 

@@ -91,7 +91,9 @@ def _add_inbound_evidence(trace: Trace, traces: Sequence[Trace]) -> Trace:
     nothing_enters = trace.loss is not None and not measured.entering_flows
     if nothing_enters:
         down_uplinks = [other.measured.sender for other in traces if other.reason is LossReason.UPLINK_DOWN and other is not trace]
-        trace = trace.with_caveats(*(phrase("trace_answer.other_uplink", tap=uplink.interface, x=uplink.host_label) for uplink in down_uplinks))
+        trace = trace.with_caveats(
+            *(phrase("trace_answer.other_uplink", tap=uplink.interface, x=uplink.host_label) for uplink in down_uplinks)
+        )
     return _check_announcement(trace, gateways, nothing_enters) if measured.receiver.endpoint["floating"] else trace
 
 

@@ -142,7 +142,9 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         destinations = self.receiver.endpoint["addresses"]
         if not (self.is_bridged and sources and destinations):
             return False
-        return any(is_in_network(subnet.network, sources[0]) and is_in_network(subnet.network, destinations[0]) for subnet in self.context.subnets)
+        return any(
+            is_in_network(subnet.network, sources[0]) and is_in_network(subnet.network, destinations[0]) for subnet in self.context.subnets
+        )
 
     def may_be_addresses_of(self, addresses: list[str], attachment: Attachment) -> bool:
         """Return whether the source or destination of a flow or packet may be the attachment's endpoint.

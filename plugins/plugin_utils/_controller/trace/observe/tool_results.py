@@ -60,7 +60,11 @@ def read_tool_results(
     # The command vm.undo stops all tools, and prints a section with the output of each.
     undo = outputs.get(("vm.undo", UNDO_ROUND))
     sections = _split_sections(undo.stdout if undo else "")
-    started_tools = {command_id.removeprefix("vm."): output for (command_id, round_number), output in sorted(outputs.items()) if round_number == START_ROUND}
+    started_tools = {
+        command_id.removeprefix("vm."): output
+        for (command_id, round_number), output in sorted(outputs.items())
+        if round_number == START_ROUND
+    }
     results = ToolResults(captured="capture" in started_tools, probed="probe" in started_tools)
     leftovers = _parse_leftovers(sections, started_tools)
     for tool, output in started_tools.items():

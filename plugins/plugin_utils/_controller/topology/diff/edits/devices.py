@@ -135,12 +135,16 @@ def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterat
         if not is_picked or own.pool_routers.get(member.pool_id) != router_id:
             continue
         pool = own.pools[str(member.pool_id)]
-        yield from _balancer_part_edits(versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers)
+        yield from _balancer_part_edits(
+            versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers
+        )
         yield from _balancer_part_edits(versions, pool, f"pool {pool.id}", pool, other.pools)
         for vip in own.vips.values():
             if vip.pool_id == pool.id:
                 yield from _balancer_part_edits(versions, pool, f"VIP {vip.address}:{vip.port}", vip, other.vips)
-        yield from _balancer_part_edits(versions, pool, f"member {member.address}:{member.port} of pool {pool.id}", member, other.pool_members)
+        yield from _balancer_part_edits(
+            versions, pool, f"member {member.address}:{member.port} of pool {pool.id}", member, other.pool_members
+        )
 
 
 def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterator[Edit]:
@@ -174,7 +178,9 @@ def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port 
         yield Edit(new.id, f"{name} is no longer filtered by {names.chain(versions.earlier, chain)}")
 
 
-def _balancer_part_edits(versions: Versions, pool: Pool, name: str, part: _BalancerPart, others: Mapping[str, _BalancerPart]) -> Iterator[Edit]:
+def _balancer_part_edits(
+    versions: Versions, pool: Pool, name: str, part: _BalancerPart, others: Mapping[str, _BalancerPart]
+) -> Iterator[Edit]:
     """Yield an edit if a load balancer, pool, VIP or member is missing or different in the other snapshot.
 
     A change of `status` is never attributed to Neutron.

@@ -74,9 +74,19 @@ def floating_ip_updates(versions: Versions, address: str) -> Iterator[Edit]:
     """Yield an edit if the address is a floating IP that was associated, moved or disassociated between two snapshots."""
     old, new = versions.read(lambda topology: topology.neutron.associated_floating_ips.get(address))
     if new and new != old:
-        yield Edit(new.id, f"floating IP {address} now belongs to {names.port(versions.later, str(new.port_id))}", by_neutron=True, prefixes=(address,))
+        yield Edit(
+            new.id,
+            f"floating IP {address} now belongs to {names.port(versions.later, str(new.port_id))}",
+            by_neutron=True,
+            prefixes=(address,),
+        )
     elif old and not new:
-        yield Edit(old.id, f"floating IP {address} was taken from {names.port(versions.earlier, str(old.port_id))}", by_neutron=True, prefixes=(address,))
+        yield Edit(
+            old.id,
+            f"floating IP {address} was taken from {names.port(versions.earlier, str(old.port_id))}",
+            by_neutron=True,
+            prefixes=(address,),
+        )
 
 
 def port_security_updates(versions: Versions, port_id: str) -> Iterator[Edit]:
@@ -99,7 +109,9 @@ def _port_updates(versions: Versions, port_id: str, rule: Rule) -> Iterator[Edit
     port_name = names.port(versions.later, port_id)
     _role, group = versions.own.chain_owner(rule.jump_chain)
     if group in set(port.security_groups or ()).difference(other_port.security_groups or ()):
-        yield Edit(port_id, f"{port_name} {'joined' if versions.own_is_later else 'left'} {names.group(versions.own, group)}", by_neutron=True)
+        yield Edit(
+            port_id, f"{port_name} {'joined' if versions.own_is_later else 'left'} {names.group(versions.own, group)}", by_neutron=True
+        )
     address = _without_length(rule.condition.source or "")
     if address in _allowed_addresses(port) - _allowed_addresses(other_port):
         noun = "address" if address in (port.addresses or ()) else "allowed address pair"
