@@ -28,7 +28,7 @@ _SWEEP_STEP = 10
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(items: list[pytest.Function]) -> None:
-    """Mark as slow what repeats a quicker test: most cases of a sweep, further shells, and further starts of Ansible."""
+    """Mark tests that repeat a quicker one as slow: most cases of a sweep, additional shells and additional Ansible runs."""
     cases_seen: Counter[object] = Counter()
     for item in items:
         if item.nodeid.startswith("tests/live/"):  # there, slow tests are not even run by make test-all
@@ -79,5 +79,5 @@ def _check_diagnoses_of_playbooks(request: pytest.FixtureRequest):
 
 
 def pytest_sessionfinish() -> None:
-    """pytest ends with five full garbage collections, which would examine every cached fleet."""
+    """Freeze all objects, because pytest ends with five full garbage collections that would examine every cached fleet."""
     gc.freeze()

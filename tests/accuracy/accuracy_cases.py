@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which fleets are tried, and of which of them it is known that the diagnosis is wrong."""
+"""The fleets that the accuracy tests generate, and the known misdiagnoses among them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from simulator.model import Generation
 GENERATIONS: tuple[Generation, ...] = ("legacy", "v5")
 SIZES = ("smallest", "30", "300")
 HEALTHY_SEEDS = 20  # for each generation
-LOSSES = 1  # fleets of which evidence is lost, for each fault and generation
+LOSSES = 1  # fleets with lost evidence, for each fault and generation
 
 
 @cache
@@ -24,7 +24,10 @@ def _known() -> list[dict[str, Any]]:
 
 
 def known_reason(fault: str, generation: str, size: str) -> str:
-    """Why the diagnosis of such a fleet is known to be wrong; empty when it is to be right. size "lost": with evidence lost."""
+    """Return why such a fleet is known to be misdiagnosed, or "" if it is not.
+
+    The size "lost" selects the fleets with lost evidence.
+    """
     for one in _known():
         if fault in str(one["fault"]).split() and generation in str(one.get("generation", "legacy v5")).split():
             sizes = str(one.get("hosts", "smallest 30 300 lost" if size else "")).split()

@@ -17,15 +17,15 @@ from simulator.generate import fleet
 from simulator.model import Generation
 
 PAGE = ROOT / "docs/internals/accuracy.md"
-# Each fleet has its own seed, from this one on. No test uses them.
+# The first seed. Each fleet has its own, and no test uses any of them.
 _SEED = 15000
-# Hosts → n: every nth fault is tried. A lost route and a rack that is cut off are added up to 300 hosts.
+# Fleet size → n, where every nth fault is tried. Up to 300 hosts, a lost route and an isolated rack are always included.
 _STEPS = {14: 1, 60: 2, 300: 36, 3000: 1000}
 _SAMPLED = ("S03", "C15")
 
 
 def cases() -> Iterator[Case]:
-    """Every fleet of the page, the small ones first."""
+    """Yield every fleet that the page reports on, the small ones first."""
     faults = inject.every()
     for hosts, step in _STEPS.items():
         for number, fault in enumerate(faults):
@@ -56,12 +56,12 @@ def _with_room(fault: str, generation: Generation, hosts: int, seed: int, lose: 
 
 
 def measure(case: Case) -> Verdict | str:
-    """The verdict on a fleet; for a reported fault, its grade."""
+    """Return the verdict on a fleet, or the grade if its fault is from reported.yml."""
     return grade(case) if case.faults and case.faults[0] in reported() else examine(case)
 
 
 def cells(results: Mapping[Case, Verdict | str]) -> dict[str, str]:
-    """The result of each measured row, by the words with which the row begins."""
+    """Return the result cell of each measured row, keyed by the row's first words."""
     verdicts = [one for one in results.values() if isinstance(one, Verdict)]
     faulty = [one for one in verdicts if one.case.faults and not one.case.lose]
     healthy = [one for one in verdicts if not one.case.faults]
@@ -81,7 +81,11 @@ def cells(results: Mapping[Case, Verdict | str]) -> dict[str, str]:
 
 
 def updated(page: str, results: Mapping[str, str]) -> str:
-    """The page with a new last cell in each of these rows. Raises ValueError unless exactly one row begins with each key."""
+    """Return the page with the last cell of these rows replaced.
+
+    Raises:
+        ValueError: A key of `results` does not match the start of exactly one row.
+    """
     lines = page.split("\n")
     for beginning, result in results.items():
         [number] = [number for number, line in enumerate(lines) if line.startswith(f"| Now: {beginning}")]

@@ -15,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from simulator.simulate import FleetState
 from simulator.write import pings
 
-# How hosts are dealt out: (the manifest's hosts, the slice's index, the number of slices) → names.
+# Strategies for assigning hosts to slices: (the manifest's hosts, slice index, number of slices) → host names.
 WAYS = {
     "ours": lambda hosts, index, count: list(slice_of(hosts, index + 1, count)),
     "awx": lambda hosts, index, count: sorted(hosts)[index::count],
@@ -24,7 +24,7 @@ WAYS = {
 
 
 def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_plan: bool = True) -> tuple[dict[str, Any], list[str]]:
-    """The diagnosis of the merged slices, and the notes of the merge."""
+    """Collect the fleet in slices and merge them, and return the diagnosis and the notes from the merge."""
     directory, hosts = whole.path.with_name(f"{way}-{count}"), whole.run.hosts
     server_names = [name for name in hosts if SERVERS.intersection(hosts[name].groups)]
     slices = {"plan": _round_one(whole, server_names, directory / "plan")}
@@ -53,6 +53,9 @@ def _round_one(whole: Record, names: Iterable[str], path: Path) -> Record:
 
 
 def gist(diagnosis: dict[str, Any]) -> tuple[str, list[tuple[str, str]]]:
-    """The verdict, and each cause's check and place. Which pairs of hosts showed a cause depends on the sample."""
+    """Reduce a diagnosis to its outcome and the check and location of each cause.
+
+    The host pairs that revealed a cause are left out, because they depend on the sample.
+    """
     causes = [(one["findings"][0]["check"], one["group"] or one["findings"][0]["subject"]["text"]) for one in diagnosis["causes"]]
     return diagnosis["verdict"]["outcome"], sorted(causes)

@@ -1,9 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults in generated fleets of several sizes and both generations: the cause that is named must be the one that was put in.
+"""The reported cause must be the injected fault, in generated fleets of several sizes and both generations.
 
-`make accuracy` runs all of it; fleets of 300 are marked slow. A small part runs with the
-unit tests (tests/unit/simulator/test_accuracy_sample.py). Nothing is written into the tree.
+`make accuracy` runs all of these tests; fleets of 300 hosts are marked slow. A small sample runs with the unit tests
+(tests/unit/simulator/test_accuracy_sample.py). Nothing is written to the source tree.
 """
 
 from __future__ import annotations

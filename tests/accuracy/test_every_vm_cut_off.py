@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The property of tests/cases/test_one_vm_cut_off.py, for every VM of its cloud in every way."""
+"""Run the test of tests/cases/test_one_vm_cut_off.py for every VM and every kind of outage."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Three hosts have been dead for weeks. Waived, they stop no gate; not waived, they hide no new fault."""
+"""Three hosts have been dead for weeks. With waivers they fail no gate, and without waivers they hide no new fault."""
 
 from __future__ import annotations
 
@@ -64,7 +64,10 @@ def test_a_new_fault_of_one_vm_is_shown_after_the_larger_outage(size: int, tmp_p
 
 
 def _fleet(size: int) -> tuple[Fleet, list[Host]]:
-    """A fleet and its three dead hosts. The first still has several VMs, so that it hurts more than a fault of one."""
+    """Return a fleet and its three dead hosts.
+
+    The first still has several VMs, so its impact is greater than that of a fault on a single VM.
+    """
     fleet = layout.build(size, "v5", 1)
     fleet.age_s = int(timedelta(weeks=3).total_seconds())
     dead = [host for host in fleet.of("compute") if len(host.vms) > 1][:3]
@@ -93,7 +96,7 @@ def _troubleshoot(fleet: Fleet, directory: Path, started: datetime) -> Record:
 
 
 def _smoke(fleet: Fleet, directory: Path, waived: list[Host]) -> Record:
-    """A record with the first round alone, as smoke collects it."""
+    """Write a record that contains only the first round, as smoke does."""
     waivers = [{"check": "*", "host": host.name, "reason": "Waits for a new mainboard.", "until": "2999-01-01"} for host in waived]
     record = Record.create(directory / "smoke", {**write.manifest(fleet), "kind": "smoke", "waivers": waivers})
     for name, (outputs, _second_round) in write.host_outputs(simulate.fleet_state(fleet)):

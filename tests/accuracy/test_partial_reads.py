@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Random questions to a varied cloud: where a part is taken to be enough, it gives the answer of the whole. Run with -s for the counts."""
+"""Random queries on a varied cloud: a partial snapshot that is accepted must give the same answer as a full one.
+
+Run with -s to see the counts.
+"""
 
 from __future__ import annotations
 
@@ -36,17 +39,23 @@ def healthy_tree() -> nsdb.Tree:
     return nsdb.tree(topology.api(fleet_state).objects)
 
 
-def limit_of_a_part(whole: Topology) -> set[str]:
-    """The chains and groups whose loss stops a whole large bridge. In a part, only their users see it (docs/internals/topology-code.md)."""
+def large_bridge_filters(whole: Topology) -> set[str]:
+    """Return the chains and groups whose loss stops an entire large bridge.
+
+    A partial snapshot only shows such a loss for the ports that use them (docs/internals/topology-code.md).
+    """
     ports = [port for port in whole.ports.values() if len(port.device.ports.known) > LARGE_BRIDGE]
     chains = whole.reachable_chains(chain for port in ports for chain in port.filters)
     return {*chains, *(group for rule in whole.rules_reached(chains) for group in rule.condition.groups)}
 
 
 def damaged_tree(rng: random.Random) -> nsdb.Tree:
-    """Objects are cut, deleted, or deleted and unlisted as the API would do it. Some entries of tables and states are gone too."""
+    """Return a tree in which random objects are truncated, deleted, or deleted and unlisted as the API would do it.
+
+    Some table and state entries are removed too.
+    """
     tree = dict(healthy_tree())
-    spared = limit_of_a_part(read(tree))
+    spared = large_bridge_filters(read(tree))
     unlisted = []
     for kind, count in DAMAGED.items():
         for path in rng.sample([path for path in tree if path.startswith(f"{MODELS}/{kind}/") and path[-36:] not in spared], count):
@@ -70,7 +79,7 @@ def names_of(vm: ResolvedEndpoint) -> list[str]:
 
 
 def questions(whole: Topology, rng: random.Random) -> tuple[list[UserQuery], list[UserQuery]]:
-    """Those that get an answer, and some that are refused."""
+    """Generate two lists of random queries: those that get an answer, and some that are refused."""
     ends = all_port_endpoints(whole)
     uses = Counter(name for end in ends for name in names_of(end))
     vms = [end for end in ends if end["kind"] == "vm" and whole.ports[end["port"]].server]
@@ -105,7 +114,7 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
         if needs_whole(part, [user_query]):
             read_whole += 1
             continue
-        # A part dates all its objects, and the whole only its newest.
+        # A partial snapshot has change times for all its objects, and a full one only for the newest.
         part.last_changes = {uuid: change for uuid, change in part.last_changes.items() if uuid in whole.last_changes}
         expected = answer(whole, user_query)
         assert isinstance(expected, str) == (user_query in refused), user_query

@@ -27,7 +27,10 @@ def write_record(case: Mapping[str, Any], path: Path) -> Record:
 
 
 def snapshot(midonet: Listings) -> list[Output]:
-    """A reading of the NSDB that is behind these answers. An address group whose list is not found does not exist."""
+    """Build the NSDB snapshot that corresponds to these API responses.
+
+    An address group is left out if the request for its addresses returned 404.
+    """
     gone = {path.split("/")[2] for path, body in midonet.items() if body == recorded_cloud.NOT_FOUND}
     found = {path: body for path, body in midonet.items() if body != recorded_cloud.NOT_FOUND}
     found["/ip_addr_groups"] = [group for group in found["/ip_addr_groups"] if group["id"] not in gone]
@@ -35,7 +38,7 @@ def snapshot(midonet: Listings) -> list[Output]:
 
 
 def listings(case: Mapping[str, Any]) -> Listings:
-    """MidoNet's answers."""
+    """Return the MidoNet API's responses with the case's changes applied."""
     bodies = recorded_cloud.listings(case.get("variant", "healthy"))
     for change in case.get("changes", ()):
         _apply(bodies, change)
@@ -70,7 +73,7 @@ def _put_rules_into_groups(groups: list[dict[str, Any]], rules: list[dict[str, A
 
 
 def _neutron(midonet: Listings, changes: list[Change]) -> Listings:
-    """Neutron's own answers, which begin as MidoNet's copy."""
+    """Build Neutron's responses by applying the changes to MidoNet's copy of the Neutron data."""
     lists = {name: copy.deepcopy(midonet[f"/neutron/{name}"]) for name in _NEUTRON_LISTS}
     for network in lists["networks"]:
         network["provider:network_type"] = network.get("provider:network_type") or "midonet"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The clouds of compare/, and whether the words of a change or of the matrix hold one connection."""
+"""Load the clouds in compare/, and test whether the description of a change or of the matrix covers a connection."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ CASES = {file.stem: json.loads(file.read_text()) for file in sorted(FOLDER.glob(
 
 
 def cloud(*edits: Mapping[str, Any]) -> Topology:
-    """The base with each of these applied."""
+    """Return the base topology with these edits applied."""
     _start, _name, header, *pieces = re.split(r"(?m)^### (\w+)\n", lzma.decompress((FOLDER / "base.nsdb.txt.xz").read_bytes()).decode())
     sections = zip(pieces[::2], pieces[1::2], strict=True)
     nodes = {kind: [node for line in text.splitlines() for node in json.loads(line)] for kind, text in sections}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each route, rule and table entry of a healthy cloud, deleted or altered in turn. The simulator tells which connections that loses."""
+"""Delete or alter each route, rule and table entry of a healthy cloud in turn, and simulate which connections break."""
 
 from __future__ import annotations
 
@@ -33,7 +33,10 @@ _STRANGE_MAC = "02:00:00:12:34:56"
 
 
 class Mutation(NamedTuple):
-    """fields: the new values of the entry at `index` of the API's list `path`; none if it is deleted."""
+    """A change to the entry at `index` of the API listing `path`.
+
+    `fields` has the entry's new values, and is empty if the entry is deleted.
+    """
 
     path: str
     index: int
@@ -41,10 +44,11 @@ class Mutation(NamedTuple):
 
 
 class Result(NamedTuple):
-    """Of a mutation that loses a connection.
+    """The diagnosis of a mutation that breaks a connection.
 
-    is_tenants  a tenant decides on such entries, and nothing tells what it wants
-    reported    the causes, or else the warnings
+    Attributes:
+        is_tenants: Whether a tenant controls the entry, so that its intended value cannot be known.
+        reported: The causes, or the warnings if there is no cause.
     """
 
     description: str
@@ -89,7 +93,7 @@ class MutatedCloud:
         return ports[ports.index(port_id) - 1]
 
     def result_of(self, mutation: Mutation) -> Result | None:
-        """None if it loses no connection."""
+        """Apply and diagnose a mutation, or return None if it breaks no connection."""
         entries = list(self._bodies[mutation.path])
         entry = entries.pop(mutation.index)
         if mutation.fields:
@@ -103,14 +107,18 @@ class MutatedCloud:
         problems = [problem for problem in intent.problems(topology) if problem.vms]
         reported = [one for one in problems if one.kind in _CAUSES] or [one for one in problems if one.kind in _WARNINGS]
         names_it = len(reported) == 1 and any(
-            word in _all_of(reported[0]) for word in self._names_of(owner, entry | mutation.fields, entry)
+            word in _searchable_text(reported[0]) for word in self._names_of(owner, entry | mutation.fields, entry)
         )
         change = f"{self._label(owner)} {mutation.path.rpartition('/')[2]}[{mutation.index}] {mutation.fields or 'deleted'}"
         loss = f"{lost.source.label} > {lost.destination.target_address or lost.destination.label} {lost.service}"
         return Result(f"{change} loses {loss}", self._is_tenants(owner, entry), reported, names_it)
 
     def _is_tenants(self, owner: str, entry: dict[str, Any]) -> bool:
-        """A firewall's rule. In Eucalyptus: an instance's filters and their groups, and the default route of a subnet."""
+        """Return whether a tenant controls this entry.
+
+        With Neutron, that applies to firewall rules. With Eucalyptus, it applies to an instance's filters, their groups, and a subnet's
+        default route.
+        """
         if self._healthy.neutron.ports:
             return self._label(owner).startswith("OS_FW_")
         return self._label(owner).startswith(("sg_", "ic_")) or owner in self._healthy.address_groups or bool(entry.get("srcNetworkLength"))
@@ -120,7 +128,10 @@ class MutatedCloud:
         return named.name or owner
 
     def _names_of(self, owner: str, *versions: dict[str, Any]) -> list[str]:
-        """An entry is named by its UUID, its address or its address group. A rule also by its chain, or by that chain's owner."""
+        """Return the strings by which a report may identify an entry.
+
+        These are its UUID, its address and its address group. A rule may also be identified by its chain or the chain's owner.
+        """
         fields = ("id", "ip", "ipAddr", "macAddr", "addr", "dstNetworkAddr")
         words = [entry.get(field) for entry in versions for field in fields]
         if owner in self._healthy.chains:
@@ -131,7 +142,7 @@ class MutatedCloud:
 
     @cached_property
     def _working(self) -> dict[Question, set[str]]:
-        """The connections of the healthy cloud, each with the devices and chains that it meets."""
+        """The working connections of the healthy cloud, each with the devices and chains that it passes through."""
         vms = RunningVms(self._healthy).running
         sources = [outside(), *(vm.endpoint() for vm in vms)]
         destinations = [*sources, *(vm.endpoint(public) for vm in vms for public in _PUBLIC)]
@@ -151,7 +162,7 @@ def cloud(name: str) -> MutatedCloud:
 
 
 def _topology_of(bodies: Listings) -> Topology:
-    """Without the redaction, which would take most of the time."""
+    """Parse listings into a topology, skipping the redaction, which would take most of the time."""
     copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
     rest = {path: body for path, body in bodies.items() if path not in copy}
     parts = {"topology.rest": rest, "topology.neutron_copy": copy}
@@ -170,6 +181,6 @@ def _is_lost(topology: Topology, question: Question) -> bool:
     return any(round_trip.verdict is Reachability.BLOCKED for round_trip in _round_trips(topology, question))
 
 
-def _all_of(problem: Problem) -> str:
-    """Without the example connection, whose addresses prove nothing."""
+def _searchable_text(problem: Problem) -> str:
+    """Return a problem's text without the example connection, whose addresses do not prove that the object was identified."""
     return " ".join([problem.subject.id, problem.text.partition(", so ")[0], problem.fix, *filter(None, problem.nodes)])

@@ -25,7 +25,7 @@ from simulator import generate, write
 
 
 def assert_nothing_hides(fault: str, generation: Any, directory: Path) -> None:
-    """If the fault affects a VM, assert that no suppression that does not accept it changes the verdict or affected.csv."""
+    """Assert that, if the fault affects a VM, only a suppression that accepts it changes the verdict or affected.csv."""
     fleet_state, _expected = generate.fleet(smallest((fault,), generation), generation, 1, (fault,))
     record = write.write(fleet_state, directory / "2027-01-01T00-00-00")
     rules, facts = CheckConfig.of(record), LoadedFacts(record)

@@ -1,6 +1,6 @@
-"""Small changes to the evidence of a recorded or generated fleet, each with the verdict that it deserves. See README.md.
+"""Small changes to the evidence of a recorded or generated fleet, each with its expected verdict. See README.md.
 
-Cases that are still misdiagnosed are listed in known_wrong.yml. One that comes right fails until it is taken out of that list.
+Cases that are still misdiagnosed are listed in known_wrong.yml. Once fixed, a case fails until it is removed from that list.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ def test_case(name: str, tmp_path: Path, fleets: Fleets) -> None:
     elif case["base"] == "shell":
         wrong = _run_in_shell(directory, case, tmp_path)
     elif "trace" in case:
-        wrong = _traced(case)
+        wrong = _trace_mismatches(case)
     elif case["base"] == "cloud":
         wrong = _differences(case["expect"], pipeline.diagnose(cloud_cases.write_record(case, tmp_path)))
     else:
@@ -73,14 +73,14 @@ def test_known_wrong_names_cases() -> None:
 
 
 class Fleets:
-    """Records of fleets, made once."""
+    """A cache of the base records that cases start from."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
 
     @cache  # noqa: B019, one object per session
     def get(self, base: str, generation: str) -> tuple[Path, list[str]]:
-        """A record, and the hosts that are at fault in it."""
+        """Return the path of a base record, and its faulty hosts."""
         path, roots = self.directory / f"{base}-{generation}", []
         if base == "healthy":
             with tarfile.open(HERE / "healthy-fleet.tar.xz") as archive:
@@ -150,7 +150,7 @@ def _remove_host(record: Path, host: str) -> None:
 
 
 def _add_confirmation(record: Path, number: int, nova_states: dict[str, Any]) -> None:
-    """Add a confirmation pass in which every host repeats its first output."""
+    """Add a confirmation round in which every host repeats its first output."""
     manifest = Record.open(record).manifest
     lookup = {**manifest.get("lookup", {}), "states": nova_states}
     confirmation = Record.create(record / CONFIRMATION_DIR / str(number), {"hosts": manifest["hosts"], "lookup": lookup})
@@ -194,7 +194,7 @@ def _diagnosed(directory: Path, case: dict[str, Any], here: Path, fleets: Fleets
 
 
 def _edit(record: Path, host: str, edit: dict[str, Any], directory: Path) -> None:
-    """Change what a command said on a host."""
+    """Edit a command's recorded output on one host."""
     file = record / "hosts" / host / f"{edit['item'].split('.')[0]}.evidence"
     before = text.load(file.read_text("utf-8", "surrogateescape")).outputs
     rounds = edit.get("rounds", (1, 2))
@@ -205,7 +205,7 @@ def _edit(record: Path, host: str, edit: dict[str, Any], directory: Path) -> Non
 
 
 def _redact(record: Path, host: str) -> None:
-    """Pass all that a host said through the redaction, one round at a time, as a run does."""
+    """Redact all of a host's output, one round at a time, as a run does."""
     files = sorted((record / "hosts" / host).glob("*.evidence"))
     outputs = [output for file in files for output in text.load(file.read_text("utf-8", "surrogateescape")).outputs]
     clean: list[Output] = []
@@ -249,7 +249,7 @@ def _differences(expect: dict[str, Any], told: dict[str, Any]) -> list[str]:
     if "code" in expect and told["verdict"]["exceeded"] != bool(expect["code"]):
         wrong.append(f"the exit code is not {expect['code']}")
     for name, found in (("causes", causes), ("warnings", warnings), ("unexplained", unexplained)):
-        if name in expect and not _same(found, expect[name]):
+        if name in expect and not _matches_patterns(found, expect[name]):
             wrong.append(f"{name}: {sorted(found) or 'none'}, not {expect[name] or 'none'}")
     if len(told["causes"]) > expect.get("most_causes", 99):
         wrong.append(f"{len(told['causes'])} causes, not {expect['most_causes']}")
@@ -262,7 +262,7 @@ def _wrong_doubt(expect: dict[str, Any], told: dict[str, Any], causes: set[str])
     seen = {function["name"] for function in told["functions"] if function["state"] == "seen_working"}
     wrong = [f"{name} is seen working" for name in expect.get("not_seen", ()) if name in seen]
     wrong += [f"{name} is not seen working" for name in expect.get("seen", ()) if name not in seen]
-    if "incomplete_or" in expect and not _same(causes, expect["incomplete_or"]):
+    if "incomplete_or" in expect and not _matches_patterns(causes, expect["incomplete_or"]):
         verdict = told["verdict"]
         if causes or verdict["outcome"] != "incomplete" or "midonet.diagnostics.connectivity" not in json.dumps(verdict):
             wrong.append(f"neither {expect['incomplete_or']} nor a referral to connectivity: {sorted(causes)}, {verdict}")
@@ -304,8 +304,8 @@ def _wrong_words(expect: dict[str, Any], said: str) -> list[str]:
     return wrong
 
 
-def _traced(case: dict[str, Any]) -> list[str]:
-    """What the virtual topology has to say in a trace."""
+def _trace_mismatches(case: dict[str, Any]) -> list[str]:
+    """Run the case's trace through the virtual topology, and return the mismatches with its expectations."""
     asked = case["trace"]
     topology = recorded_cloud.from_outputs(cloud_cases.snapshot(cloud_cases.listings(case)))
     answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
@@ -314,8 +314,11 @@ def _traced(case: dict[str, Any]) -> list[str]:
     return wrong + ([said] if wrong else [])
 
 
-def _same(found: set[str], wanted: list[Any]) -> bool:
-    """Each pattern (or one of a list of them) fits something, and something fits everything."""
+def _matches_patterns(found: set[str], wanted: list[Any]) -> bool:
+    """Return whether every pattern matches a found name, and every found name matches a pattern.
+
+    An entry of `wanted` may be a list of alternative patterns.
+    """
     choices = [one if isinstance(one, list) else [one] for one in wanted]
 
     def fits(one: str, patterns: list[str]) -> bool:

@@ -28,7 +28,7 @@ COMPUTE1 = "ce4cf993-fd6d-5378-b9f7-560b8225e504"
 @pytest.fixture
 def fixes(tmp_path: Path, fleets: Fleets) -> Fixes:
     def by_key(check: str, host: str, *edits: Edit, reader: str = "api1") -> dict[str, str]:
-        """Return a check's fixes in a run of one host, and of the one that reads NSDB."""
+        """Return a check's fixes from a run that is limited to one host and the NSDB reader."""
         others = set(Record.open(fleets.get("healthy", "v5")[0]).hosts()) - {host, reader}
         case = {"base": "healthy", "not_in_inventory": others, "edits": [{"hosts": [host], **edit} for edit in edits]}
         write_record(ROOT / "tests/recorded/firewalls", case, tmp_path / "record", fleets)

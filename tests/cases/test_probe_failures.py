@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Break each probe on the healthy fleet, and keep the run out of its hosts."""
+"""Break each remote probe on the healthy fleet, while the run cannot log in to the probed hosts."""
 
 from __future__ import annotations
 

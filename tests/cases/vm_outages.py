@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The ways in which the generator can cut one running VM off, and what a run must say then."""
+"""The ways in which the generator can cut off one running VM, and what a run must then report."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ WAYS = (*_FIELDS_OF_VM, "disabled-behind-neutron", "bound-to-neighbour", "bound-
 
 
 def cloud() -> Fleet:
-    """A small healthy cloud with several tenants."""
+    """Build a small healthy cloud with several tenants."""
     fleet = layout.build(9, "v5", 3)
     tenants.populate(fleet, 24)
     return fleet
@@ -36,14 +36,14 @@ def vms_of(fleet: Fleet) -> list[tuple[Host, Vm]]:
 
 
 def run(fleet: Fleet, path: Path) -> tuple[bool, set[str]]:
-    """Whether the run is green, and the ports in affected.csv."""
+    """Diagnose the fleet, and return whether the run is green and which ports affected.csv lists."""
     record = write.write(simulate.fleet_state(fleet), path)
-    told = pipeline.diagnose(record)
-    errors = [*told["tool_errors"], *pipeline.render(record, told)]
+    diagnosis = pipeline.diagnose(record)
+    errors = [*diagnosis["tool_errors"], *pipeline.render(record, diagnosis)]
     assert not errors, errors
     file = path / "affected.csv"
     lines = file.read_text("utf-8").splitlines() if file.exists() else []
-    return not told["verdict"]["exceeded"], {row["port_id"] for row in csv.DictReader(lines)}
+    return not diagnosis["verdict"]["exceeded"], {row["port_id"] for row in csv.DictReader(lines)}
 
 
 def assert_found_alone(way: str, number: int, path: Path) -> None:

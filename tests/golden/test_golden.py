@@ -30,7 +30,7 @@ from formats.mm_dpctl import as_parsed
 
 GOLDEN = Path(os.environ.get("GOLDEN_DIR") or Path(__file__).parent / "data")
 PRINTED_FLAGS = 0x1FF  # FIN … NS; the classes print nothing for other bits
-ABOUT = {"generation", "case"}  # what a truth says about itself
+ABOUT = {"generation", "case"}  # the metadata keys of an expected JSON file
 FLOW = {"keys", "actions", "packets", "bytes", "tcp_flags", "tcp_flag_names", "last_used_ms"}
 OLD_FLOW, NEW_FLOW = FLOW | {"masks_per_key"}, FLOW | {"match", "mask"}
 PORT = {"no", "name", "type", "stats"}
@@ -65,7 +65,7 @@ def read(path: Path) -> str:
 
 
 def printed(value: Any) -> Any:
-    """A part of the truth without what toString drops: unknown TCP flag bits."""
+    """Return an expected value without the unknown TCP flag bits, which toString omits."""
     if isinstance(value, list):
         return [printed(one) for one in value]
     if isinstance(value, dict):
@@ -79,16 +79,16 @@ def is_old(truth: dict[str, Any], path: Path) -> bool:
 
 
 def masks_per_key(flow: dict[str, Any]) -> list[Any]:
-    """2014.11 prints no masks."""
+    """Return the expected mask for each key of a flow, or None for each in 2014.11, which prints no masks."""
     masks = flow.get("masks_per_key")
     return [None] * len(flow["keys"]) if masks is None else printed(masks)
 
 
 def expected_flow(flow: dict[str, Any], old: bool) -> dict[str, Any]:
-    """Old dumps print keys and masks; 5.x prints FlowMatch and FlowMask.
+    """Return the fields that the parser must extract from a flow.
 
-    In 5.x the keys themselves are in no text: what of them is printed is in `match` (and compared there), the rest, such as the
-    priority and the hardware addresses of ARP, cannot be read back.
+    Old dumps print keys and masks, while 5.x prints FlowMatch and FlowMask. In 5.x, the printed parts of the keys are compared in `match`.
+    The rest, such as the priority and ARP's hardware addresses, cannot be recovered.
     """
     assert set(flow) <= (OLD_FLOW if old else NEW_FLOW), "the truth of a flow has fields that nothing here compares"
     shown = {
@@ -181,7 +181,10 @@ CATALOGUES = [
 
 @pytest.mark.parametrize(("name", "text"), CATALOGUES)
 def test_class_of_the_catalogue(name: str, text: str) -> None:
-    """What no dump need hold. FlowMatch of 2015.06 is in logs only; DpPort, Flow and pieces of dumps are read in their place."""
+    """The catalogue covers classes that may not occur in any dump.
+
+    FlowMatch of 2015.06 appears only in logs. DpPort, Flow and fragments of dumps are parsed in their context.
+    """
     if name.startswith("FlowKey"):
         assert flow_parser.key(text)["key"] == name[len("FlowKey") :]
     elif name.startswith("FlowAction"):
@@ -197,7 +200,10 @@ BIG = sorted(GOLDEN.rglob("*.txt.xz"))
 
 
 def counts(path: Path) -> dict[str, int]:
-    """COUNTS.txt: ``v5 flows=100000 lines=852282 bytes=73135299 drops=2996``, by the generation in the file's name."""
+    """Read a large dump's expected counts from COUNTS.txt, using the generation in the dump's file name.
+
+    A line looks like ``v5 flows=100000 lines=852282 bytes=73135299 drops=2996``.
+    """
     for line in (path.parent / "COUNTS.txt").read_text(encoding="utf-8").splitlines():
         name, *rest = line.split()
         if name in path.name:

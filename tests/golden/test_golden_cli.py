@@ -1,4 +1,4 @@
-"""Read a port's BGP status as midonet-cli shows it (GOLDEN_DIR/cli; see test_golden.py). `rest/` holds the API's answers."""
+"""Parse a port's BGP status as midonet-cli shows it (GOLDEN_DIR/cli; see test_golden.py). `rest/` holds the API's responses."""
 
 from __future__ import annotations
 

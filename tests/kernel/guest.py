@@ -20,14 +20,14 @@ ROOT = HERE.parents[1]
 KERNEL = Path("/usr/bin/linux.uml")
 TOOLS = ROOT / ".cache" / "kernel-tools"
 
-# The guest plays this host. A record of a real cloud answers for the others.
+# The guest kernel plays this host. The other hosts are replayed from a record of a real cloud.
 HOST = "compute1"
 RECORD = "healthy-trace-bridged"
 
 
 @dataclass(frozen=True)
 class KernelState:
-    """What a read must leave alone."""
+    """The kernel state that read-only commands must not change."""
 
     modules: list[str]
     link_flags: dict[str, str]
@@ -37,7 +37,7 @@ class KernelState:
 
 @dataclass(frozen=True)
 class Guest:
-    """A running guest, and the directory that it shares with the tests."""
+    """A running User-mode Linux guest, and the directory that it shares with the tests."""
 
     directory: Path
 
@@ -48,11 +48,11 @@ class Guest:
         return result.stdout.decode(errors="replace")
 
     def count_jobs(self) -> int:
-        """How many commands the guest has finished."""
+        """Return the number of commands that the guest has finished."""
         return len(list(self.directory.glob("*/code")))
 
     def state(self) -> KernelState:
-        """The kernel's current state."""
+        """Read the kernel's current state."""
         return KernelState(**json.loads(self.run("python3 -S /run/inside/observe.py")))
 
     def play(self, playbook: str, work: Path, **variables: str) -> subprocess.CompletedProcess[str]:
@@ -75,7 +75,7 @@ class Guest:
 
 
 def _inventory(record: Path) -> dict[str, object]:
-    """The guest, and two hosts that are replayed from the record."""
+    """Build an inventory of the guest and two hosts that are replayed from the record."""
     guest = {
         "ansible_connection": "ssh",
         "ansible_ssh_executable": str(HERE / "spool.py"),
@@ -92,7 +92,7 @@ def _inventory(record: Path) -> dict[str, object]:
 
 @contextmanager
 def boot(directory: Path) -> Iterator[Guest]:
-    """Run a guest with the bare host of inside/bare-host."""
+    """Boot a guest that is set up by inside/bare-host, and kill it afterwards."""
     (directory / "queue").mkdir()
     machine = ["mem=768M", f"uml_dir={directory}", "con=null", "con0=null,fd:1", "quiet"]
     files = ["rootfstype=hostfs", "rootflags=/", "ro", f"init={HERE}/inside/init", f"spool={directory}", f"tools={TOOLS}"]

@@ -1,4 +1,4 @@
-"""The printed fixes that change the kernel, which the lab's hosts share, run in a guest."""
+"""Run the suggested fixes that change the kernel. They need a guest kernel, because the lab's hosts all share one."""
 
 from __future__ import annotations
 

@@ -66,7 +66,7 @@ PARAMETERS = {
 
 @pytest.fixture
 def guest(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Guest]:
-    """A fresh kernel without openvswitch, netfilter, bridges or IPv6."""
+    """Boot a fresh kernel without openvswitch, netfilter, bridges or IPv6."""
     with boot(tmp_path_factory.mktemp("guest")) as booted:
         assert booted.state().modules == ["overlay", "veth"]
         yield booted
@@ -256,7 +256,7 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
     assert ("vm.capture", 3) in records["trace"].outputs(HOST)
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
     # The connectivity test adds ports on purpose; tests/live/tools checks that it leaves nothing.
-    # split runs the commands of gather, but only on servers, and the guest is none.
+    # split runs the commands of gather, but only on servers, and the guest is not one.
     # repair runs those of troubleshoot, and then only the controller sends requests.
     assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split", "repair"} == set(records)
 

@@ -59,7 +59,10 @@ class InProcess(AnsibleRunner):
         return executor.ended(result, result["msg"])
 
     def refusal(self, playbook: str, variables: Mapping[str, Any], **arguments: str) -> str:
-        """Return the line with which a run refuses these variables. It must not have made a record. arguments: of the action plan."""
+        """Return the message with which a run refuses these variables, and assert that it created no record.
+
+        `arguments` are passed to the `plan` action.
+        """
         (self.path / "small.ini").write_text(_SMALL_INVENTORY)
         with self._executor([playbook, "-i", "small.ini", "-e", json.dumps(variables)], {}) as executor:
             result = executor.run(**arguments)
@@ -101,7 +104,7 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
 
 
 class _Planner:
-    """Takes the place of actions/planner.py."""
+    """An in-process replacement for actions/planner.py."""
 
     def __init__(self, say: Callable[[str], None]) -> None:
         self.steps: list[Step] = []
@@ -121,7 +124,7 @@ class _Planner:
 
 
 class _Executor:
-    """Calls the actions as playbooks/_steps.yml and _verdict.yml do."""
+    """An executor that calls the actions as playbooks/_steps.yml and _verdict.yml do."""
 
     def __init__(self, given: argparse.Namespace) -> None:
         self.printed: list[str] = []
@@ -144,7 +147,7 @@ class _Executor:
             given.playbook, self._play_vars["midonet_connectivity"] = "troubleshoot", True
 
     def run(self, **arguments: str) -> dict[str, Any]:
-        """Return the result of the verdict."""
+        """Run all steps, and return the result of the `verdict` action."""
         own = self._variables_of(self._hosts[0])
         planned = self._call(plan, own, playbook=self._given.playbook, **arguments)
         while not (planned.get("is_final") or planned.get("unreachable")):

@@ -1,4 +1,4 @@
-"""Run the playbooks as a user does, and look at exit code and output."""
+"""Run the playbooks as a user does, and capture the exit code and output."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ all:
 
 @dataclass(frozen=True)
 class RunResult:
-    """How a run ended."""
+    """The exit code and output of a run."""
 
     code: int
     output: str
@@ -68,7 +68,7 @@ class ForkServers:
     def _server_for(self, environment: dict[str, str]) -> subprocess.Popen[str]:
         key = frozenset(environment.items())
         if key not in self._servers:
-            # A copy of the collection is there to be changed, so each run must load it anew.
+            # Tests edit their copy of the collection, so each run must load it again.
             options = [] if environment["ANSIBLE_COLLECTIONS_PATH"] == str(COLLECTIONS) else ["--only-ansible"]
             command = [sys.executable, "-P", str(Path(__file__).with_name("fork_server.py")), *options]
             pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
@@ -78,7 +78,10 @@ class ForkServers:
 
 @dataclass
 class AnsibleRunner:
-    """A directory to work in, with an inventory of this machine under five names. Without servers, every run starts a new Python."""
+    """A runner for Ansible's programs, in a working directory whose inventory lists this machine under five names.
+
+    Without fork servers, every run starts a new Python.
+    """
 
     path: Path
     servers: ForkServers | None = None
@@ -88,7 +91,7 @@ class AnsibleRunner:
         (self.path / "fleet.yml").write_text(FLEET)
 
     def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
-        """Run one of Ansible's programs; the environment of the caller does not count."""
+        """Run an Ansible program, isolated from the caller's environment."""
         if self.servers:
             return self.servers.run([str(PROGRAMS / program), *arguments], self.path, self._environment(environment))
         with self.start(program, *arguments, **environment) as process:
@@ -100,7 +103,7 @@ class AnsibleRunner:
         return RunResult(process.returncode, output.decode("utf-8", "replace"))
 
     def start(self, program: str, *arguments: str, stdout: Any = subprocess.PIPE, **environment: str) -> subprocess.Popen[bytes]:
-        """Begin to run it, in a new Python and a process group of its own."""
+        """Start an Ansible program in a new Python and its own process group."""
         return subprocess.Popen(
             [str(PROGRAMS / program), *arguments],
             cwd=self.path,
@@ -128,10 +131,10 @@ class AnsibleRunner:
         return self.run("ansible-playbook", f"midonet.diagnostics.{name}", "-i", "fleet.yml", *arguments, **environment)
 
     def records(self) -> list[Path]:
-        """The records that were made here, oldest first."""
+        """Return the records that this runner has created, oldest first."""
         return sorted((self.path / "records").glob("*"))
 
 
 def variants(cases: list[tuple[Any, ...]]) -> list[Any]:
-    """Parameters that take the same path through Ansible. The oldest ansible-core only runs the first and the last."""
+    """Mark parameter sets that take the same path through Ansible, so that the oldest ansible-core runs only the first and last."""
     return [cases[0], *(pytest.param(*case, marks=pytest.mark.newest_only) for case in cases[1:-1]), cases[-1]]

@@ -1,4 +1,4 @@
-"""The modules that ask one host, used as users use them: alone, in playbooks, as their documentation shows it."""
+"""The modules that query one host, run ad hoc, in playbooks, and as their documentation shows."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_examples(ansible: AnsibleRunner) -> None:
 
 
 def test_examples_of_facts(ansible: AnsibleRunner) -> None:
-    """The last one lets Ansible run the module on the host, which is this one."""
+    """The last example has Ansible run the module on the host, which is this machine."""
     tasks = document("midonet_facts", "EXAMPLES")
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
     last = {"ansible.builtin.debug": {"msg": "done {{ ansible_facts.midonet | length }} {{ ansible_facts.system }}"}}
@@ -63,7 +63,7 @@ def test_examples_of_facts(ansible: AnsibleRunner) -> None:
 
 
 def mm_dpctl(ansible: AnsibleRunner) -> Path:
-    """A program that prints a genuine dump."""
+    """Write a fake mm-dpctl that prints a genuine dump, and return its path."""
     tool = ansible.path / "bin" / "mm-dpctl"
     tool.parent.mkdir()
     show = DUMP.with_name("show-01.txt")
@@ -74,7 +74,7 @@ def mm_dpctl(ansible: AnsibleRunner) -> Path:
 
 @pytest.mark.skipif(not module_is_loaded("openvswitch"), reason="flows_info starts mm-dpctl only if openvswitch is loaded")
 def test_examples_of_flows(ansible: AnsibleRunner) -> None:
-    """An ordinary module: it runs on the host, which is this one, and starts an mm-dpctl that prints a genuine dump."""
+    """flows_info is an ordinary module: it runs on the host (this machine), where a fake mm-dpctl prints a genuine dump."""
     tool = mm_dpctl(ansible)
     (ansible.path / "flows.txt.gz").write_bytes(gzip.compress(DUMP.read_bytes()))
     variables = {"ansible_python_interpreter": "{{ ansible_playbook_python }}", "ansible_become": False}
@@ -99,7 +99,7 @@ def test_every_playbook_of_the_page_is_tried() -> None:
 
 
 def copy(ansible: AnsibleRunner, host: str, file: str, old: str, new: str) -> Path:
-    """The healthy record with one thing changed."""
+    """Copy the healthy record, and replace a text in one evidence file."""
     record = ansible.path / "record"
     shutil.copytree(HEALTHY, record)
     evidence = record / "hosts" / host / file
@@ -155,7 +155,7 @@ COMMANDS = [
 
 
 def test_flows_of_a_host_without_python(ansible: AnsibleRunner) -> None:
-    """The host prints them, and they are read on this one."""
+    """The host dumps its flows, and the controller parses them."""
     ad_hoc, read = COMMANDS[1]
     assert ad_hoc[-2:] == [">", "flows.txt"]
     host = [
@@ -220,7 +220,7 @@ def test_a_host_that_is_not_reached(ansible: AnsibleRunner) -> None:
 
 
 def test_all_modules_on_this_host_without_a_group_or_python(ansible: AnsibleRunner) -> None:
-    """This host is asked over the local connection. It has interfaces, and nothing of MidoNet."""
+    """This machine is queried over the local connection. It has interfaces, but no MidoNet."""
     tasks = []
     for name in MODULES:
         told = f"told {name} {{{{ result.about.state | default('several') }}}} {{{{ result | length > 3 }}}}"

@@ -40,7 +40,7 @@ class Scene:
         self._faults = {name: injected_faults.inject(self.cloud, name) for name in names}
 
     def at(self, moment: str, change: changes.Change, to: str = "") -> None:
-        """Plan to advance a change to a stage, or to its end."""
+        """Schedule a change to advance to the stage `to`, or by default to its end, at this moment of the run."""
         self._triggers.at(moment, partial(advance, change, to))
 
     def assert_only_the_faults_are_causes(self) -> None:
@@ -102,7 +102,7 @@ def test_multis_in_the_middle_of_the_snapshot(scene: Scene) -> None:
 
 
 @pytest.mark.slow
-def test_servers_in_a_transitional_state_for_the_whole_run(scene: Scene) -> None:
+def test_vms_in_a_transitional_state_for_the_whole_run(scene: Scene) -> None:
     cloud = scene.cloud
     advance(changes.boot(cloud, cloud.take()), to="scheduled")
     advance(changes.boot(cloud, cloud.take()), to="starting")

@@ -1,4 +1,4 @@
-"""Playbooks and roles take as many looks as a suspicion needs. The hosts are replayed from a record that has them."""
+"""Playbooks and roles run as many confirmation rounds as a finding needs. The hosts are replayed from a record of such rounds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The connectivity test's way through the playbooks. The hosts answer from records of real agents, so nothing is created."""
+"""The connectivity test in the playbooks. The hosts are replayed from records of real agents, so nothing is created."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ TESTED = "seen working: traffic between hosts, new connections, DHCP, making cha
 
 
 def replay(ansible: AnsibleRunner, name: str) -> Path:
-    """Let the fleet answer from this record."""
+    """Set up the fleet to replay this record, and return the record's path."""
     record = real_records()[f"connectivity-{name}"].unpack(ansible.path)
     (ansible.path / "waivers.yml").write_text(json.dumps(WAIVERS))
     (ansible.path / "fleet.yml").write_text(f"{FLEET}  vars: {{midonet_replay: {record}, midonet_waivers: waivers.yml}}")

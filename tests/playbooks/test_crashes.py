@@ -1,4 +1,4 @@
-"""A crash of our own code ends with 4 and one line, wherever it is planted; and the rest of the report is still written."""
+"""A crash anywhere in our own code gives exit code 4 and a one-line message, and the rest of the report is still written."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import pytest
 
 from .runner import COLLECTIONS, ROOT, variants
 
-# One host and one layer: enough to pass everywhere.
+# One host and one layer are enough to reach every crash site.
 LITTLE = ("--limit", "c1", "--tags", "underlay")
 
 COLLECTION = "ansible_collections/midonet/diagnostics"
@@ -21,7 +21,7 @@ CRASH = 'raise RuntimeError("planted")\n'
 
 @pytest.fixture(scope="module")
 def collections(tmp_path_factory):
-    """A collections path with a copy of ours."""
+    """Return a collections path that contains a copy of this collection."""
     path = tmp_path_factory.mktemp("collections")
     (path / COLLECTION).mkdir(parents=True)
     shutil.copy(ROOT / "galaxy.yml", path / COLLECTION)
@@ -32,7 +32,7 @@ def collections(tmp_path_factory):
 
 @pytest.fixture
 def edit(ansible, collections):
-    """A function that changes a file below plugins/ in the copy, for one test."""
+    """Yield a function that edits a file under plugins/ in the copy, for the duration of one test."""
     ansible.collections = collections
     originals = {}
 
@@ -47,7 +47,7 @@ def edit(ansible, collections):
 
 
 def crashing(after=None):
-    """An edit that plants a crash in the function that begins with these words, or in the import."""
+    """Return an edit that plants a crash in the function that begins with `after`, or by default at import time."""
 
     def plant(text):
         if after is None:
@@ -60,7 +60,7 @@ def crashing(after=None):
     return plant
 
 
-# Where a crash still leaves a report.
+# Crash sites that still allow a report.
 GOES_ON = [
     ("plugin_utils/_controller/actions/collect.py", "def act("),
     ("plugin_utils/_controller/actions/collect.py", None),
@@ -70,7 +70,7 @@ GOES_ON = [
     ("plugin_utils/_controller/causes/root_causes.py", "def find("),
 ]
 
-# Where it cannot.
+# Crash sites that prevent a report.
 ENDS = [
     ("plugin_utils/_controller/actions/plan.py", "def act("),
     ("plugin_utils/_controller/actions/plan.py", None),
@@ -117,7 +117,7 @@ def test_a_guard_does_not_pass_after_a_crash(ansible, edit):
 
 
 def test_the_steps_are_not_imported_by_what_reports_their_crash():
-    """They are imported by load_action(), like the facts above, so a crash in their import ends in the same way."""
+    """load_action() imports the steps, like the facts above, so a crash during their import is handled in the same way."""
     plugins = "ansible_collections.midonet.diagnostics.plugins"
     program = f"import sys, {plugins}.action.verdict, {plugins}.callback.quiet, {plugins}.callback.screen; print(*sys.modules)"
     loaded = subprocess.run([sys.executable, "-c", program], cwd=COLLECTIONS, capture_output=True, text=True, check=True).stdout

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whose move it is: on the records of the whole real cloud, on a real cluster's topology, and with generated guests."""
+"""Who has to act, according to locate: on records of a full real cloud, on a real cluster's topology, and with generated VMs."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ OPERATOR, TENANT, INSIDE_VM = "operator", "tenant", "inside the VM"
 
 
 def locate(in_process, record, vm: str) -> tuple[int, str, str]:
-    """The exit code, the stages and the verdict."""
+    """Run locate on a record, and return the exit code, the text of the stages and the verdict."""
     ended = in_process.read_record("locate", {"midonet_record": str(record), "midonet_vm": vm})
     stages, _found, verdict = " ".join(ended.output.split()).partition("Action: ")
     return ended.code, stages, verdict

@@ -1,4 +1,4 @@
-"""Measurements decide, and logs explain: what becomes of a message, from the host's log to the reports and the exit code."""
+"""Follow a log message from the host to the reports and the exit code. Measurements decide the verdict, and logs explain it."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ DISABLED_PORT = "S77"
 
 @dataclass(frozen=True)
 class Logged:
-    """An error in an agent's log. host: its name, or FAULTY or HEALTHY for a compute host of that kind."""
+    """An error in an agent's log. `host` is a host name, or FAULTY or HEALTHY for a compute host of that kind."""
 
     host: str
     text: str

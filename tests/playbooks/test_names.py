@@ -1,4 +1,4 @@
-"""Servers with nameless ports. NSDB is read from a stand-in for ZooKeeper, and the compute hosts replay a generated record."""
+"""VMs with nameless ports. NSDB is read from a stand-in for ZooKeeper, and the compute hosts replay a generated record."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ pytestmark = pytest.mark.newest_only
 
 @dataclass
 class Cloud:
-    """vm: the server t0/web1, which is bound to compute01. t1/web1 on compute02 is stopped."""
+    """The test cloud. `vm` is t0/web1, which is bound to compute01. t1/web1 on compute02 is stopped."""
 
     ansible: AnsibleRunner
     record: Record
@@ -105,7 +105,7 @@ def test_a_vm_with_an_inactive_port_is_looked_for_on_all_hosts(cloud, runs_elsew
 @pytest.mark.slow
 def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, ansible):
     vm = cloud.vm
-    shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name it, if it were asked
+    shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name this host if the run contacted it
     with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
         screen, record = cloud.locate("zenobia/quokka-1", **stand_in.environment)
         assert 'VM "Quokka-1"' in screen and "VMs of compute03" not in screen, screen

@@ -1,4 +1,4 @@
-"""A question reads its part of a ZooKeeper's tree, and the whole only if that is not enough."""
+"""A query reads only the relevant part of ZooKeeper's tree, and the whole tree only if that is not enough."""
 
 from __future__ import annotations
 

@@ -47,7 +47,7 @@ waiting.time = SimpleNamespace(sleep=time.sleep, time=lambda: time.time() + (0 i
 
 @contextlib.contextmanager
 def started(ansible: AnsibleRunner, playbook: str, *patches: str, options: tuple[str, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
-    """Start a playbook with patches to our code. Assert at the end that all of its processes go."""
+    """Start a playbook with patches to our code, and assert afterwards that all its processes exit."""
     (ansible.path / "patches.py").write_text("\n".join([CALLBACK, *patches]))
     with ansible.start("ansible-playbook", f"midonet.diagnostics.{playbook}", *DEMO, *options, ANSIBLE_CALLBACK_PLUGINS=".") as process:
         try:
@@ -155,7 +155,7 @@ def test_each_batch_of_a_role_has_a_run_of_its_own(ansible):
     ("condition", "strategy", "said"), [("inventory_hostname == 'zk2'", "linear", "not with `when`"), (True, "free", "strategy: linear")]
 )
 def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condition, strategy, said):
-    """In particular, it does not take over the outcome of the role before."""
+    """In particular, the role does not inherit the outcome of the previous role."""
     guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
     play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
     (ansible.path / "guard.yml").write_text(json.dumps([play]))

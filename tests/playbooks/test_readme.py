@@ -14,7 +14,7 @@ from real_records import unpack_demo
 from .runner import ROOT, RunResult, AnsibleRunner
 
 EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", (ROOT / "README.md").read_text())
-# By playbook or module: the exit code, and words of the answer.
+# Playbook or module → the expected exit code, and a part of the output.
 ANSWERS = {
     "troubleshoot": (2, "is bound to compute1"),
     "smoke": (2, "faults: 2 causes"),

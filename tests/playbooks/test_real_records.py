@@ -1,4 +1,4 @@
-"""Records of clouds with real MidoNet agents are diagnosed as their truth demands, and nothing false is said beside it."""
+"""Records of clouds with real MidoNet agents get their expected diagnosis, with no false findings."""
 
 from __future__ import annotations
 

@@ -176,7 +176,7 @@ def test_debug_is_refused(tmp_path):
 
 
 def test_what_ansible_cannot_do_is_no_finding(ansible):
-    """The task that opens the record fails before our code begins, which Ansible ends with 2 by itself."""
+    """The task that opens the record fails before our code runs, for which Ansible would normally exit with 2."""
     ended = ansible.play("troubleshoot", "-e", "ansible_connection=nosuch")
     assert ended.code not in (0, 2), ended.output
     assert "nosuch" in ended.output

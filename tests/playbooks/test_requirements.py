@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Without the packages of meta/requirements.txt, every way in ends with exit code 4 and one line that says what to install."""
+"""Without the packages of meta/requirements.txt, every entry point exits with 4 and one line that says what to install."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ AD_HOC = ("adhoc", "localhost", "-m")
 
 @pytest.fixture(scope="module")
 def bare_python(tmp_path_factory):
-    """A Python that has all installed packages but ours."""
+    """Create a Python environment with all installed packages except the collection's requirements."""
     directory = tmp_path_factory.mktemp("bare")
     venv.create(directory, symlinks=True)
     [packages] = directory.glob("lib/*/site-packages")

@@ -1,4 +1,4 @@
-"""Results go where people are: the examples for pipelines, chats and monitoring, and for rules of one's own, as the pages show them."""
+"""The documented examples for CI pipelines, chat, monitoring and site-specific rules work as shown."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier run
 
 @pytest.fixture(scope="module")
 def record(tmp_path_factory: pytest.TempPathFactory, fork_servers: ForkServers) -> Path:
-    """The demo's record, analysed with all the example rules."""
+    """Return the demo record, analysed with all the example rules."""
     ansible = AnsibleRunner(tmp_path_factory.mktemp("results"), fork_servers)
     shutil.copytree(ROOT / "tests/inventories/demo-record", ansible.path / "record")
     rules = EXAMPLES / "rules"
@@ -52,7 +52,7 @@ def test_the_confirm_command_finds_a_record_outside_the_record_directory(record:
 
 
 def steps(name: str) -> list[str]:
-    """A pipeline's shell commands, in order."""
+    """Return a CI pipeline's shell commands, in order."""
     text = (CI / name).read_text()
     if name == "Jenkinsfile":
         return re.findall(r"\bsh '(.*)'", text)
@@ -66,7 +66,7 @@ def steps(name: str) -> list[str]:
 
 @pytest.mark.parametrize("name", ["gitlab-ci.yml", "github-actions.yml", "Jenkinsfile", "nightly.sh"])
 def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
-    """Each step in a shell that has all programs but ours; that one leaves a record and ends with 2, which ends the job with 2."""
+    """Each step runs in a real shell. A stub for our run leaves a record and exits with 2, and the job must exit with 2 too."""
     programs = tmp_path / ".venv/bin"
     programs.mkdir(parents=True)
     playbook = f'printf "%s\\n" "$@" >{tmp_path}/given; mkdir records; cp -r {record} records/1; echo "faults: 2 causes"; exit 2'

@@ -31,9 +31,9 @@ ROLE = """
 
 @pytest.fixture(scope="module")
 def faulty_run(tmp_path_factory):
-    """The records directory of one run that finds faults, because no ZooKeeper runs here.
+    """Return the records directory of a run that finds faults, because no ZooKeeper runs here.
 
-    It has a Python of its own, so that sets have another order in the runs that read its record.
+    The run uses its own Python process, so that sets are ordered differently in the runs that read its record.
     """
     ansible = AnsibleRunner(tmp_path_factory.mktemp("run"))
     ended = ansible.play("troubleshoot")
@@ -83,7 +83,7 @@ def test_a_threshold_given_anew_counts(in_process, existing_record):
 @pytest.mark.slow
 @pytest.mark.newest_only
 def test_a_record_to_give_away(in_process, existing_record):
-    """Judged as before, without the names of hosts in its files; they can be translated back."""
+    """An anonymised record gets the same verdict and contains no host names, and its aliases can be translated back."""
     (record,) = in_process.records()
     ended = in_process.run(
         "ansible-playbook", "midonet.diagnostics.analyse", "-e", f"midonet_record={record}", "-e", "midonet_anonymise=true"
@@ -102,7 +102,7 @@ def test_a_record_to_give_away(in_process, existing_record):
 
 @pytest.mark.representative
 def test_two_records(ansible, existing_record):
-    """The same fleet a second time is no news; what broke since is, and ends with 2."""
+    """An unchanged fleet has no new causes, while a new fault is reported with exit code 2."""
     (record,) = ansible.records()
     later = record.parent / "later"
     shutil.copytree(record, later)
@@ -167,7 +167,7 @@ def test_the_screen_comes_again_after_the_recap(ansible, existing_record):
 
 
 def test_a_limit_and_tags(ansible):
-    """No host is marked as failed but one that the verdict is about."""
+    """Only a host that the verdict concerns is marked as failed."""
     replayed = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-record'}", "-i", str(ROOT / "tests/inventories/demo"))
     limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay")
     ended = ansible.run(

@@ -1,4 +1,4 @@
-"""The topology comes from the first host that can read NSDB. Here that is zk1, and only its reading has a disabled router."""
+"""The topology comes from the first host that can read NSDB. Here that is zk1, and only its snapshot has a disabled router."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ROLE = """
 
 
 def snapshot(gateway_id: str) -> str:
-    """A disabled router with a port on that gateway."""
+    """Return an NSDB snapshot with a disabled router that has a port on this gateway."""
     nodes = {
         "Router": [{"at": [ROUTER], "name": "only-in-nsdb", "port_ids": [PORT]}],
         "Port": [{"at": [PORT], "router_id": ROUTER, "host_id": gateway_id, "interface_name": "eth2", "admin_state_up": True}],
@@ -37,7 +37,7 @@ def snapshot(gateway_id: str) -> str:
 
 @pytest.fixture
 def cloud(tmp_path) -> tuple[str, ...]:
-    """The arguments with which a run replays that cloud."""
+    """Write a record in which zk1 has the snapshot, and return the arguments that replay it."""
     record = Record.open(shutil.copytree(ROOT / "tests/inventories/demo-healthy", tmp_path / "cloud"))
     record.add_evidence("api1", [Output(NSDB, state="failed", exit_code=69, stderr="no Python\n")])
     record.add_evidence("zk1", [Output(NSDB, state="ok", exit_code=0, stdout=snapshot(facts_of(record, "gw1")["agent"]["host_id"]))])

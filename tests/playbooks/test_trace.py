@@ -56,7 +56,7 @@ def screen(ended: RunResult) -> str:
 
 
 def record_of(variant: str, directory: Path) -> dict[str, str]:
-    """The variable that names a record in which only the API was asked."""
+    """Write a record that has only the API's responses, and return the variable that selects it."""
     return record_with(recorded_cloud.listings(variant), directory)
 
 
@@ -144,7 +144,7 @@ def test_a_record_from_when_only_the_path_was_read(option: str, in_process: InPr
 
 @contextmanager
 def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
-    """Serves the listings, and gives the list of requests."""
+    """Serve the listings, and yield the list of received requests."""
     with recorded_api.api("midonet-5.6.0", home) as server:
         for path, body in bodies.items():
             server.responses[path] = (200, "application/json", json.dumps(body, separators=(",", ":")).encode())

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""locate and trace for each state of a server in Nova (recorded/nova/NOTES.md), on edits of a real record."""
+"""locate and trace for each state of a VM in Nova (recorded/nova/NOTES.md), on edits of a real record."""
 
 from __future__ import annotations
 

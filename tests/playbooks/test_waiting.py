@@ -21,7 +21,7 @@ DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
 @pytest.mark.newest_only
 @pytest.mark.slow
 def test_smoke_waits_until_the_cloud_is_healthy(in_process, monkeypatch):
-    """The hosts answer from the record of a broken cloud at first, and then from that of a healthy one."""
+    """The hosts replay the record of a broken cloud at first, and then that of a healthy one."""
     cloud = in_process.path / "cloud"
     cloud.symlink_to(ROOT / "tests/inventories/demo-record")
     slept = []

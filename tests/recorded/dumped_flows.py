@@ -15,7 +15,10 @@ _FIELDS = ("InputPortNumber", "EthSrc", "EthDst", "EtherType", "NetworkSrc", "Ne
 
 
 def sample_of(dump: str, size: int = 200, addresses: tuple[str, ...] = (), age_s: int = 0) -> str:
-    """What overlay.flow_sample would have printed so much later, except that mm-dpctl does not show which flow began with a SYN."""
+    """Return what overlay.flow_sample would have printed `age_s` seconds after the last packet in the dump.
+
+    The only difference is that mm-dpctl does not show which flows began with a SYN.
+    """
     flows = flow_parser.flows(dump)
     now_ms = max(flow["last_used_ms"] for flow in flows) + 1000 * age_s
     with_keys = ({**flow, "keys": flow["keys"] or _keys_of(flow["match"]), "mask": None} for flow in flows)
@@ -24,7 +27,7 @@ def sample_of(dump: str, size: int = 200, addresses: tuple[str, ...] = (), age_s
 
 
 def _keys_of(match: dict[str, Any]) -> list[flow_masks.Key]:
-    """The keys behind a FlowMatch of 5.x."""
+    """Reconstruct the datapath keys from a FlowMatch of 5.x."""
     tunnel = flow_masks.Tunnel(match["TunnelKey"], match["TunnelSrc"], match["TunnelDst"]) if "TunnelSrc" in match else None
     ports = (match["SrcPort"], match["DstPort"]) if "SrcPort" in match else None
     packet = flow_masks.Packet(*map(match.get, _FIELDS), ports, match.get("NetworkTTL", 0), tunnel)

@@ -17,7 +17,10 @@ CASES = json.loads((FOLDER / "edge-cases.json").read_text())
 
 
 def listings(announced: bool) -> recorded_cloud.Listings:
-    """A fresh copy. announced: after the holders of shared addresses have sent gratuitous ARP replies."""
+    """Load a fresh copy of the listings.
+
+    With `announced`, they show the state after the holders of shared addresses have sent gratuitous ARP replies.
+    """
     before, changes = (json.loads(lzma.decompress((FOLDER / f"{name}.json.xz").read_bytes())) for name in ("edge-cloud", "announced"))
     return before["midonet"] | (changes["midonet"] if announced else {})
 

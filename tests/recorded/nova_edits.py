@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Edits to the real records of nova/, for moments that no record has caught. They concern the server acme/web1 on compute1."""
+"""Edits to the real records in nova/, for states that no record has captured. They concern the VM acme/web1 on compute1."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ _BY_BINDING = 0x201
 
 
 def record_with(directory: Path, first: list[Edit], *confirmation_rounds: list[Edit], name: str = "nova-healthy") -> Record:
-    """A real record with edits, and a look at all its hosts for each further list of edits."""
+    """Return an edited real record, with a confirmation round on all hosts for each additional list of edits."""
     real = real_records()[name]
     path = directory / "record"
     for number, edits in enumerate([first, *confirmation_rounds]):
@@ -64,7 +64,7 @@ def written(age_s: int, uuid: str = PORT, writer: int = _BY_BINDING) -> Edit:
 
 
 def in_libvirt(fields: str) -> Edit:
-    """fields: JSON that overrides those of its domain."""
+    """Return an edit that overrides fields of the VM's libvirt domain with this JSON fragment."""
     return replaced("compute1", "vm.libvirt", '"name":"web1"', f'{fields},"name":"web1"')
 
 

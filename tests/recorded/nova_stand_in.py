@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A stand-in for Keystone, Nova and Neutron. Its answers were written by hand, and are no recording."""
+"""A stand-in for Keystone, Nova and Neutron. Its responses are handwritten, not recorded."""
 
 from __future__ import annotations
 
@@ -16,7 +16,13 @@ PASSWORD, TOKEN = "stand-in-password", "stand-in-token"
 
 
 class OpenStack(ThreadingHTTPServer):
-    """projects: names by ID. servers: as Nova lists them. A path in `failing` gets an error that quotes the token."""
+    """A fake OpenStack API server.
+
+    Attributes:
+        projects: Project names by ID.
+        vms: The VMs as Nova lists them.
+        failing: The paths that return an error, which quotes the token.
+    """
 
     def __init__(self, projects: dict[str, str], vms: list[dict[str, str]]) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)

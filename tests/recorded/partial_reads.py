@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Put one question to a part of a tree and to all of it, without Ansible or a server."""
+"""Run one query on a partial and a full snapshot of a tree, without Ansible or a server."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ from simulator.printers import nsdb
 
 
 def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
-    """The part for these names, or else the whole."""
+    """Read a partial snapshot for these names, or a full snapshot if there are none."""
     stdout, stderr, exit_code = nsdb.snapshot(tree, names=names)
     assert exit_code == 0, stderr
     return recorded_cloud.from_outputs(recorded_nsdb.redacted(Output("topology.nsdb", exit_code=0, stdout=stdout)))
 
 
 def answer(topology: Topology, user_query: UserQuery) -> object:
-    """All that the screen takes from the topology, or the message with which the question is refused."""
+    """Return everything that the screen takes from the topology, or the error message if the query is refused."""
     try:
         ends = [resolve_endpoint(topology, name) for name in user_query.names]
     except EndpointNotFound as error:

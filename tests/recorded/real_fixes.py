@@ -32,14 +32,17 @@ def _listings(recording: str) -> dict[str, Any]:
 
 
 def cloud(fault: str, recording: str = "listings") -> Cloud:
-    """The listings while the fault lasted."""
+    """Return the listings that were recorded during the fault."""
     listings = _listings(recording)
     sides = ({**listings["healthy"][side], **listings[fault][side]} for side in Cloud._fields)
     return Cloud(*({path: body for path, body in side.items() if body is not None} for side in sides))
 
 
 def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[tuple[str, str]]:
-    """What is wrong and its fix: for the question (source, destination, TCP port), or else for each failure and then each warning."""
+    """Return (problem, fix) pairs for a query, or without one for each failure and then each warning.
+
+    `asked` is the query, as (source, destination, TCP port).
+    """
     if asked:
         topology = recorded_cloud.topology_of(listings.midonet)
         *ends, port = asked
@@ -52,7 +55,7 @@ def advice(listings: Cloud, asked: Sequence[Any] | None, folder: Path) -> list[t
 
 
 def spelled(request: Request) -> str:
-    """A request as trials.json has it."""
+    """Format a request as in trials.json."""
     body = request.body and json.dumps(request.body, separators=(",", ":"))
     source = request.source and f"<{request.source}"
     words = (request.is_for_neutron and "Neutron:", request.method, request.path, request.media_type, source, body)
@@ -60,5 +63,5 @@ def spelled(request: Request) -> str:
 
 
 def commands(fix: str) -> list[str]:
-    """Without the trace of an example, which repairs nothing."""
+    """Extract the commands from a fix, except for the example trace, which repairs nothing."""
     return [command for command in re.findall(r"`([^`]+)`", fix) if "midonet.diagnostics.trace" not in command]

@@ -34,7 +34,7 @@ CONNECTIONS = json.loads((FOLDER / "connections.json").read_text())
 
 
 class Cloud(NamedTuple):
-    """The listings of both sides, by path. A test may change them. Without Neutron's, it was not asked."""
+    """The listings of MidoNet and Neutron by path, which a test may change. `neutron` is empty if Neutron was not queried."""
 
     midonet: Listings
     neutron: Listings
@@ -47,7 +47,7 @@ def cloud(case: str = "healthy") -> Cloud:
 
 
 def ask(topology: Topology, source: str, destination: str, service: str) -> traceroute.Answer:
-    """A question as a user writes it."""
+    """Trace a connection whose endpoints and service are written as a user would write them."""
     traffic = Traffic(parse_service(service))
     ends = (resolve_endpoint(topology, name) for name in (source, destination))
     return traceroute.ask(topology, build_question(topology, *ends, traffic))
@@ -82,14 +82,14 @@ def _selected(listed: dict[str, Any], fields: list[str] | None) -> dict[str, Any
 
 
 def neutron_lists(listings: Listings) -> str:
-    """What the collector's program prints of Neutron."""
+    """Return the output of the collector's neutron_lists.py for these listings."""
     with mock.patch.dict(sys.modules, openstack=mock.Mock(), keystoneauth1=mock.Mock()):
         program = runpy.run_path(str(recorded_cloud.ROLES / "topology/files/neutron_lists.py"))
     return program["listing"](SimpleNamespace(network=NeutronStandIn(listings)))
 
 
 def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = None, generation: str = "v5") -> Record:
-    """The topology is the API's, unless a reading of NSDB is given."""
+    """Write a record of the cloud, whose topology comes from the API unless an NSDB snapshot is given."""
     hosts = listings.midonet["/hosts"]
     groups = {host["name"]: ["gateway" if host["name"].startswith("gw") else "compute"] for host in hosts} | {"api1": ["api"]}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": {name: {"groups": groups[name]} for name in groups}})
@@ -106,7 +106,10 @@ def write_record(listings: Cloud, path: Path, snapshot: list[Output] | None = No
 
 
 def _host_outputs(listings: Cloud, host_id: str) -> list[Output]:
-    """Nova has made the tap of each VM whose port Neutron binds to the host, whether MidoNet knows of it or not."""
+    """Build the outputs that show a host's ID and interfaces.
+
+    Nova has created a tap for each VM whose port Neutron binds to the host, whether or not MidoNet knows the port.
+    """
     name = next(host["name"] for host in listings.midonet["/hosts"] if host["id"] == host_id)
     bound = [port["interfaceName"] for port in listings.midonet["/ports"] if port.get("hostId") == host_id and port["active"]]
     known = {port["id"] for port in listings.midonet["/ports"]}

@@ -28,14 +28,14 @@ NOT_FOUND = 404  # in place of a body
 
 
 def listings(variant: str = "healthy", folder: Path = RECORDED) -> Listings:
-    """A fresh copy, which a test may change."""
+    """Load a fresh copy of a variant's listings, which a test may change."""
     bodies = json.loads((folder / "rest" / "healthy.json").read_text())
     bodies.update(json.loads((folder / "rest" / f"{variant}.json").read_text()))
     return {path: body for path, body in bodies.items() if body is not None}
 
 
 def as_output(bodies: Mapping[str, Any]) -> str:
-    """As the collector prints responses. A body that is a string stands as it is."""
+    """Format API responses as the collector prints them. A body that is a string is used verbatim."""
     return "### login\nHTTP/1.1 200 OK\n" + "".join(f"### {path}\n{_response(body)}\n" for path, body in bodies.items())
 
 
@@ -47,7 +47,7 @@ def _response(body: Any) -> str:
 
 
 def outputs_of(bodies: Listings) -> list[Output]:
-    """The redacted outputs of an API host that was asked for everything."""
+    """Return the redacted outputs of an API host that fetched all listings."""
     copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
     rest = {path: body for path, body in bodies.items() if path not in copy}
     outputs = [
@@ -58,7 +58,7 @@ def outputs_of(bodies: Listings) -> list[Output]:
 
 
 def snapshot_of(tree: nsdb.Tree) -> list[Output]:
-    """The redacted output of a host that read these nodes, a day after the last of them was written."""
+    """Return the redacted output of a host that read these nodes a day after the last of them was written."""
     written_s = max(node["mtime"] for node in tree.values()) / 1000
     text, complaint, code = nsdb.snapshot(tree, now_s=written_s + 86400)
     assert code == 0, complaint
@@ -83,12 +83,12 @@ def topology(variant: str = "healthy", folder: Path = RECORDED) -> Topology:
 
 @cache
 def uuid(name: str) -> str:
-    """Of a name in packets.json, such as port:web1 or sg:db."""
+    """Return the UUID for a name in packets.json, such as port:web1 or sg:db."""
     names = json.loads((RECORDED / "packets.json").read_text())["names"]
     return next(identity for identity, known in names.items() if known == name)
 
 
 def rules(bodies: Listings, chain_name: str) -> list[dict[str, Any]]:
-    """The list of a chain's rules, to change in place."""
+    """Return the list of a chain's rules, which the caller may change in place."""
     chain = next(chain for chain in bodies["/chains"] if chain["name"] == chain_name)
     return bodies[f"/chains/{chain['id']}/rules"]

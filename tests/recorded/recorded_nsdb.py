@@ -36,12 +36,12 @@ NO_NODE = -101
 
 
 def recording(name: str) -> dict[str, Any]:
-    """A fresh copy of one of the files."""
+    """Load a fresh copy of a recording in nsdb-and-api/."""
     return json.loads(lzma.decompress((recorded_cloud.RECORDED.parent / "nsdb-and-api" / f"{name}.json.xz").read_bytes()))
 
 
 def in_protobuf(identity: str) -> str:
-    """A UUID as the value of a field of an object."""
+    """Format a UUID as a field value in protobuf's text format."""
     upper, lower = divmod(uuid.UUID(identity).int, 2**64)
     return f"{{\n  msb: {upper}\n  lsb: {lower}\n}}\n"
 
@@ -51,7 +51,10 @@ def _sized(data: bytes) -> bytes:
 
 
 class Server(socketserver.ThreadingTCPServer):
-    """`before` is called with the path of each request. It may change the tree, return an error code, or raise ConnectionError."""
+    """A fake ZooKeeper server.
+
+    `before` is called with the path of each request. It may change the tree, return an error code, or raise ConnectionError.
+    """
 
     daemon_threads = True
 
@@ -85,7 +88,7 @@ class Server(socketserver.ThreadingTCPServer):
         self._children[parent].remove(name)
 
     def respond(self, operation: int, path: str) -> tuple[int, bytes]:
-        """The error code and the body."""
+        """Return the error code and the body of the response to a request."""
         error = self.before(path)
         if operation == SYNC:
             return error or 0, b""
@@ -133,7 +136,7 @@ class _Session(socketserver.StreamRequestHandler):
 
 @contextmanager
 def served(tree: dict[str, dict[str, Any]], mode: str = "follower") -> Iterator[Server]:
-    """An empty mode is that of a server without a quorum."""
+    """Serve the tree in a background thread. An empty mode imitates a server without a quorum."""
     with Server(tree, mode) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         try:
@@ -143,7 +146,7 @@ def served(tree: dict[str, dict[str, Any]], mode: str = "follower") -> Iterator[
 
 
 def read(*servers: Server, seconds: float = 60, python: str = sys.executable, names: Iterable[str] = (), more: str = "") -> Output:
-    """What the reader prints on the host, before any redaction. With names, it reads only their part."""
+    """Run the NSDB reader, and return its unredacted output. With `names`, it takes a partial snapshot."""
     environment = {**os.environ, "MIDO_ZOOKEEPER_HOSTS": ",".join(server.address for server in servers)}
     command = [python, "-E", "-S", "-", " ".join([str(seconds), "unused", "-", *(name.encode().hex() for name in names), more])]
     ended = subprocess.run(command, input=read_program(READER), env=environment, capture_output=True, text=True, check=False)

@@ -1,7 +1,7 @@
-"""The pieces of recorded texts, and which parser reads each.
+"""Split recorded files into the outputs of single commands, and choose the parser for each.
 
-A text has the command that printed it in `.meta` beside it, or else in its own name (`gw1_show_ip_bgp_summary.txt`). Commands in a row
-(`a; b; c`) and bundles (`$ command`, what it said, `[rc=0]`) are several pieces.
+A file's command is in the `.meta` file next to it, or else in its name (`gw1_show_ip_bgp_summary.txt`). Command sequences (`a; b; c`) and
+transcripts (`$ command`, its output, `[rc=0]`) contain several outputs.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ Parse = Callable[[str], Parsed[Any]]
 
 
 class Kind(NamedTuple):
-    """Commands of one kind, the first line of what they print, and what reads it (None: nothing here does)."""
+    """A kind of command: patterns for the command and its first output line, and its parser (None if there is none)."""
 
     command: re.Pattern[str]
     begins: re.Pattern[str]
@@ -46,7 +46,7 @@ def _kind(command: str, begins: str, parse: Parse | None) -> Kind:
 _ANY = r".*"
 _JSON = r"\[\s*(?:\{|\]|$)"
 _PREFIX = r"(?:ip netns exec \S+ |timeout [0-9]+ |vtysh (?:-N \S+ )?-c ['\"]?|time \(?)*"
-# Of the ones that fit, the first counts.
+# The first match wins.
 KINDS = tuple(
     _kind(_PREFIX + command + r".*", begins, parse)
     for command, begins, parse in (
@@ -142,9 +142,9 @@ KINDS = tuple(
         (r"(?:echo )?conf\b", _ANY, four_letter_words.parse_conf),
         (r"(?:echo )?cons\b", _ANY, four_letter_words.parse_zookeeper_cons),
         (r"ovs-vsctl show", _ANY, switches.parse_ovs_vsctl),
-        # The recorder's own words.
+        # Output of the recording script itself.
         (r"echo rc=", r"rc=[0-9]+$", None),
-        # What nothing here reads.
+        # Commands without a parser.
         (r".", _ANY, None),
     )
 )
@@ -167,12 +167,12 @@ class RecordedOutput(NamedTuple):
 
 
 def kind(command: str) -> Kind:
-    """The kind of a command."""
+    """Return the first entry of KINDS that matches the command."""
     return next(one for one in KINDS if one.command.match(command.strip()))
 
 
 def command_of(path: Path) -> str:
-    """The command from the .meta file, or else from the file name: gw1_show_ip_bgp is "show ip bgp"."""
+    """Return the command from the .meta file, or else from the file name: gw1_show_ip_bgp is "show ip bgp"."""
     meta = path.with_suffix(".meta")
     found = _META.match(meta.read_text(encoding="utf-8")) if meta.is_file() else None
     if found:
@@ -183,7 +183,7 @@ def command_of(path: Path) -> str:
 
 
 def pieces(path: Path) -> Iterator[RecordedOutput]:
-    """Every piece of a text that something here reads."""
+    """Yield each command output in a recorded file that has a parser."""
     text = path.read_text(encoding="utf-8", errors="surrogateescape")
     command = command_of(path)
     if text.startswith("$ ") and "\n[rc=" in text:
@@ -205,7 +205,7 @@ def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:
     said: list[str] = []
     for line in text.splitlines(keepends=True):
         later = next((number for number in range(at + 1, len(commands)) if _begins(commands[number], line)), None)
-        # One more line of this command may look like the first of one much later.
+        # A line of the current command may look like the first line of a much later one.
         if later is not None and (later == at + 1 or at < 0 or not _begins(commands[at], line)):
             if at >= 0:
                 yield commands[at], "".join(said)
@@ -218,5 +218,5 @@ def _in_a_row(commands: list[str], text: str) -> Iterator[tuple[str, str]]:
 
 def _begins(command: str, line: str) -> bool:
     begins = kind(command).begins
-    # What may begin with anything cannot be told from what goes on.
+    # An output that may begin with anything cannot be distinguished from the rest of the previous output.
     return begins.pattern != _ANY and begins.match(line) is not None

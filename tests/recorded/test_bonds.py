@@ -1,4 +1,4 @@
-"""What the checks say of bonds that a real kernel printed (kernel-6.1/NOTES.md), when one of them carries a host's tunnels."""
+"""Check bonds that were recorded from a real kernel (kernel-6.1/NOTES.md), when one of them carries a host's tunnels."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ EXPECTED = {
 
 
 def facts_with_bond(status: str) -> facts.HostFacts:
-    """The host c1 an hour after it booted, with the recorded bond in the place of its tunnel interface."""
+    """Return the facts of host c1 an hour after boot, with the recorded bond as its tunnel interface."""
     number = re.findall(r"Slave Interface: e(\d+)", status)[0]
     links = (BONDS / "ip-link.txt").read_text()
     recorded = "".join(re.findall(rf"^\d+: (?:e{number}[ab]@|bond{number}:).*\n(?: .*\n)*", links, re.MULTILINE))

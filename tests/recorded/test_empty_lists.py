@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""An empty list is an answer: each list in the facts of a healthy real cloud is emptied in turn, on all hosts.
+"""Empty each list in the facts of a healthy real cloud in turn, on all hosts, and expect the diagnosis to notice.
 
-Then a check must fail, or one that a function needs must be unknown, unless empty_lists.yml says why the cloud can do without the list.
+A check must fail, or one that a function needs must be unknown, unless empty_lists.yml says why the cloud can do without the list.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ FieldPath = tuple[str, ...]
 
 
 def lists_in(value: Any, path: FieldPath = ()) -> Iterator[FieldPath]:
-    """The paths of the lists that have entries."""
+    """Yield the paths of all non-empty lists in a value."""
     if isinstance(value, dict):
         for name, field in value.items():
             yield from lists_in(field, (*path, name))
@@ -53,7 +53,7 @@ def is_green(hosts: list[Any], topology: Topology) -> bool:
 
 
 def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
-    """The topology as it would be if NSDB had no node of one kind."""
+    """Yield, for each kind of NSDB node, a label and the topology without any nodes of that kind."""
     parsed = nsdb_nodes.parse(record.outputs(topology_of(record).origin.host)["topology.nsdb", 1].stdout)
     tree = parsed.data
     for kind in filter(tree.nodes.get, tree.nodes):

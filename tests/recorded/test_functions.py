@@ -34,7 +34,7 @@ def edit(record: Record, file: str, pattern: str, replacement: str) -> Record:
 
 
 def without(record: Record, host: str, command: str) -> Record:
-    """As if the command had never answered."""
+    """Remove a command's output from a host's evidence."""
     return edit(record, f"{host}/{command.partition('.')[0]}", rf"(?ms)^==== {command} .*?(?=^====)", "")
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The command vm.libvirt on the files of a real libvirt, and what a fleet makes of its output."""
+"""Run the command vm.libvirt on the files of a real libvirt, and diagnose a fleet with its output."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ DEFINITION = "etc/libvirt/qemu/instance-0000002a.xml"
 LOG = "var/log/libvirt/qemu/instance-0000002a.log"
 SECRETS = ("MARKER01", "alice", "a" * 32, "-marker", "ttyS0")
 STATES = sorted(f"{path.parent.name}/{path.stem}" for path in RECORDED.glob("*/*.txt") if path.read_bytes().startswith(b"$ stat"))
-# In all other states the guest runs: what is wrong is inside it.
+# In all other states the VM is running, and the problem is inside it.
 VERDICTS = {
     "destroyed": ("stopped", "info", "tenant"),
     "powered-off": ("stopped", "info", "tenant"),
@@ -64,7 +64,10 @@ def lines_like(pattern, text):
 
 
 def files_in(state):
-    """A host's files by path, put together from the lines that were recorded in a state. ps and version are programs' outputs."""
+    """Rebuild a host's files, keyed by path, from the lines that were recorded in a state.
+
+    The keys "ps" and "version" hold the output of programs.
+    """
     text = recorded(f"{state}.txt")
     files = {DEFINITION: recorded("9.0/definition.xml"), LOG: lines_like(r"^20\d\d-.*", text), "ps": "1 Ss /sbin/init\n"}
     files["version"] = f"libvirtd (libvirt) {state[:3]}.0\n"
@@ -79,7 +82,7 @@ def files_in(state):
 
 
 def collect(root, files, awk="awk"):
-    """The output of the real command, with `root` in place of the host's root directory. It is not redacted yet."""
+    """Run the real command with `root` as the host's root directory, and return its unredacted output."""
     for name, text in files.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text, "utf-8")
@@ -228,7 +231,7 @@ def statuses_of(record, vm):
 
 
 def test_vms_as_libvirt_7_leaves_them_are_healthy_and_the_record_has_no_secret(fleet, tmp_path, monkeypatch):
-    """Every server is stopped or paused, apart from those of one host, which have halted. All taps drop what they get."""
+    """Every VM is stopped or paused, apart from those on one host, which have halted. All taps drop their packets."""
     states = dict(zip((host.name for host in fleet.of("compute")), ("powered-off", "paused", "halted"), strict=True))
     for name, state in states.items():
         for vm in fleet.hosts[name].vms:

@@ -26,7 +26,7 @@ RECORDING = json.loads((recorded_cloud.ORACLE / "packets.json").read_text())
 CASES = {case["id"]: case for case in RECORDING["packets"]}
 ETHER_TYPES = {"ipv4": IPV4, "arp": ARP, "ipv6": IPV6}
 TUNNEL_MTU = 1450  # of the recording's agent, which caps what DHCP announces
-# The recording's words for reasons, where they are not ours.
+# The drop reasons that have a different name in the recording.
 REASONS = {"ipv6 at a router": DropReason.NOT_IPV4}
 
 Headers = dict[str, Any]
@@ -54,7 +54,7 @@ def to_packet(headers: Headers) -> Packet:
 
 
 def to_headers(packet: Packet, like: Headers) -> Headers:
-    """The packet in the recording's form, with the fields that the recording has."""
+    """Convert a packet to the recording's format, with only the fields that the recording has."""
     headers: Headers = {
         "eth_src": packet.source_mac,
         "eth_dst": packet.destination_mac,
@@ -94,7 +94,7 @@ def dhcp_settings(packet: Packet, like: Headers) -> Headers:
 
 
 def outcomes_of(case: Headers) -> list[Outcome]:
-    """The agent's own choice of a SNAT port is given to the simulation, as are the answers to ARP."""
+    """Simulate a recorded case, using the real agent's choice of SNAT port and the recorded ARP replies."""
     real = case["real"]
     assumptions = Assumptions(arp_answers=RECORDING["answer_arp"], agent_metadata=False)
     if real.get("source_port_chosen_by_nat"):
@@ -115,7 +115,7 @@ def by_port(delivered: list[Headers]) -> list[Headers]:
 
 
 def simulated(outcome: Outcome, real: Headers) -> Headers:
-    """Disposition, headers and deciding rule, in the form of expected()."""
+    """Return an outcome's disposition, headers and deciding rule, in the format of expected()."""
     # A DHCP answer that a disabled port loses was recorded as a drop.
     is_lost_answer = outcome.disposition is Disposition.ANSWERED and outcome.answer and outcome.answer.disposition is Disposition.DROPPED
     last = outcome.answer if is_lost_answer and outcome.answer and real["outcome"] == "dropped" else outcome

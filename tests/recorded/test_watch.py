@@ -25,7 +25,7 @@ def records(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Record]:
 
 
 def roots(diagnosis: dict[str, Any]) -> dict[tuple[str, str], str]:
-    """The title of each cause, by the check and host of its first finding."""
+    """Return the description of each cause, keyed by the check and host of its first finding."""
     return {(cause["findings"][0]["check"], cause["findings"][0]["subject"]["host"]): cause["description"] for cause in diagnosis["causes"]}
 
 

@@ -14,7 +14,7 @@ PATIENCE_S = 3
 
 
 def user_features() -> int:
-    """The datapath's user features."""
+    """Read the datapath's user features."""
     return struct.unpack("=I", owner.read_datapath(owner.DATAPATH_FEATURES))[0]
 
 

@@ -26,14 +26,14 @@ FEATURE_UNALIGNED = 1
 
 
 def netlink_socket() -> socket.socket:
-    """A bound generic netlink socket."""
+    """Open and bind a generic netlink socket."""
     channel = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC)
     channel.bind((0, 0))
     return channel
 
 
 def attribute(kind: int, value: str | int) -> bytes:
-    """A padded attribute that holds a string or a 32-bit number."""
+    """Encode a string or a 32-bit number as a padded netlink attribute."""
     payload = value.encode() + b"\0" if isinstance(value, str) else struct.pack("=I", value)
     return struct.pack("=HH", 4 + len(payload), kind) + payload + bytes(-len(payload) % 4)
 
@@ -50,7 +50,7 @@ def request(family: int, command: int, payload: bytes, flags: int = REQUEST_ECHO
 
 
 def find_attribute(attributes: bytes, wanted: int) -> bytes:
-    """The value of an attribute, which must exist."""
+    """Return the value of an attribute, which must exist."""
     while True:
         length, kind = struct.unpack_from("=HH", attributes)
         if kind == wanted:
@@ -59,13 +59,16 @@ def find_attribute(attributes: bytes, wanted: int) -> bytes:
 
 
 def family_by_name(name: str) -> int:
-    """The ID of a family. Like MidoNet's own lookup, this makes the kernel load the module."""
+    """Look up the ID of a generic netlink family.
+
+    Like MidoNet's own lookup, this makes the kernel load the module.
+    """
     reply = request(CONTROLLER, COMMAND_GET, attribute(FAMILY_NAME, name), REQUEST)
     return struct.unpack("=H", find_attribute(reply, FAMILY_ID))[0]
 
 
 def read_datapath(wanted: int) -> bytes:
-    """One attribute of the datapath."""
+    """Read one attribute of the datapath."""
     reply = request(family_by_name("ovs_datapath"), COMMAND_GET, bytes(4) + attribute(DATAPATH_NAME, "midonet"))
     return find_attribute(reply[4:], wanted)
 

@@ -10,7 +10,7 @@ POLL_S = 0.05
 
 
 def run(job: Path) -> None:
-    """Run a job's command. Its exit code appears last, and all at once."""
+    """Run a job's command, and write its exit code last and atomically."""
     command = ["/bin/sh", "-c", (job / "command").read_text()]
     with (job / "stdin").open("rb") as stdin:
         finished = subprocess.run(command, stdin=stdin, capture_output=True, check=False)
@@ -23,9 +23,9 @@ def run(job: Path) -> None:
 def serve(spool: Path) -> None:
     """Start each job as it is queued."""
     while True:
-        for ticket in (spool / "queue").iterdir():
-            ticket.unlink()
-            threading.Thread(target=run, args=(spool / ticket.name,)).start()
+        for entry in (spool / "queue").iterdir():
+            entry.unlink()
+            threading.Thread(target=run, args=(spool / entry.name,)).start()
         time.sleep(POLL_S)
 
 

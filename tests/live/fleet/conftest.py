@@ -21,7 +21,7 @@ PYTHON = str(Path(sys.executable).resolve())
 
 
 def ansible_bin_dirs() -> list[Path]:
-    """Ansible's bin directories, in this environment and in those of the other ansible-core versions."""
+    """Return Ansible's bin directories, in this environment and in those of the other ansible-core versions."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
     places += sorted(path / "bin" for path in ROOT.glob(".venv-[0-9]*"))
     return [place for place in dict.fromkeys(places) if (place / "ansible-playbook").exists()]
@@ -29,7 +29,7 @@ def ansible_bin_dirs() -> list[Path]:
 
 @dataclass(frozen=True)
 class RunResult:
-    """How a run ended."""
+    """The exit code, output and duration of a run."""
 
     code: int
     output: str
@@ -37,7 +37,7 @@ class RunResult:
 
 
 class AnsibleRunner:
-    """A directory to work in: everything that a run writes on the controller is somewhere below it."""
+    """A runner for Ansible's programs, which keeps everything that they write on the controller under one directory."""
 
     def __init__(self, fleet: SshFleet, path: Path) -> None:
         self.fleet, self.path = fleet, path
@@ -57,7 +57,7 @@ class AnsibleRunner:
         }
 
     def start(self, program: str, *arguments: str, bin_dir: Path | None = None, **environment: str) -> subprocess.Popen[bytes]:
-        """Start one of Ansible's programs where the hosts are reached from; in a process group of its own."""
+        """Start an Ansible program in the controller's network namespace, in its own process group."""
         command = [str((bin_dir or ansible_bin_dirs()[0]) / program), "-i", "fleet.json", *arguments]
         return subprocess.Popen(
             ["ip", "netns", "exec", self.fleet.controller, *command],
@@ -80,7 +80,7 @@ class AnsibleRunner:
         return sorted((self.path / "records").glob("*"))
 
     def leaks(self) -> list[str]:
-        """The files under this directory that contain a planted secret."""
+        """Find the files under this directory that contain a planted secret."""
         found = []
         for file in sorted(self.path.rglob("*")):
             if file.is_file():

@@ -1,4 +1,4 @@
-"""Who lives in the fleet: some healthy hosts, and one of every kind of broken host. Secrets are planted in all that they say."""
+"""The hosts of the test fleet: some healthy ones, and one of every kind of broken host. All their output has planted secrets."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from .ssh_fleet import LOST, NETWORK, SILENT_PORT, Host
 HERE = Path(__file__).resolve().parent
 TESTS = HERE.parents[1]
 
-# What no output of a run may hold, in whatever case. The numbers after it tell which one leaked.
+# No output of a run may contain this, in upper or lower case. The number after it identifies the leaked secret.
 CANARY = "tweety7q"
 _numbers = itertools.count(1)
 
 
 def secret() -> str:
-    """Another planted secret."""
+    """Return a new, unique secret to plant."""
     return f"{CANARY}Zx{next(_numbers):03d}kP"
 
 
@@ -29,8 +29,8 @@ SUPPORTED = TESTS / "fixtures/cql/supported_3.11.bin"
 WORDS = TESTS / "recorded/data/zookeeper/healthy"
 
 
-def say(text: str, more: str = "") -> str:
-    """A program that prints this and ends well."""
+def printing_script(text: str, more: str = "") -> str:
+    """Return a shell script that runs `more`, prints `text` and succeeds."""
     return f"#!/bin/sh\n{more}\ncat <<'END-OF-TEXT'\n{text.rstrip()}\nEND-OF-TEXT\n"
 
 
@@ -63,7 +63,7 @@ def arguments() -> str:
 
 
 def process(line: str) -> str:
-    """Start something that looks like this to ps, with no more than sleeping in it."""
+    """Return shell code that starts a sleeping process, which ps shows with this command line."""
     return f"( exec -a '{line}' sleep 100000 ) </dev/null >/dev/null 2>&1 &\n"
 
 
@@ -82,8 +82,8 @@ def agent_files() -> dict[str, str | bytes]:
         ),
         "var/log/midolman/upstart-stderr.log": f"wdog: started with --password {secret()}\npassword={secret()}\n",
         "opt/dump.txt": DUMP,
-        "opt/fake/mm-dpctl": say(MM_DPCTL, f'echo "connecting with password={secret()}" >&2'),
-        "opt/fake/ss": say(
+        "opt/fake/mm-dpctl": printing_script(MM_DPCTL, f'echo "connecting with password={secret()}" >&2'),
+        "opt/fake/ss": printing_script(
             f'ESTAB 0 0 {NETWORK}.11:40000 {NETWORK}.31:2181 users:(("java",pid=77,fd=9)) md5keys:{NETWORK}.31/32={secret()}\n'
             f"ESTAB 0 0 {NETWORK}.11:40001 {NETWORK}.31:2181\t md5keys:any={secret()},10.0.0.0/8={secret()}"
         ),
@@ -121,7 +121,7 @@ snmp-server community {8} RO
 end
 """
 
-# An API server, a ZooKeeper or a Cassandra that gives fixed answers.
+# A fake API, ZooKeeper or Cassandra server with fixed responses.
 SERVER = """#!/usr/bin/python3
 import socketserver, sys
 kind, port = sys.argv[1], int(sys.argv[2])
@@ -140,7 +140,7 @@ socketserver.ThreadingTCPServer(("0.0.0.0", port), Handler).serve_forever()
 """
 
 
-# A network file system whose server never answers: everything that looks at it hangs. Only a kernel with FUSE can have one here.
+# Imitates a network file system whose server never responds, so that every access hangs. Needs a kernel with FUSE.
 HUNG_MOUNT = """#!/usr/bin/python3
 import ctypes, os, time
 device = os.open("/dev/fuse", os.O_RDWR)
@@ -151,7 +151,10 @@ time.sleep(100000)
 
 
 def hung_mount(python: str) -> str:
-    """Mount it on /srv; the host does not boot without."""
+    """Return shell code that mounts the hanging file system on /srv if FUSE is available.
+
+    If the mount fails, the host does not boot.
+    """
     return (
         f"if [ -e /dev/fuse ]; then {python} /opt/hung </dev/null >/dev/null 2>&1 &\n"
         "for try in 1 2 3 4 5 6 7 8 9; do grep -q ' /srv fuse' /proc/mounts && break; sleep 0.1; done\n"
@@ -181,7 +184,7 @@ exit 3
 
 
 def host_profiles(python: str) -> list[Host]:
-    """The fleet. `python` runs the servers of healthy hosts."""
+    """Return the hosts of the fleet. `python` is the interpreter for the servers on healthy hosts."""
     return [
         Host("compute1", 11, ("compute",), {**agent_files(), "opt/hung": HUNG_MOUNT}, agent() + hung_mount(python)),
         Host("hung", 12, ("compute",), {**agent_files(), **{f"opt/fake/{tool}": HANG for tool in ("ip", "df", "mm-dpctl")}}, agent()),
@@ -190,11 +193,11 @@ def host_profiles(python: str) -> list[Host]:
             13,
             ("compute",),
             {"busy/etc/passwd": "root:x:0:0:root:/:/bin/sh\n", "busy/etc/os-release": "ID=bare\n"},
-            # Nothing but busybox: no Python, no bash, no coreutils. sshd looks the shell up before it goes in there.
+            # Nothing but busybox: no Python, bash or coreutils. sshd looks up the shell before it enters the chroot.
             "mkdir -p /busy/bin /busy/proc /busy/dev /busy/sys /busy/tmp\nmount -t proc proc /busy/proc\nmount -t sysfs sysfs /busy/sys\n"
             'mount --bind /dev /busy/dev\ncp "$(command -v busybox)" /busy/bin/busybox\n'
             "for applet in $(busybox --list); do [ $applet = busybox ] || ln -s busybox /busy/bin/$applet; done\n"
-            # Where busybox is not static it needs its libraries, which are no tools.
+            # A dynamically linked busybox needs its libraries. Copying them adds no tools.
             "for library in $(ldd /busy/bin/busybox 2>/dev/null | grep -o '/[^ ]*'); do cp --parents $library /busy; done\n",
             sshd="ChrootDirectory /busy\n",
             shell="/bin/sh",
@@ -281,7 +284,7 @@ def host_profiles(python: str) -> list[Host]:
             {
                 "opt/server": SERVER,
                 "opt/response": SUPPORTED.read_bytes(),
-                "opt/fake/nodetool": say(NODETOOL, f"echo 'nodetool: -pw used, password={secret()}' >&2\n[ \"$1\" = status ] || exit 0"),
+                "opt/fake/nodetool": printing_script(NODETOOL, f"echo 'nodetool: -pw used, password={secret()}' >&2\n[ \"$1\" = status ] || exit 0"),
                 "etc/cassandra/cassandra.yaml": f"cluster_name: midonet\nseed_provider:\n  - class_name: S\n    parameters:\n"
                 f"      - seeds: '{NETWORK}.41'\nlisten_address: {NETWORK}.41\nrpc_address: {NETWORK}.41\nserver_encryption_options:\n"
                 f"    keystore_password: {secret()}\n    truststore_password: '{secret()} {secret()}'\n    # password: \"{secret()}\"\n",

@@ -1,8 +1,7 @@
-"""Hosts of a small fleet on this machine: each with a root, processes and a network of its own, and a real sshd.
+"""A small fleet on this machine, in which each host has its own root, processes and network, and a real sshd.
 
-A host is a few namespaces over this machine's own file system, to which an overlay in memory is added. Whatever is written on
-a host is therefore found in that overlay, and whatever runs on it in its network namespace; when its first process ends,
-nothing of it is left. Needs root.
+A host is a set of namespaces with an in-memory overlay on this machine's file system. The overlay therefore holds every file written on the
+host, and the network namespace identifies all its processes. The host disappears when its first process exits. Needs root.
 """
 
 from __future__ import annotations
@@ -24,7 +23,7 @@ NETWORK = "10.213.0"
 LOST = 32
 SSHD = shutil.which("sshd") or "/usr/sbin/sshd"
 
-# Where somebody listens, where hosts are reached from, who takes connections and never says anything.
+# A port in the controller's namespace that accepts connections and never responds.
 SILENT_PORT = 2222
 _SILENT = f"import socket,time; s=socket.create_server(('0.0.0.0', {SILENT_PORT})); print(flush=True); time.sleep(100000)"
 
@@ -61,7 +60,12 @@ while :; do sleep 1000 & wait $!; done
 
 @dataclass
 class Host:
-    """files: path -> text, executable when the text begins with "#!"; prepare: shell that runs before sshd."""
+    """The definition of a test host.
+
+    Attributes:
+        files: File contents by path. A file that begins with "#!" is made executable.
+        prepare: Shell code that runs before sshd starts.
+    """
 
     name: str
     number: int
@@ -102,7 +106,7 @@ class SshFleet:
         self.inside("ip", "link", "add", "fabric", "type", "bridge")
         self.inside("ip", "addr", "add", f"{NETWORK}.254/24", "dev", "fabric")
         self.inside("ip", "link", "set", "fabric", "up")
-        # An address with a machine behind it that nobody hears of: what is sent there is lost.
+        # A black hole: the address resolves to a MAC that no host has, so packets to it are lost.
         self.inside("ip", "neigh", "add", f"{NETWORK}.{LOST}", "lladdr", "02:00:00:00:00:01", "dev", "fabric", "nud", "permanent")
         self._silent = subprocess.Popen(
             ["ip", "netns", "exec", self.controller, sys.executable, "-c", _SILENT], stdout=subprocess.PIPE, stdin=subprocess.DEVNULL
@@ -152,7 +156,7 @@ class SshFleet:
             "etc/authorized-of-test": authorized,
             "etc/key-of-test": (self.directory / "host").read_text(),
             "etc/prepare": host.prepare,
-            # A home of its own: what this machine's root has in its home is nobody's business.
+            # A separate home directory keeps the files of this machine's root user out of the tests.
             "etc/passwd": f"root:x:0:0:root:/home/operator:{host.shell}\nsshd:x:100:65534::/run/sshd:/usr/sbin/nologin\n",
             "home/operator/.profile": "",
         }
@@ -180,14 +184,14 @@ class SshFleet:
         pids = self._pids(host)
         return any((Path(f"/proc/{pid}/root/run/booted")).exists() for pid in pids)
 
-    # -- looking --------------------------------------------------------------------------------------------------------------------
+    # -- inspection -----------------------------------------------------------------------------------------------------------------
 
     def inside(self, *command: str) -> str:
-        """Run a command where hosts are reached from."""
+        """Run a command in the controller's network namespace."""
         return run("ip", "netns", "exec", self.controller, *command)
 
     def files_of(self, name: str) -> dict[str, str]:
-        """All that was ever written on a host's disk: path -> kind, size, time and content."""
+        """Return the type, size, time and content hash of every file written on a host, keyed by path."""
         found: dict[str, str] = {}
         top = self.directory / name / "upper"
         for path in sorted(top.rglob("*")):
@@ -201,7 +205,7 @@ class SshFleet:
         return found
 
     def processes_of(self, name: str) -> dict[int, str]:
-        """A host's processes as {PID: command line}, excluding zombies and persistent SSH connections."""
+        """Return a host's processes as {PID: command line}, excluding zombies and persistent SSH connections."""
         found: dict[int, str] = {}
         for pid in self._pids(self.hosts[name]):
             with contextlib.suppress(OSError):
@@ -242,7 +246,7 @@ def run(*command: str) -> str:
 
 
 def missing() -> str:
-    """Why there can be no such hosts here; empty when there can."""
+    """Return why this machine cannot run the fleet, or "" if it can."""
     if os.geteuid() != 0:
         return "needs root"
     absent = [name for name in ("ip", "unshare", "ssh", "ssh-keygen", "busybox", "bash") if not shutil.which(name)]

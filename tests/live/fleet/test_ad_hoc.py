@@ -1,4 +1,4 @@
-"""Single queries, over real SSH: what comes back is facts, and no secret."""
+"""Single queries over real SSH return facts and leak no secrets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def writing(ansible: AnsibleRunner) -> dict[str, str]:
     return {**WRITES, "ANSIBLE_CALLBACK_TREE_DIR": str(ansible.path / "tree"), "JUNIT_OUTPUT_DIR": str(ansible.path / "junit")}
 
 
-# Of every kind of host one that has what the module asks for, and a host with nothing but busybox.
+# The host that runs the service that each module queries. The default is compute1.
 FITTING = {"bgp_info": "gateway1", "cassandra_info": "cassandra1", "zookeeper_info": "zookeeper1"}
 FITTING.update(dict.fromkeys(("host_bindings_info", "topology_info", "tunnel_zone_info"), "api1"))
 ARGUMENTS = {"ping_info": {"peers": f"{NETWORK}.31"}}
@@ -27,7 +27,7 @@ KNOWN = {
     "cassandra_info": "cassandra.native_answers",
     "datapath_info": "datapath.hits > 0",
     "firewall_info": "firewall.loaded is defined",
-    # Nobody may ask the API of that host.
+    # This host has no usable credentials for the API.
     "host_bindings_info": "about.topology.reason is search('midonetrc cannot be read')",
     "nsdb_info": "nsdb.zookeeper[0].result == 'open'",
     "ping_info": "probes.ping[0].peer.endswith('.31')",
@@ -38,7 +38,7 @@ KNOWN = {
 
 
 def queries(hosts: str) -> dict[str, object]:
-    """A play that asks every query of some hosts, demands that the answer has its form, and shows how well it is known."""
+    """Build a play that runs every query on these hosts, asserts the form of each result, and prints its collection status."""
     tasks: list[dict[str, object]] = []
     for name in sorted(info.QUERIES):
         fits = FITTING.get(name, "compute1")
@@ -65,7 +65,7 @@ def test_every_query(ansible: AnsibleRunner, bin_dir: Path) -> None:
 
 
 def test_check_mode_with_and_without_python(ansible: AnsibleRunner) -> None:
-    """Every module in check mode, on a host with Python and on one that has nothing but busybox; flows_info says what to do there."""
+    """Every module runs in check mode with Python and with only busybox, where flows_info explains what to do instead."""
     python, bare = "inventory_hostname == 'compute1'", "inventory_hostname == 'bare'"
     subset = {"gather_subset": ["!datapath", "!agent"]}
     tasks = [
@@ -105,9 +105,9 @@ def test_modules(ansible: AnsibleRunner, bin_dir: Path, module: str, hosts: str,
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
 def test_gather_facts(ansible: AnsibleRunner, bin_dir: Path) -> None:
-    """Here the module itself runs on the host, and Ansible prints all that it says.
+    """With gather_facts, the module itself runs on the host, and Ansible prints all of its output.
 
-    What a login shell says of its own accord is printed then too, whatever the module: that host is left out.
+    Ansible then also prints a login shell's own output, for any module, so the host with the noisy shell is left out.
     """
     (ansible.path / "play.yml").write_text(
         json.dumps(
@@ -118,7 +118,7 @@ def test_gather_facts(ansible: AnsibleRunner, bin_dir: Path) -> None:
                     "vars": {"ansible_facts_modules": ["midonet.diagnostics.midonet_facts"]},
                     "tasks": [
                         {"ansible.builtin.gather_facts": {}},
-                        # Both texts have secrets in them, which are taken out on the host.
+                        # Both texts contain secrets, which are redacted on the host.
                         {
                             "ansible.builtin.assert": {
                                 "that": ["ansible_facts.midonet.agent.running", "ansible_facts.midonet.agent.config.root_key == '/midonet'"]

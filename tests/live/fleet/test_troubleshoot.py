@@ -1,4 +1,4 @@
-"""The main job over real SSH, against healthy hosts and one of every kind of broken host.
+"""Run troubleshoot over real SSH, against healthy hosts and one of every kind of broken host.
 
 Needs root, namespaces and sshd. Run: pytest tests/live/fleet
 """
@@ -24,7 +24,7 @@ from .ssh_fleet import SshFleet
 DEADLINE_S = 15
 OPTIONS = ("-e", f"midonet_host_deadline={DEADLINE_S}")
 
-# Host: how it must end up, and words of the reason.
+# Host → its expected collection state, and a part of the reason.
 STATES = {
     "compute1": ("complete", ""),
     "bare": ("complete", ""),
@@ -43,12 +43,12 @@ STATES = {
 }
 HEALTHY = ("compute1", "bare", "full", "chatty", "gateway1", "zookeeper1", "cassandra1", "api1")
 
-# What these hosts, each in its way a host of today, really cannot tell.
+# The facts that these test hosts really cannot provide.
 NOT_HERE = {"time_daemon", "kernel", "clock", "probes", "link_settings", "sockets"}
 
 
 class TroubleshootRun:
-    """One run over the whole fleet at the highest verbosity, with every callback that writes; and what it did to hosts."""
+    """One run over the whole fleet, at the highest verbosity and with every callback that writes, and its side effects on hosts."""
 
     def __init__(self, fleet: SshFleet, ansible: AnsibleRunner) -> None:
         self.fleet, self.ansible = fleet, ansible
@@ -80,7 +80,7 @@ class TroubleshootRun:
         return facts_of(Record.open(self.record), host)
 
     def written(self) -> dict[str, list[str]]:
-        """By host, the files that came, went or changed since the run began."""
+        """Return the files that were created, deleted or changed since the run began, keyed by host."""
         changed = {}
         for name, before in self.files.items():
             after = self.fleet.files_of(name)
@@ -88,15 +88,15 @@ class TroubleshootRun:
         return {name: paths for name, paths in changed.items() if paths}
 
     def left(self) -> dict[str, list[str]]:
-        """By host, the processes that were not there before the run."""
+        """Return the processes that did not exist before the run, keyed by host."""
         found = {name: [f"{pid} {line}" for pid, line in self.fleet.processes_of(name).items() if pid not in self.processes[name]]
                  for name in self.running}  # fmt: skip
-        # A login shell that hangs never ran a word of ours, and no client of ssh can end it.
+        # A hanging login shell never ran any of our code, and no SSH client can terminate it.
         found["mute"] = [line for line in found["mute"] if "/usr/local/bin/mute" not in line and "sleep 100005" not in line]
         return {name: lines for name, lines in found.items() if lines}
 
     def settles(self, seconds: float) -> dict[str, list[str]]:
-        """What is left after at most so many seconds."""
+        """Wait up to `seconds` for leftover processes to exit, and return those that remain."""
         end = time.monotonic() + seconds
         while (left := self.left()) and time.monotonic() < end:
             time.sleep(0.2)
@@ -122,20 +122,20 @@ def test_the_verdict_and_every_host(first_run: TroubleshootRun) -> None:
 
 @pytest.mark.parametrize("host", HEALTHY)
 def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) -> None:
-    """Whatever is broken elsewhere: all that the host was asked was understood."""
+    """All output from a healthy host is parsed, whatever is broken elsewhere."""
     about = first_run.facts(host)["about"]
     unknown = {name: one["reason"] for name, one in about.items() if one["state"] in ("unknown", "partial") and name not in NOT_HERE}
-    if host in ("bare", "zookeeper1", "cassandra1"):  # where no agent is
+    if host in ("bare", "zookeeper1", "cassandra1"):  # these run no agent
         unknown = {name: reason for name, reason in unknown.items() if name not in ("datapath", "tunnels", "agent")}
     if host == "bare":
         assert "Python is not installed" in unknown.pop("upcalls")
         assert "Python is not installed" in unknown.pop("flow_sample")
-    if host == "cassandra1":  # whose nodetool knows status alone
+    if host == "cassandra1":  # its nodetool only supports status
         unknown.pop("cassandra", None)
-    if host == "api1":  # to whose API nobody can log in
+    if host == "api1":  # nobody can log in to its API
         assert ".midonetrc cannot be read" in unknown.pop("api")
-    # The daemons of these hosts are made of words, and write no log, and a secret stands in a line that bgpd does not have; which is
-    # told, and no more than that.
+    # The fake daemons write no logs, and one secret is planted in a configuration line that bgpd does not support.
+    # These are the only gaps that may be reported.
     known = re.compile(r"(bgp|zookeeper)\.log: no log: .*|bgp\.config was only partly understood \(line \d+, column 1: 'snmp-server .*")
     unknown = {name: reason for name, reason in unknown.items() if not all(map(known.fullmatch, reason.split("; ")))}
     assert unknown == {}
@@ -168,7 +168,7 @@ def test_no_planted_secret_is_seen_or_kept(first_run: TroubleshootRun) -> None:
     for name in ("ansible.log", "junit", "tree"):
         assert (first_run.ansible.path / name).exists()
     assert first_run.ansible.leaks() == []
-    # The secrets were there to be found: their places still say so.
+    # The redaction markers prove that the secrets were collected.
     evidence = (first_run.record / "hosts" / "compute1" / "agent.evidence").read_text(errors="replace")
     assert evidence.count("***REDACTED") > 5
 
@@ -225,7 +225,7 @@ def test_analyse_checks_what_is_left_of_a_record(first_run: TroubleshootRun, ans
 
 
 def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
-    """Nobody is left to say goodbye: hosts end by themselves, and the record can be judged."""
+    """If the controller is killed, the hosts' processes exit by themselves, and the record can still be analysed."""
     process = ansible.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *OPTIONS)
     try:
         end = time.monotonic() + 60
@@ -247,7 +247,7 @@ def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> 
 
 @pytest.mark.parametrize("bin_dir", ansible_bin_dirs(), ids=lambda path: path.parent.name)
 def test_other_callbacks_and_releases_keep_secrets_too(ansible: AnsibleRunner, bin_dir: Path) -> None:
-    """The callbacks that print results as they are; only hosts that answer at once."""
+    """Callbacks that print raw results leak no secrets either. Only hosts that respond promptly are used."""
     ended = ansible.play(
         "gather",
         "-vvvv",

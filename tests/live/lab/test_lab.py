@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The lab, quickly: a small fleet comes up, is found healthy over SSH, and goes without a trace, also when it is killed half way.
+"""A quick test of the lab: a small fleet starts, is found healthy over SSH, and leaves nothing behind, even if killed half way.
 
-molecule/default builds it, asks each service by its own client, and runs the playbooks.
+molecule/default builds the lab, queries each service with its own client, and runs the playbooks.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from changing_cloud import calls
 from changing_cloud.triggers import BEFORE_SNAPSHOT, BEFORE_ROUND_2, Triggers
 
 ROOT = Path(__file__).resolve().parents[3]
-# A name of its own: other labs of this machine are left alone.
+# A unique name, so that other labs on this machine are left alone.
 NAME = f"live{os.getpid()}"
 STATE = Path("/run/midonet-lab") / NAME
 FLEET = ["--fleet", "small"]
@@ -86,7 +86,7 @@ def on_host(host: str, line: str) -> None:
 
 
 def test_vms_that_change_during_a_run_are_no_cause_but_one_outside_the_datapath_is(clean: None, tmp_path: Path) -> None:
-    """The gateway's agent is in a container, which spares a run that finds such a gateway healthy."""
+    """The gateway's agent runs in a container, which saves a separate run to show that such a gateway is found healthy."""
     assert lab("up", "--fleet", "container").returncode == 0
     on_host("compute1", "/opt/lab/vm boot 101; /opt/lab/vm boot 102")
     on_host("compute2", "/opt/lab/vm boot 103; /opt/lab/vm boot 104; /opt/lab/plug out tap00000104-00")

@@ -42,7 +42,7 @@ ansible-runner transmit sent --playbook job.yml |
 
 
 class Job(NamedTuple):
-    """What AWX would keep of a job. message: that of its last task."""
+    """The result of a job as AWX would store it. `message` comes from the job's last task."""
 
     failed: bool
     output: str
@@ -66,7 +66,10 @@ def on(host: str, shell: str) -> str:
 
 
 def inventory(number: int) -> dict[str, Any]:
-    """The whole inventory for 0. AWX gives a slice every nth host by name, and nothing of the others."""
+    """Return the inventory of a slice, or the whole inventory for number 0.
+
+    AWX gives a slice every nth host in name order, and no information about the other hosts.
+    """
     everything = yaml.safe_load((Path("/run/midonet-lab") / NAME / "inventory.yml").read_text())["all"]
     del everything["vars"]["ansible_control_path_dir"]
     groups = everything["children"].values()
@@ -99,7 +102,7 @@ def job(playbook: str, number: int = 0, **variables: str) -> Job:
 
 
 class Workflow:
-    """The jobs of docs/tasks/large-fleet.md. All use one directory, as a nightly run does. Making one runs split."""
+    """The jobs of docs/tasks/large-fleet.md, which share one directory as in a nightly run. The constructor runs split."""
 
     place = f"{HANDOVER_HOST}:/root/nightly"
 

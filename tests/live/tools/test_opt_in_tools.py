@@ -34,7 +34,7 @@ SENDER, RECEIVER = "compute1", "compute2"
 TRACE = {"midonet_from": "10.0.0.41", "midonet_to": "10.0.0.42"}
 DEBUG = {"midonet_debug_minutes": 1}
 ALL_TOOLS = {**TRACE, **DEBUG, "midonet_probe": True, "midonet_capture": True, "midonet_mm_trace": True}
-TOOL_LIMIT_S = 90  # their 60 seconds, and the time to undo them on a busy machine
+TOOL_LIMIT_S = 90  # the tools' 60 seconds, plus time to clean up on a busy machine
 CONNECTIVITY_LIMIT_S = 240
 
 PASSWORD = "correct-horse-7"
@@ -54,7 +54,7 @@ for user in plain pty terminal; do
 done >/etc/sudoers.d/test
 printf '%s\\n' 'Defaults:plain !use_pty' 'Defaults:pty use_pty' 'Defaults:terminal use_pty, requiretty' >>/etc/sudoers.d/test
 """
-# Without the SSH sessions, this command itself (it has no parent on the host), and what sudo and PAM keep.
+# Excludes the SSH sessions, this command itself (it has no parent on the host), and the state of sudo and PAM.
 SNAPSHOT = """
 ps -e -o ppid= -o pid= -o args= | awk -v me=$$ '$1 != me && $2 != me && $3 != "sshd:" { $1 = ""; print "process" $0 }'
 find /etc /run /tmp /var/tmp /dev/shm /root /home ! -path '/run/sudo*' ! -name motd.dynamic | sed 's/^/file /'
@@ -82,7 +82,7 @@ def snapshot() -> Snapshot:
 
 
 def changes_after(seconds: float, before: Snapshot) -> list[str]:
-    """How the hosts differ from the snapshot; empty as soon as they don't."""
+    """Wait up to `seconds` for the hosts to match the snapshot again, and return the remaining differences."""
     deadline = time.monotonic() + seconds
     while (changes := before ^ snapshot()) and time.monotonic() < deadline:
         time.sleep(2)
@@ -104,7 +104,7 @@ def is_armed(tool: str) -> bool:
 
 
 class Controller:
-    """Runs playbooks on the lab with one login."""
+    """A runner for playbooks on the lab, with one login method."""
 
     def __init__(self, login: str, directory: Path) -> None:
         self.variables = {**LOGINS[login], "midonet_record_dir": str(directory), "midonet_host_deadline": 60}
@@ -116,7 +116,7 @@ class Controller:
         return subprocess.Popen(command, env=ENVIRONMENT, text=True, start_new_session=True, **streams)
 
     def run(self, playbook: str, variables: dict[str, object]) -> str:
-        """The screen, as one line."""
+        """Run a playbook, and return its output as one line."""
         return " ".join(self.start(playbook, variables).communicate()[0].split())
 
     def kill_trace_at(self, tool: str) -> None:
@@ -134,14 +134,14 @@ def disconnect() -> None:
 
 
 def kill_on_hosts(pattern: str) -> None:
-    """Each host has its own PID namespace."""
+    """Kill the matching processes on the sender and the receiver, each of which has its own PID namespace."""
     for host in (SENDER, RECEIVER):
         lab("exec", host, "pkill", "-KILL", "-f", pattern, check=False)
 
 
 @pytest.fixture(scope="module")
 def before() -> Iterator[Snapshot]:
-    """The hosts of a running lab, before any tool was used."""
+    """Start the lab, and yield a snapshot of its hosts before any tool is used."""
     prepared = lab("prepare", "--fleet", "small", check=False)
     if prepared.returncode:
         pytest.skip(f"NOT RUN: {prepared.stderr.strip()}")
@@ -149,11 +149,11 @@ def before() -> Iterator[Snapshot]:
         lab("up", "--fleet", "small")
         for host in (SENDER, RECEIVER, "gw1", "api1", "zk1"):
             on(host, ACCOUNTS)
-        # A tracer and a log level of somebody else, which must stay. The lab's stand-ins make their own files at their first use.
+        # Someone else's tracer and log level, which must survive. The lab's stand-ins create their own files on first use.
         for host in (SENDER, RECEIVER):
             on(host, "mm-trace add --debug --limit 20 --ip-src 10.0.0.41 --ip-dst 10.0.0.42; mm-dpctl datapath --dump midonet")
         on(SENDER, "echo 'agent.loggers.root = WARN' | mn-conf set -h local")
-        # The agent's own short-lived processes are not in both.
+        # Intersecting two snapshots removes the agent's short-lived processes.
         yield snapshot() & snapshot()
     finally:
         lab("down")

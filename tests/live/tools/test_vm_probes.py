@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""locate's probes against the kernel. A namespace stands in for the guest, and a bridge for the datapath and the gateway."""
+"""locate's probes against the kernel. A namespace stands in for the VM, and a bridge for the datapath and the gateway."""
 
 from __future__ import annotations
 

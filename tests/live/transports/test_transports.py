@@ -1,6 +1,6 @@
-"""The collector over every way that Ansible has to a host: a real sshd on loopback, real sudo, real su.
+"""Run the collector over Ansible's connection and become methods, with a real sshd on loopback, real sudo and real su.
 
-Needs root, sshd, sudo, su and useradd; makes users of its own and removes them. Run: pytest tests/live/transports
+Needs root, sshd, sudo, su and useradd; creates its own users and removes them. Run: pytest tests/live/transports
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[3]
 PASSWORD = "correct-horse-7"
-# Users of its own for every worker of pytest-xdist.
+# Each pytest-xdist worker has its own users.
 NAME = f"mdtest{os.environ.get('PYTEST_XDIST_WORKER', '')}"
 FREE, PASS, TTY_USER, NONE, NOBODY = (f"{NAME}-{word}" for word in ("free", "pass", "tty", "none", "nobody"))
 USERS = (FREE, PASS, TTY_USER, NONE)
@@ -68,7 +68,7 @@ class ActionModule(ActionBase):
 
 
 def _ansibles() -> list[str]:
-    """ansible-playbook in this environment and in those of the other ansible-core versions."""
+    """Find ansible-playbook in this environment and in those of the other ansible-core versions."""
     places = [Path(sys.executable).parent, *(Path(p) for p in os.environ.get("MIDONET_TEST_ANSIBLES", "").split(":") if p)]
     places += [path / "bin" for path in sorted(ROOT.glob(".venv-[0-9]*"))]
     return [str(place / "ansible-playbook") for place in places if (place / "ansible-playbook").exists()]
@@ -82,7 +82,7 @@ def _port() -> int:
 
 @pytest.fixture(scope="module")
 def lab():
-    # Not a directory of pytest's: others' users must be able to enter it, and another pytest would clear it away.
+    # Not one of pytest's directories: other users must be able to enter it, and another pytest run would delete it.
     directory = Path(tempfile.mkdtemp(prefix="mdtest-"))
     directory.chmod(0o755)
     for name in ("host", "key"):
@@ -152,7 +152,10 @@ class Controller:
         return self.collect_each({"target": question}, **environment)["target"]
 
     def collect_each(self, questions: Mapping[str, Question], *options: str, **environment: str) -> dict[str, dict]:
-        """Ask one after the other in a single run, each with a host of its own. "screen" and "seconds" are those of the whole run."""
+        """Run the tasks one after the other in a single playbook run, each on its own host.
+
+        "screen" and "seconds" in each result refer to the whole run.
+        """
         work = Path(tempfile.mkdtemp(dir=self.directory))
         (work / "actions").mkdir()
         (work / "actions" / "collect.py").write_text(ACTION)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A second look watches an agent that was given packets and has shown no result. The cases are edits of a real agent that hung."""
+"""Confirmation watches an agent that received packets but shows no result. The cases are edits of a real agent that hung."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CLOCK = "1798688892 2026-12-31 03:48:12 +0000\n"
 
 
 def reported(received: int, processed: int, abandoned: int = 0, minute: int = 48, state: int = 0) -> Edit:
-    """The growth of the agent's counters up to that minute. The watch began during minute 47."""
+    """Return an edit that logs these deltas of the agent's counters at `minute`. The watch began during minute 47."""
     counts = {"NetlinkMeter.notifications": received, "worker-0.packetsProcessed": processed, "worker-0.packetsDropped": abandoned}
     counts["worker-0.statePacketsProcessed"] = state
     lines = [

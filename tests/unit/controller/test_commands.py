@@ -1,4 +1,4 @@
-"""Files of items: what is read, and that what is wrong is said in one line."""
+"""Load commands.yml files, and report each error in one line."""
 
 from __future__ import annotations
 

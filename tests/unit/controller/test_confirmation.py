@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What becomes of a disagreement between readings, on edits of a real record. Beside each false alarm stands a real fault."""
+"""Confirmation of disagreements between sources, on edits of a real record. Each false alarm is paired with a real fault."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ IDLE_TAP = [NO_DOMAIN, NO_CARRIER, written(400)]
 ELSEWHERE_IN_NEUTRON = replaced(READER, "topology.neutron", '"binding:host_id":"compute1"', '"binding:host_id":"gw1"')
 BY_NEUTRON = 0x102
 
-# The edits of the first answers and of each look, then the outcome or the checks of the causes.
+# The edits to the first collection and to each confirmation round, then the outcome or the checks of the causes.
 CASES = {
     "a boot after collection": (NOT_YET, [], "healthy"),
     "a tap that stays away": (NOT_YET, NOT_YET, "vm.tap.name"),

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""New before old, on edits of a real record that stand for the runs of several days."""
+"""New causes come before old ones. Edits of a real record represent the runs of several days."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What could not be seen is never reported as "none"."""
+"""Data that could not be collected is never reported as "none"."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def confirmation_of(record: Record) -> Confirmation:
 
 
 def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.FleetState, plan: RoundPlan) -> None:
-    """Collect from the hosts and NSDB, and evaluate that."""
+    """Collect and evaluate one confirmation round from the hosts and NSDB."""
     reader = record.hosts_in("api")[0]
     hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
     round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
@@ -57,18 +57,18 @@ def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.
 
 
 def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tuple[str, object]:
-    """Return what each pass has read, and the final findings and VMs."""
-    confirmation, passes = confirmation_of(record), []
+    """Run all confirmation rounds, and return the kind of read planned for each, and the final findings and VMs."""
+    confirmation, reads = confirmation_of(record), []
     while plan := confirmation.plan_next_round(record, record.hosts()):
-        passes.append("part" if plan.part else "whole")
+        reads.append("part" if plan.part else "whole")
         run_round(record, confirmation, later, plan if reads_parts else replace(plan, part=[]))
     assert not confirmation.tool_errors
     results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}
-    return " ".join(passes), (findings, confirmation.latest)
+    return " ".join(reads), (findings, confirmation.latest)
 
 
-# The arguments of cloud() at first and later, and the passes.
+# The arguments of cloud() for the first collection and for later ones, and the expected read in each round.
 CASES = {
     "a VM stays cut off": ([CUT_OFF], [CUT_OFF], "part"),
     "it recovers": ([CUT_OFF], [{}], "part"),

@@ -1,4 +1,4 @@
-"""From a record to its reports: the same twice, damaged records, edits, and what breaks in our own code."""
+"""The pipeline from a record to its reports: repeatability, damaged and edited records, and crashes in our own code."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import json
 import re
 import shutil
 import sys
-import xml.etree.ElementTree as ET  # what we parse here is our own
+import xml.etree.ElementTree as ET  # only parses our own output
 from collections import Counter
 from pathlib import Path
 
@@ -61,7 +61,7 @@ def record(tmp_path: Path) -> Record:
 
 
 def without_derived(record: Record, target: Path) -> Record:
-    """A copy of a record as it was before anything was concluded from it."""
+    """Copy a record without the files that the analysis derived from it."""
     shutil.copytree(record.path, target)
     for name in DERIVED:
         path = target / name
@@ -116,7 +116,7 @@ def test_live_and_offline_are_the_same_bytes(record: Record, tmp_path: Path) -> 
     ("hosts", "generation", "faults"), [(14, "v5", ("S01", "S40")), (30, "legacy", ("S35",)), (60, "v5", ("S38b", "C01"))]
 )
 def test_counting_gives_the_diagnosis_of_every_finding(tmp_path: Path, hosts: int, generation: str, faults: tuple[str, ...]) -> None:
-    """Causes and reports need no quiet subject, and no value of one, but those that are kept for them."""
+    """Causes and reports need no passed or skipped subjects, or their values, beyond those that are kept for them."""
     made, _expected = generate.fleet(hosts, generation, 7, faults)
     write.write(made, tmp_path / "record", lose=0.02)
     record = Record.open(tmp_path / "record")
@@ -141,7 +141,7 @@ def test_no_command_uses_an_inventory_from_inside_the_record(record: Record) -> 
 
 
 def test_a_binding_list_that_was_not_read_lacks_nothing(tmp_path: Path) -> None:
-    """Above a thousand hosts, most are not."""
+    """Above a thousand hosts, most binding lists are not read."""
     record = write.write(generate.fleet(8, "legacy", 3)[0], tmp_path / "record", tries_nsdb=False)
     for path in record.path.glob("hosts/*/topology.evidence"):
         text, removed = re.subn(r"### /hosts/[^/]+/ports\n[^#]*interfaceName[^#]*", "", path.read_text(), count=1)
@@ -169,7 +169,7 @@ def test_everything_follows_its_schema(record: Record) -> None:
 
 
 def test_an_edit_is_noticed(record: Record) -> None:
-    """People try out what they believe by editing the evidence."""
+    """Users test a hypothesis by editing the evidence."""
     before = pipeline.diagnose(record)
     evidence = record.path / "hosts/zk1/underlay.evidence"
     evidence.write_text(evidence.read_text().replace("41152736 0 100%", "9152736 30152736 24%"))
@@ -278,7 +278,7 @@ def test_a_crash_further_on_is_told(record: Record, monkeypatch: pytest.MonkeyPa
     diagnosis = pipeline.diagnose(record)
     assert diagnosis["verdict"]["tool_failed"]
     assert any("ZeroDivisionError" in error for error in diagnosis["tool_errors"])
-    if where != "fleet.build":  # that disk is checked with what the fleet knows of it
+    if where != "fleet.build":  # that disk's check needs fleet facts
         assert ("underlay.resource.disk", "zk1") in roots(diagnosis)
     assert len(diagnosis["counts"]["by_check"]) > 40
 
