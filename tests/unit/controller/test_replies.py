@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Invented samples of flows on the real cloud with two gateways. Beside each fault stands a healthy cloud that resembles it."""
+"""Test the checks of replies with invented flow samples on the real cloud with two gateways.
+
+Each fault is paired with a healthy cloud that resembles it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Schemas are made from record types."""
+"""Test how schemas are derived from record types."""
 
 from __future__ import annotations
 

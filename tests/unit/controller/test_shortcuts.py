@@ -1,4 +1,4 @@
-"""The usual forms of large texts are read by one pattern. The general readers are the reference."""
+"""Test the fast paths that parse the usual forms of large outputs with one pattern, against the general parsers."""
 
 from __future__ import annotations
 

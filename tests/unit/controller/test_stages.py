@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What a run shows early and what it computes only once, on edits of a real record that counts as a large cloud."""
+"""Test which causes a run shows early and which results it caches, on edits of a real record that counts as a large cloud."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def screen_with_verifications(monkeypatch) -> list[str]:
 
 
 def run_live(record: Record, screen: list[str]) -> Record:
-    """Hand the record its looks one by one, as far as the run asks for them. The last is repeated."""
+    """Evaluate the record, supplying its prepared confirmation rounds as the run requests them; repeat the last if needed."""
     prepared = [round_record.path.rename(record.path.with_name(f"round-{round_record.path.name}")) for round_record in record.confirmation_rounds()]
     available = record.hosts() if prepared else None
     for number, _questions in enumerate(evaluation.evaluate(record, available, screen.append), 1):

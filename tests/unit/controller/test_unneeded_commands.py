@@ -1,4 +1,4 @@
-"""A run of some layers skips commands (`only_for` in commands.yml), and still finds the same."""
+"""Test that a run limited to some layers skips commands (`only_for` in commands.yml) without changing its findings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is said in several places is the same everywhere: playbooks, roles, vocabulary, documentation, generated files."""
+"""Test that playbooks, roles, vocabulary, documentation and generated files agree with each other."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def test_what_runs_once_stops_the_playbook_when_it_fails(name):
 
 @pytest.mark.parametrize("name", [name for name in sorted(PLAYBOOKS) if not name.startswith("_")])
 def test_every_playbook_begins_with_the_same_play(name):
-    """So the refusals that tests/playbooks tries with one playbook hold for all."""
+    """The refusals that tests/playbooks tests with one playbook therefore apply to all playbooks."""
     while "ansible.builtin.import_playbook" in (first := PLAYBOOKS[name][0]):
         assert "when" not in first
         name = first["ansible.builtin.import_playbook"].removesuffix(".yml")

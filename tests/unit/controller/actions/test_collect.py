@@ -1,4 +1,4 @@
-"""What a host is asked in the second round."""
+"""Test the commands that hosts run in round 2."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Test the pauses before a confirmation pass, with a clock that stands still."""
+"""Test the pauses before a confirmation round, with a frozen clock."""
 
 from __future__ import annotations
 

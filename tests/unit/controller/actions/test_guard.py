@@ -1,4 +1,4 @@
-"""Our own crash: one line for people, the whole of it for the record."""
+"""Test how internal errors are reported: one line on the screen, and the details in the record."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def test_an_action_that_cannot_be_imported_raises_when_it_runs():
 
 
 def test_no_secret_in_what_is_said_of_a_crash(tmp_path):
-    """An exception may quote what a host answered, before anything was taken out of it."""
+    """An exception may quote a host's output before it is redacted."""
     try:
         raise ValueError("cannot read 'neighbor 10.0.0.1 password Tweety7Q'\nadmin_token = Tweety7Q")
     except ValueError as error:

@@ -1,4 +1,4 @@
-"""The modules that ask one host: what they ask, what they return, and what their documentation says of it."""
+"""Test the commands, return values and documentation of the modules that collect from one host."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def run_module(name, task_vars):
 
 
 def mismatches(returned, documented, place=""):
-    """Where a value and its documentation differ; null may stand anywhere."""
+    """Yield the differences between a return value and its documentation; null is allowed anywhere."""
     if returned is None:
         return
     kind = documented["type"]
@@ -82,7 +82,7 @@ def test_what_is_returned_is_what_is_documented(name, record):
             known += result[subsystem] is not None
         known += bool(info.QUERIES[name].view)
     recorded = {command_id for host in Record.open(record).hosts() for command_id, _round in Record.open(record).outputs(host)}
-    # Items may be younger than the record.
+    # A command may be newer than the record.
     assert known or not recorded & info.commands_of(info.QUERIES[name])
 
 
@@ -132,7 +132,7 @@ def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
 
 @pytest.mark.parametrize("name", MODULES)
 def test_a_host_in_no_group_is_collected(name):
-    """`ansible somehost -m …`: the host is in no group of ours, or in another one than has the subsystem."""
+    """With `ansible somehost -m …`, the host may be in none of our groups, or in a group that lacks the subsystem."""
     record, host = RECORDS[0], sample_host(name)
     told = run_module(name, variables(record, host))
     for groups in ([], ["all", "ungrouped"], ["mine"]):
@@ -192,7 +192,7 @@ def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
 
 
 def pinged(monkeypatch, record, host, **arguments):
-    """Parameters of the second call, or the reason why there was none."""
+    """Return the parameters of the second collector call, or the reason why there was none."""
     given = {}
     replay = task_host.collect_or_replay
 
@@ -206,7 +206,7 @@ def pinged(monkeypatch, record, host, **arguments):
 
 
 def test_servers_that_nobody_names(monkeypatch):
-    """Then the answer says why it does not tell more."""
+    """The result explains why it is incomplete."""
     found = run_module("nsdb_info", variables(RECORDS[0], "zk1"))
     assert found["about"]["state"] == "unknown"
     assert found["about"]["reason"].startswith("no servers to test: ")

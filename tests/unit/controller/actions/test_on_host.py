@@ -1,4 +1,4 @@
-"""midonet_facts for gather_facts: the subsets, and the reader of the answer."""
+"""Test midonet_facts as a gather_facts module: its subsets, and how it parses the collector's output."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ def test_empty_output():
 
 @pytest.fixture
 def patient_script(monkeypatch):
-    """The few commands that these tests read, with time enough on a busy machine."""
+    """Limit the collector to the commands that these tests need, with timeouts long enough for a busy machine."""
     wanted = ("underlay.ip_link", "underlay.system", "underlay.resources", "agent.processes")
     commands = [patient(command) for command in load_commands(sorted(ROOT.glob("roles/*/commands.yml"))) if command.id in wanted]
     monkeypatch.setattr(on_host, "commands", lambda: commands)
@@ -98,7 +98,7 @@ def test_this_host(patient_script):
 
 
 def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkeypatch):
-    """What holds no secret comes through as it is, what holds one without it: both go through a program for sed."""
+    """All output passes through a sed script, which removes secrets and leaves the rest unchanged."""
     ps = tmp_path / "ps"
     ps.write_text("#!/bin/sh\necho ' 4711 1 01:02:03 java -Dpassword=tweety -cp midolman.jar org.midonet.midolman.Midolman'\n")
     ps.chmod(0o755)
@@ -109,7 +109,7 @@ def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkey
 
 
 def test_the_script_is_the_one_of_a_controller():
-    """But for what the first line gives: nonce, keys and deadline."""
+    """Only the first line differs, which sets the nonce, the keys and the deadline."""
     commands = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), ("compute", "gateway", "zookeeper", "cassandra", "api"))
     sent = compile_script(commands, NONCE, 30.0, {}, token_key="cd" * 32)
     made = on_host.script(NONCE, 30.0, "cd" * 32)

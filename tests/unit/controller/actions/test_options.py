@@ -1,4 +1,4 @@
-"""Options: one table, every value read, every mistake told."""
+"""Test the table of options: how values are parsed and how mistakes are reported."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 
 class UnsafeText(str):
-    """Like Ansible's, it survives str() and strip()."""
+    """A string that keeps its type through str() and strip(), like Ansible's unsafe text."""
 
     def __str__(self):
         return self

@@ -1,4 +1,4 @@
-"""The counter of a round of collection."""
+"""Test the progress counter of a collection round."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The option `query`: what it gives, and one line for everything that is wrong with it."""
+"""Test the results of the `query` option and its one-line error messages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where a record goes when its disk has no room for it."""
+"""Test where a record is written when disk space is low, and which old records are pruned."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which hosts try to read the topology, and what the record keeps of their attempts."""
+"""Test which hosts try to read the topology, and how their attempts are recorded."""
 
 from __future__ import annotations
 
@@ -226,7 +226,7 @@ def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
     again = topology_readers.confirmation_attempts(run.record, HOSTS)
     assert list(dict.fromkeys(attempt["source"] for attempt in again)) == ["root", "whole", "nsdb", "api"]
     assert [attempt["host"] for attempt in again if attempt["source"] == "whole"] == ["z1"]
-    assert "api" in run.record.planned(again[0]["host"]).groups  # it asks Neutron
+    assert "api" in run.record.planned(again[0]["host"]).groups  # this host queries Neutron
 
 
 def test_the_client_takes_over_with_one_line(run, capsys):

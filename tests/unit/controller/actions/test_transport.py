@@ -1,4 +1,4 @@
-"""The transport without a host: what it makes of connections that fail in every way. With real ones: tests/live/transports."""
+"""Test how the transport handles connection failures, without a host. tests/live/transports uses real connections."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ COMMANDS += [Command("a.three", "a", "x", {"any": ": " + "y" * 20000 + "; printf
 
 
 class Action:
-    """As much of an action plugin as the transport uses. `call` answers instead of a host; by default this machine's sh does."""
+    """A stub of an action plugin. `call` replaces the remote host; by default, commands run in the local sh."""
 
     def __init__(self, call=None, become=None, has_pipelining=True, timeout=0):
         self.context = SimpleNamespace(no_log=False)

@@ -1,10 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A healthy fleet as findings, and a small language to break it.
+"""The findings of a healthy fleet, and helpers to make some of them fail.
 
-    ruin(healthy(), fail=["underlay.link.carrier@compute1", {"select": "nsdb.zookeeper.connect@*>zk1", "result": "refused"}])
+    with_statuses(healthy(), fail=["underlay.link.carrier@compute1", {"select": "nsdb.zookeeper.connect@*>zk1", "result": "refused"}])
 
-A selector is check@host>peer#name; each part but the check may be a pattern, and is any when left out.
+A selector has the form check@host>peer#name. Each part except the check may be a pattern, and matches anything if omitted.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ def layer(check: str) -> Layer:
 
 
 def finding(check: str, status: str = "pass", message: str = "", **words: Any) -> Finding:
-    """A finding; kind, host, name, peer, key make its subject, everything else its values."""
+    """Build a finding; the keywords kind, host, name, peer and key form its subject, and all others become its values."""
     subject = {part: words.pop(part) for part in ("kind", "host", "name", "peer", "key") if part in words}
     subject.setdefault("kind", "host" if subject.get("host") else "fleet")
     return Finding(check, Subject(**subject), status, layer(check), message or f"{check.rpartition('.')[2]} {status}", values=words)  # type: ignore[arg-type]
@@ -37,7 +37,7 @@ def names(word: str, number: int) -> list[str]:
 
 
 def healthy(computes: int = 4, gateways: int = 2, zookeepers: int = 3, cassandras: int = 2, apis: int = 1, taps: int = 2) -> list[Finding]:
-    """Everything that the checks would say about a fleet without a fault."""
+    """Return the findings of a fleet without faults."""
     agents = names("compute", computes) + names("gw", gateways)
     zks, cass, api_hosts = names("zk", zookeepers), names("cas", cassandras), names("api", apis)
     found: list[Finding] = []
@@ -108,7 +108,7 @@ def _host(host: str, link: str) -> Iterable[Finding]:
 
 def _agent(host: str, agents: list[str], number: int, zks: list[str], cass: list[str]) -> Iterable[Finding]:
     others = [other for other in agents if other != host]
-    if len(agents) > 30:  # as the probes are sampled
+    if len(agents) > 30:  # a large fleet probes only a sample of peers
         others = [agents[(number + 2**step) % len(agents)] for step in range(5)]
     for peer in others:
         for check in ("underlay.ping.peer", "underlay.ping.quality", "underlay.mtu.path"):
@@ -157,7 +157,7 @@ Selector = str | Mapping[str, Any]
 
 
 def ruin(findings: Iterable[Finding], **changes: Iterable[Selector]) -> list[Finding]:
-    """The fleet with some findings changed: status=[selector, …]; a selector as a mapping gives values, too."""
+    """Return the findings with new statuses, given as status=[selector, …]; a selector that is a mapping also sets values."""
     kept = list(findings)
     for status, selectors in changes.items():
         for selector in selectors:

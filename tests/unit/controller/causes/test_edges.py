@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The edges and traits that checks declare: those of the roles, and those of an operator's file."""
+"""Test the edges and traits that checks declare, in the roles and in an operator's file."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What no fault of testbed/faults shows, on a fleet that is healthy otherwise: exactly the right causes, at two sizes."""
+"""Test that faults which testbed/faults does not cover give exactly the right causes, in otherwise healthy fleets of two sizes."""
 
 from __future__ import annotations
 

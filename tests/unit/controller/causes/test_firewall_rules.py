@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Firewall rules that only a suspected host has."""
+"""Test the search for firewall rules that only a suspected host has."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def nft(rule: str = "", packets: int = 0) -> str:
 
 
 def remarks(*listings: str, group: str = "compute") -> list[str]:
-    """The first listing is that of the suspect, which is in `group`. Host N has the address 10.0.0.N."""
+    """Return the remarks on the suspected host, which has the first listing and is in `group`. Host N has the address 10.0.0.N."""
     by_host = {str(number): listing for number, listing in enumerate(listings, 1)}
     groups = {**dict.fromkeys(by_host, ("compute",)), "1": (group,)}
 

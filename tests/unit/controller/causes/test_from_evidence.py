@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""From edited evidence to the causes: titles, symptoms and cases that the faults in testbed/faults do not cover."""
+"""Test the causes found in edited evidence: titles, symptoms and cases that testbed/faults does not cover."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ EDGES = collection_edges()
 
 
 def recorded(name: str) -> str:
-    """What a real API of 5.6.0 said in trouble."""
+    """Return an error response recorded from a real MidoNet 5.6.0 API."""
     return (ROOT / "tests/recorded/midonet-5.6.0/errors" / f"{name}.txt").read_bytes().decode()
 
 
@@ -34,7 +34,7 @@ def tunnel(host: str) -> str:
 
 
 class Broken:
-    """The evidence of a fleet, and the ways to change it."""
+    """A fleet's evidence, with methods that inject faults."""
 
     def __init__(self) -> None:
         self.evidence: Hosts = healthy.fleet()
@@ -42,7 +42,7 @@ class Broken:
         self.without_clock: set[str] = set()
 
     def edit(self, host: str, command_id: str, old: str, new: str) -> None:
-        """Replace text in all rounds of an item; it must be there."""
+        """Replace a pattern in a command's output in every round; it must match at least once."""
         keys = [key for key in self.evidence[host] if key[0] == command_id]
         assert any(re.search(old, self.evidence[host][key].stdout) for key in keys), f"{old} is not in {command_id} of {host}"
         for key in keys:
@@ -66,7 +66,7 @@ class Broken:
         self.edit(host, f"nsdb.{service}_connect", rf"(connect {re.escape(healthy.host(server)['address'])} \d+) open", rf"\1 {result}")
 
     def end_session(self, gateway: str) -> None:
-        """A BGP session that has ended because the peer fell silent."""
+        """End the gateway's BGP session as if its hold timer had expired."""
         self.edit(gateway, "bgp.summary", "01:55:33        2", "00:00:12 Active")
         self.edit(gateway, "bgp.sessions", "reset never", "reset 00:00:12,  Notification sent (Hold Timer Expired)")
 

@@ -1,4 +1,4 @@
-"""Faults that stand in no list, made by editing what a generated healthy fleet prints. Each must come out as one cause."""
+"""Test that faults outside the catalogue each give one cause, by editing the output of a generated healthy fleet."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def only_cause(diagnosis: Diagnosis) -> dict[str, Any]:
 
 
 def losing(output: Output, is_lost: Callable[[str], bool]) -> str:
-    """The output as if nothing came back from the addresses that is_lost() picks."""
+    """Return the output as if no replies came from the addresses that is_lost() selects."""
 
     def lose_ping(run: re.Match[str]) -> str:
         if not is_lost(run[1]):
@@ -205,7 +205,7 @@ def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> N
     assert sorted(cause["findings"][0]["check"] for cause in causes) == ["underlay.name.resolves", "underlay.ping.peer"]
 
 
-# ---- one datum with which all hosts disagree
+# ---- one value with which all hosts disagree
 
 
 @pytest.mark.slow

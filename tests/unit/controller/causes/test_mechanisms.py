@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A cause is found through any of the effects that it can have. On generated fleets."""
+"""Test on generated fleets that a cause is found through any of its possible effects."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Each principle of naming, alone, on findings that are few enough to read."""
+"""Test each principle of root cause analysis in isolation, on small sets of findings."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def placed(findings: Iterable[Finding]) -> list[str]:
     return [f"{one.check}@{one.subject.host}" for one in findings]
 
 
-# --- who explains whom
+# --- which finding explains which
 
 
 def test_a_failed_check_explains_on_its_own_host_only() -> None:
@@ -240,7 +240,7 @@ def test_a_host_that_is_no_voter_does_not_take_the_quorum_down() -> None:
     assert ["underlay.resource.disk@a"] in roots([*quorum(), disk])
 
 
-# --- a host that does not answer
+# --- an unresponsive host
 
 
 def unresponsive(host: str = "b") -> Finding:
@@ -488,7 +488,7 @@ def test_fails_and_warnings_are_not_folded_together() -> None:
     assert len(name(disks, EDGES)) == 2
 
 
-# --- ranking and words
+# --- ranking and wording
 
 
 def test_what_explains_more_comes_first_and_warnings_last() -> None:

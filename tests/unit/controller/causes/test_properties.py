@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What holds for any findings at all."""
+"""Test the properties of root cause analysis that hold for any set of findings."""
 
 from __future__ import annotations
 
@@ -69,7 +69,7 @@ def test_a_root_has_failed_is_told_once_and_is_nobodys_symptom(findings: list[Fi
 
 @given(some_findings, some_findings)
 def test_what_was_not_checked_changes_no_root(findings: list[Finding], more: list[Finding]) -> None:
-    # A finding that names a host of which the check had not spoken tells something even when it is unknown: who is a member.
+    # Add no new hosts to a check: even an unknown finding would show that its host is a member.
     spoken = {(one.check, one.subject.host) for one in findings}
     unknown = [replace(one, status="unknown", values={}) for one in more if (one.check, one.subject.host) in spoken]
     assert roots(find(findings, EDGES, LABELS)) == roots(find(findings + unknown, EDGES, LABELS))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The cases of cases.yml, as answers of hosts."""
+"""Turn the cases of cases.yml into host outputs."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ HostEvidence = tuple[healthy.Evidence, dict[str, Any]]  # the arguments of facts
 
 
 def changed_outputs(case: dict[str, Any]) -> dict[str, HostEvidence]:
-    """By name, the answers of the hosts that the case touches."""
+    """Return the outputs of the hosts that the case changes, by host name."""
     changes = [*case.get("and", []), case]
     queries_api = any(command_id in _API_COMMANDS for change in changes for command_id in _command_ids(change))
     by_host: dict[str, HostEvidence] = {}

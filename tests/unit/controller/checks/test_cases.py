@@ -1,4 +1,4 @@
-"""Every check breaks, holds and says unknown, beginning at what hosts print."""
+"""Test that every check can fail, pass and be unknown, starting from the hosts' raw output."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def healthy_facts() -> dict[str, dict[str, Any]]:
 
 
 def changed(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) -> list[dict[str, Any]]:
-    """The fleet's facts after the case's one change; only the facts of the hosts that it touches are made anew."""
+    """Return all hosts' facts after the case's change, rebuilding only those of the changed hosts."""
     touched = {name: CollectedHost(*collected) for name, collected in changed_outputs(case).items()}
     return list({**healthy_facts, **touched}.values())
 
@@ -78,7 +78,7 @@ def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> 
 
 
 def test_every_check_has_its_three_cases() -> None:
-    """The healthy fleet is the fix of each break."""
+    """The healthy fleet serves as the passing case for each failing one."""
     seen = defaultdict(set)
     for case in CASES:
         seen[case["check"]].add(case["expect"])
@@ -93,7 +93,7 @@ def test_every_check_has_its_three_cases() -> None:
 
 
 def test_an_unresponsive_fleet_is_unknown_throughout() -> None:
-    """Nothing passes without evidence, and nothing is blamed but the silence."""
+    """No check passes without evidence, and the only failure is that the hosts did not respond."""
     unresponsive = [CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
     found = evaluate(list(CHECKS), unresponsive)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
@@ -101,7 +101,7 @@ def test_an_unresponsive_fleet_is_unknown_throughout() -> None:
 
 
 def test_a_smoke_run_has_no_second_round() -> None:
-    """One round: what needs a second sample is skipped, nothing fails."""
+    """With only one round, checks that need a second sample are skipped and none fails."""
     first = [
         CollectedHost({key: output for key, output in evidence.items() if key[1] == 1}, healthy.host(name))
         for name, evidence in healthy.fleet().items()

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""No fix has anyone delete a database's files by hand, or move them without a backup."""
+"""Test that no fix advises deleting a database's files by hand, or moving them without a backup."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Every fact has a reader, or unread_facts.yml says why it has none. A fact that nothing reads is a fault that is called healthy.
+"""Test that every fact is used, or that unread_facts.yml explains why not. An unused fact may mean that a fault goes unreported.
 
-A fact counts as read if a check names it, or if the code behind checks, causes and reports has its name as a key. That goes by the last
-name alone, so a fact that shares it with another one can slip through.
+A fact counts as used if a check names it, or if the code behind checks, causes and reports uses its name as a key. Only the last
+part of the name is compared, so a fact that shares it with another fact can slip through.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ def all_facts(shape: ValueShape, path: str = "") -> Iterator[str]:
 
 
 def unread_facts(shape: ValueShape, path: str, keys: set[str]) -> Iterator[str]:
-    """The outermost fields that nothing reads."""
+    """Yield the paths of the outermost fields that nothing reads."""
     for inner_path, inner in fields_below(shape, path):
         if inner_path.split(".")[-1] in keys:
             yield from unread_facts(inner, inner_path, keys)

@@ -1,4 +1,4 @@
-"""The check language: what it refuses when it loads, and what null does when it runs."""
+"""Test the check language: what is rejected on loading, and how null behaves in evaluation."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What is known about a check or a log message stands in its role, not in Python."""
+"""Test that knowledge about a check or a log message is kept in its role, not in Python."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"
-# trace and locate are no checks. They read the findings of particular checks, and know which can explain a loss at each place.
+# trace and locate are exempt: they read the findings of particular checks, and know which can explain a loss at each place.
 OF_TRACES = ("trace/", "run/steps/vms.py", "trace/vm_status/faults.py")
 
 
@@ -30,7 +30,7 @@ def test_python_names_only_the_checks_of_the_run_itself() -> None:
     ids = [check.id for check in collection_checks() if check.role != "report"]
 
     def names_checks(text: str) -> bool:
-        """Whether it is an ID or the start of some. Commands and facts have names of the same form."""
+        """Return whether the text is a check ID or a prefix of one; commands and facts have names of the same form."""
         return any(f"{check}.".startswith(f"{text.rstrip('.')}.") for check in ids) and not any(one.startswith(text) for one in commands)
 
     named = set()

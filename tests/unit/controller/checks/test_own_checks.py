@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""An operator's checks with edges, traits, label, proof and rate, from their file to the reports of the demo's record."""
+"""Test an operator's checks with edges, traits, label, proof and rate, from their file to the reports on the demo record."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What objects.py deletes and refuses, against a stand-in for the API. tests/recorded/connectivity has runs against real ones."""
+"""Test what objects.py deletes and refuses, against a fake API. tests/recorded/connectivity has runs against real APIs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who sends to whom in a connectivity test."""
+"""Test which pairs of hosts a connectivity test probes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which packets uplink.py takes for the test's requests and replies."""
+"""Test which packets uplink.py counts as the connectivity test's requests and replies."""
 
 from __future__ import annotations
 

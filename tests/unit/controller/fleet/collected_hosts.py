@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Facts of hosts that remember their evidence, so that a test can build the topology and the fleet's facts from any choice of hosts."""
+"""Host facts that keep their evidence, so that a test can build the topology and the fleet facts from any set of hosts."""
 
 from __future__ import annotations
 
@@ -31,6 +31,6 @@ def fleet_facts(hosts: Iterable[Any]) -> dict[str, Any]:
 
 
 def fleet_views(hosts: Iterable[Any]) -> fleet.FleetFacts:
-    """The fleet's facts as checks read them."""
+    """Return the fleet facts in the form that checks read."""
     hosts = list(hosts)
     return fleet.FleetFacts(map(fleet.Host, hosts), topology_of(hosts))

@@ -1,4 +1,4 @@
-"""Facts of a host that name only what a test is about."""
+"""Build host facts from only the fields that matter to a test."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _EMPTY = {"array": [], "string": "", "integer": 0, "number": 0.0, "boolean": Fal
 
 
 def complete(facts: dict[str, Any]) -> Any:
-    """With every other field: null where it may be, else the empty value of its type."""
+    """Fill in the missing fields with null where allowed, and otherwise with the empty value of their type."""
     return _filled(facts, schema_of(HostFacts))
 
 

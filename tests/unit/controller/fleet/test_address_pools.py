@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which networks count as full."""
+"""Test which networks count as having no free addresses."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def pool(end: object) -> list[dict[str, object]]:
 
 
 def full(*pools_by_subnet: object, owner: str = "compute:nova", networks: str = "a") -> list[str]:
-    """The kinds that are reported, if each network has one port with 10.0.0.2."""
+    """Return the kinds of problem that are reported when each network has one port, with the address 10.0.0.2."""
     subnets = [
         {"id": f"{network}{number}", "network_id": network, "cidr": "10.0.0.0/24", "allocation_pools": pools}
         for network in networks

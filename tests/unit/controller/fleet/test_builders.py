@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Builders run after what they need, a crash costs only its readers, and our own builders fit together."""
+"""Test that fleet fact builders run after their dependencies, fit together, and affect only their dependants if they crash."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 
 def declare(monkeypatch: pytest.MonkeyPatch, **functions: Callable[..., Any]) -> None:
-    """A name that ends in "_" is an intermediate result."""
+    """Register the functions as builders; a name that ends in "_" marks an intermediate result."""
     for name, function in functions.items():
         monkeypatch.setitem(BUILDERS, name, Builder(name, function, is_fact=not name.endswith("_")))
 
@@ -58,7 +58,7 @@ def test_a_name_has_one_builder() -> None:
 
 
 def is_accepted(made: Any, expected: Any) -> bool:
-    """Whether a value of the first type may be passed as the second."""
+    """Return whether a value of the first type may be passed where the second is expected."""
     if get_origin(made) in (Union, UnionType):
         return all(is_accepted(choice, expected) for choice in get_args(made))
     if get_origin(expected) in (Union, UnionType):
@@ -69,7 +69,7 @@ def is_accepted(made: Any, expected: Any) -> bool:
 
 
 def test_each_parameter_has_the_type_that_its_builder_returns() -> None:
-    """mypy cannot see this, because builders are connected by name."""
+    """Builders are connected by name, so mypy cannot check this."""
     assert is_accepted(dict[str, int], Mapping[str, int] | None)
     assert not is_accepted(list[int] | None, list[int])
     assert not is_accepted(Iterable[int], list[int])

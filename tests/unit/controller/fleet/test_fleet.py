@@ -1,4 +1,4 @@
-"""Fleet facts: their schema, their size, and what they make of holes."""
+"""Test fleet facts: their schema, how they scale, and how they handle missing values."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:
 
 
 def _holes(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
-    """Every place of facts that may be null, as container and key; of a list in its first element only."""
+    """Yield (container, key) for every nullable value in the facts, visiting only the first element of each list."""
     if isinstance(value, list):
         for one in value[:1]:
             yield from _holes(one, schema["items"])
@@ -151,7 +151,7 @@ def test_each_server_is_pinged_by_a_few_hosts(every: list[dict[str, Any]]) -> No
 
 
 def _without_api(every: list[dict[str, Any]], mtus: dict[str, int]) -> dict[str, dict[str, Any]]:
-    """The tunnel endpoints of a fleet whose API tells nothing, when the interface towards the NSDB has another MTU on some hosts."""
+    """Return the tunnel endpoints of a fleet without an API host; `mtus` sets the MTU of the interface towards NSDB, by host."""
     changed = copy.deepcopy([one for one in every if one["host"]["name"] != "a1"])
     for one in changed:
         for link in one.get("links") or ():
@@ -200,7 +200,7 @@ def test_a_host_without_its_tunnel_address_does_not_ping(every: list[dict[str, A
 def test_a_machine_that_the_inventory_names_twice_is_no_conflict(every: list[dict[str, Any]], apart_s: int, holders: int) -> None:
     again = copy.deepcopy(every[0])
     again["host"]["name"] = "again"
-    again["host"]["uptime_s"] += apart_s  # a clone with the same name and cards came up at another time
+    again["host"]["uptime_s"] += apart_s  # a clone with the same name and NICs booted at a different time
     rows = [row for row in fleet_facts([*every, again])["addresses"] if row["host"] in ("again", every[0]["host"]["name"])]
     assert rows and {row["holders"] for row in rows} == {holders}
 
@@ -224,7 +224,7 @@ def test_addresses_that_every_host_may_have(address: str, link: str, shared: boo
 
 
 class Counting(dict[str, Any]):
-    """A mapping that counts how often it is looked at."""
+    """A mapping that counts its lookups."""
 
     lookups = 0
 
@@ -244,7 +244,7 @@ def _counting(value: Any) -> Any:
 
 
 def _many(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
-    """A fleet of so many compute hosts beside the servers, each with addresses and an identity of its own."""
+    """Build a fleet of the servers and `count` compute hosts, each with its own addresses and host ID."""
     model, rest = every[0], [one for one in every if one["host"]["name"][0] in "zka"]
     api = copy.deepcopy(next(one for one in rest if one["host"]["name"] == "a1"))
     rows: dict[str, Any] = {"hosts": [], "members": [], "ports": [], "zones": [{"id": healthy.ZONE, "type": "vxlan"}]}
@@ -273,7 +273,7 @@ def _count_lookups(every: list[dict[str, Any]], count: int) -> int:
 
 @pytest.mark.slow
 def test_work_grows_with_the_number_of_hosts(every: list[dict[str, Any]]) -> None:
-    """Four times the hosts: four times the work, and a little more for the longer lists of sampled peers."""
+    """Four times as many hosts take four times the work, plus a little for the longer lists of sampled peers."""
     small, large = _count_lookups(every, 100), _count_lookups(every, 400)
     assert large / small < 4 * 1.4
 
@@ -286,7 +286,7 @@ def _used_for(built: dict[str, Any], host: str) -> dict[str, list[str]]:
 
 
 def test_the_uplink_is_known_without_bindings(every: list[dict[str, Any]]) -> None:
-    """From the datapath, where the API did not tell."""
+    """The datapath identifies the uplink if the API does not."""
     uplinks = [name for name, uses in _used_for(fleet_facts(every), "g1").items() if "uplink" in uses]
     assert uplinks
     assert [name for name, uses in _used_for(fleet.build(every, topology_of([])), "g1").items() if "uplink" in uses] == uplinks
@@ -294,7 +294,7 @@ def test_the_uplink_is_known_without_bindings(every: list[dict[str, Any]]) -> No
 
 @pytest.mark.parametrize("role", ["zookeeper", "cassandra"])
 def test_the_interface_at_which_a_server_is_reached_is_in_use(every: list[dict[str, Any]], role: str) -> None:
-    """Also when the host's routes were not read."""
+    """This holds even if the host's routes were not read."""
     changed = copy.deepcopy(every)
     servers = [one for one in changed if role in one["host"]["groups"]]
     for one in servers:
@@ -307,7 +307,7 @@ def test_the_interface_at_which_a_server_is_reached_is_in_use(every: list[dict[s
 
 @pytest.mark.parametrize("told", [True, False])
 def test_the_identity_of_a_clone_is_not_taken_for_its_own(every: list[dict[str, Any]], told: bool) -> None:
-    """NSDB has it under the name of another host: whose ports are bound under it is not known, whether that host tells its own or not."""
+    """NSDB lists the ID under another host's name, so the clone gets no bindings, whether or not that host reports its ID."""
     changed = {one["host"]["name"]: one for one in copy.deepcopy(every)}
     agents = [name for name, one in changed.items() if "compute" in one["host"]["groups"]]
     clone, original = agents[:2]
@@ -337,7 +337,7 @@ def test_a_server_that_serves_and_does_not_tell_its_mode_may_lead(every: list[di
 
 
 def test_a_dead_server_is_known_by_elimination(every: list[dict[str, Any]]) -> None:
-    """The one ZooKeeper server that told nothing is the one whose address nobody has."""
+    """The only unresponsive ZooKeeper server must have the only address that belongs to no other host."""
     changed = [one if one["host"]["name"] != "z1" else CollectedHost({}, {**healthy.host("z1"), "state": "not_reached"}) for one in every]
     clients = fleet_facts(changed)["zookeeper_clients"]
     assert {entry["peer"] for entry in clients if entry["server"] == "10.0.0.16:2181"} == {"z1"}

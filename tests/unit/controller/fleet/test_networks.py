@@ -1,4 +1,4 @@
-"""Indexes of addresses, compared with a walk through all of them."""
+"""Test the address indexes against a linear search."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from partial_facts import complete
 
-# Few bits vary, so that addresses meet networks.
+# Few bits vary, so that addresses often fall inside the networks.
 V4 = st.builds(lambda high, low: f"10.0.{high}.{low}", st.integers(0, 3), st.integers(0, 255))
 V6 = st.builds(lambda low: f"fd00::{low:x}", st.integers(0, 0xFFFF))
 NETWORKS = st.one_of(

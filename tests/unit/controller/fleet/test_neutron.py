@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A real Neutron compared with the copies that real MidoNet APIs keep of its objects."""
+"""Test the comparison of a real Neutron's objects with the copies in real MidoNet APIs."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Hosts without an agent that speak BGP with their own FRR, to each other: both ends of a session are known."""
+"""Test hosts without an agent that peer with each other through their own FRR, so that both ends of a BGP session are known."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ADDRESSES = {"left": "192.0.2.1", "right": "192.0.2.2"}
 
 
 def router(vrf: str, address: str, state: str, local_as: int, remote_as: int) -> Facts:
-    """A BGP router with one session."""
+    """Return the facts of a BGP router with one session."""
     session = {"address": address, "state": state}
     peers, sessions = [{**session, "remote_as": remote_as}], [{**session, "local_as": local_as}]
     return {"namespace": f"vrf:{vrf}", "local_as": local_as, "peers": peers, "sessions": sessions}

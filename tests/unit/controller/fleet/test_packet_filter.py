@@ -1,4 +1,4 @@
-"""What rules do with a packet, written as the tools print them."""
+"""Test how firewall rules, written as iptables and nft print them, treat a packet."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ NETWORKS = [("172.16.0.0/24", "eth1"), ("172.17.0.0/16", "docker0")]
 
 
 def iptables(rules: str, policy: str = "ACCEPT") -> dict[str, Any]:
-    """Rules of the table filter; a line that begins with * opens another table."""
+    """Parse rules of the filter table; a line that begins with * starts another table."""
     text = f"*filter\n:INPUT {policy} [9:900]\n:FORWARD DROP [9:900]\n:OUTPUT ACCEPT [9:900]\n{rules}\nCOMMIT\n"
     parsed = parse_iptables_save(text)
     assert (parsed.state, parsed.unparsed) == ("ok", [])
@@ -46,10 +46,10 @@ def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: s
         ("-A INPUT -i eth+ -j DROP", "ACCEPT", "drop"),
         ("-A INPUT -j own\n-A own -p udp -j ACCEPT\n-A INPUT -j DROP", "DROP", "accept"),
         ("-A INPUT -j own\n-A own -j RETURN\n-A own -j DROP\n-A INPUT -j ACCEPT", "DROP", "accept"),
-        # After a goto the end of the chain is the end of the calling one.
+        # After a goto, reaching the end of the chain also ends the calling chain.
         ("-A INPUT -g own\n-A own -p tcp -j ACCEPT\n-A INPUT -j ACCEPT", "DROP", "drop"),
         ("-A INPUT -j zones\n-A zones -g own\n-A own -p tcp -j ACCEPT\n-A zones -j ACCEPT\n-A INPUT -j REJECT", "ACCEPT", "reject"),
-        # Who is in a set, and whether a limit is reached, is open.
+        # The members of a set are unknown, and so is whether a rate limit is reached.
         ("-A INPUT -m set --match-set own src -j DROP\n-A INPUT -j ACCEPT", "DROP", "undecidable"),
         ("-A INPUT -m set --match-set own src -j ACCEPT", "DROP", "undecidable"),
         ("-A INPUT -m set --match-set own src -j RETURN\n-A INPUT -j DROP", "ACCEPT", "undecidable"),
@@ -58,13 +58,13 @@ def nftables(rules: str, hook: str = "input", policy: str = "accept", objects: s
         ("[0:0] -A INPUT -m set --match-set own src -j DROP", "ACCEPT", "accept"),
         ("-A INPUT -j a\n-A a -j b\n-A b -j a", "ACCEPT", "undecidable"),
         ("-A INPUT -j LOG\n-A INPUT -j NFQUEUE --queue-num 0", "DROP", "accept"),
-        # A new packet from the wire has no mark, is whole, and comes by no tap.
+        # A new packet from the wire has no mark, is not a fragment, and does not arrive on a tap.
         ("-A INPUT -m mark --mark 0x8000/0x8000 -j DROP", "ACCEPT", "accept"),
         ("-A INPUT -j MARK --set-xmark 0x8000/0x8000\n-A INPUT -m mark --mark 0x8000/0x8000 -j DROP", "ACCEPT", "drop"),
         ("-A INPUT -f -j DROP\n-A INPUT -m physdev --physdev-in tap1234 --physdev-is-bridged -j DROP", "ACCEPT", "accept"),
         ("-A INPUT -m addrtype --dst-type LOCAL -j RETURN\n-A INPUT -j DROP", "ACCEPT", "accept"),
         ("-A INPUT -m addrtype --dst-type BROADCAST -j DROP\n-A INPUT -m pkttype --pkt-type multicast -j DROP", "ACCEPT", "accept"),
-        # Other tables are asked, too.
+        # Other tables are evaluated, too.
         ("*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -p udp -m udp --dport 6677 -j DROP", "ACCEPT", "drop"),
         ("*mangle\n:INPUT ACCEPT [0:0]\n-A INPUT -p udp -m udp --dport 6677 -j DROP", "ACCEPT", "drop"),
         # Untracked packets are not new.

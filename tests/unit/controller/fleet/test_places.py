@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Zones that hosts share, taps where they are, uplinks that nobody is bound to, and what DHCP tells: what must not be named."""
+"""Test for false alarms about shared tunnel zones, the location of taps, unbound uplinks and DHCP settings."""
 
 from __future__ import annotations
 

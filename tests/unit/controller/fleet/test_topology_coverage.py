@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether all of a recorded topology counts as read, when one of the API's lists is withheld."""
+"""Test whether a recorded topology counts as fully read when one of the API's lists is withheld."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Flow counters show no loss where there is none, whenever flows start and end, and whenever the two hosts are sampled."""
+"""Test that flow counters show no false loss, regardless of when flows start and end and when the two hosts are sampled."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Packet(NamedTuple):
 
 
 def downloads(rng: Random) -> list[Packet]:
-    """Short transfers, and in some runs a slow stream of small packets beside them."""
+    """Generate the packets of short transfers, in some runs alongside a slow stream of small packets."""
     packets = stream(98, rng.uniform(0.5, 4)) if rng.random() < 0.5 else []
     for connection in range(1, rng.randint(10, 60)):
         start = rng.uniform(600, 1100)
@@ -49,7 +49,10 @@ def stream(size: int, pause_s: float, connection: int = 0) -> list[Packet]:
 
 
 def flows_at(now: float, packets: list[Packet], is_sender: bool, seed: int) -> list[read_datapath.Flow]:
-    """The sender has a flow for each connection, the receiver one for each of three ports. A flow does not count its first packet."""
+    """Return the datapath's flows at time `now`.
+
+    The sender has a flow for each connection, the receiver one for each of three ports. A flow does not count its first packet.
+    """
     rng = Random(seed)
     ends: dict[int, float] = {}
     counted: dict[int, list[Packet]] = {}
@@ -70,7 +73,7 @@ def flow(packets: list[Packet], is_sender: bool) -> read_datapath.Flow:
 
 
 def sampled(name: str, packets: list[Packet], times: tuple[float, float], seed: int) -> dict:
-    """The facts of c1, which sends, or c2."""
+    """Return the facts of the sender c1 or the receiver c2, sampled at the two times."""
     evidence = {key: output for key, output in healthy.evidence(name).items() if key[0] in ("underlay.ip_addr", "underlay.clock")}
     for round_number, now in enumerate(times, 1):
         past = [packet for packet in packets if packet.time <= now]

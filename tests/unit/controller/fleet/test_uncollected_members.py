@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A guard refuses if members of the host's group were not asked, unless another member vouches for them."""
+"""Test that a guard refuses if members of the host's group were not collected, unless another member confirms that they work."""
 
 from __future__ import annotations
 

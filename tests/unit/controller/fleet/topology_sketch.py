@@ -40,7 +40,10 @@ _NESTED = {"routes": model.devices.HostRoute, "options": model.devices.DhcpOptio
 
 
 def built(sketch: Sketch | Topology, unread: Collection[str] = (), is_whole: bool = False) -> Topology:
-    """is_whole: every list counts as read in full, except those in `unread`, such as "ports" or "front.mac_table"."""
+    """Build the topology from a sketch.
+
+    With `is_whole`, every list counts as fully read, except those in `unread`, such as "ports" or "front.mac_table".
+    """
     if isinstance(sketch, Topology):
         return sketch
     topology = Topology(neutron=_neutron(sketch.get("neutron_copy", {})))
@@ -112,7 +115,7 @@ def _add_owned_lists(topology: Topology, sketch: Sketch) -> None:
 
 
 def _add_lists_of_bridges(topology: Topology, sketch: Sketch) -> None:
-    """A lease that names no subnet is in the first of its bridge."""
+    """Add the lists that belong to bridges; a lease that names no subnet goes into its bridge's first subnet."""
     bridges = topology.bridges
     for entry in sketch.get("subnets", ()):
         _add(bridges.resolve(entry["bridge"]).subnets, _object(model.Subnet, entry))

@@ -1,4 +1,4 @@
-"""One record out of several, some of them archives from who knows whom."""
+"""Test merging several records into one, including untrusted archives."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def output(text: str) -> Output:
 
 
 def made(path: Path, by_host: dict[str, tuple[str, str]], **manifest) -> Record:
-    """A record of hosts with their state and what they said."""
+    """Create a record; `by_host` maps each host to its collection state and its output."""
     manifest = {"started": "2026-11-22T03:00:00+00:00", "finished": "2026-11-22T03:01:00+00:00", **manifest}
     hosts = {name: {"groups": ["compute"], "address": "192.0.2.1", "labels": {"rack": "r1"}} for name in by_host}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": hosts, **manifest})
@@ -48,7 +48,10 @@ def merged(target: Path, *paths: Path) -> tuple[Record, list[str]]:
 
 
 def test_equal_secrets_have_equal_numbers(tmp_path) -> None:
-    """Over all slices; but a number of a finished record means nothing in another. No hash is left, nor how long a secret is."""
+    """Secrets are numbered across all slices, and neither their hashes nor their lengths remain.
+
+    A number from a finished record means nothing in another record.
+    """
     one, other = "***REDACTED(len=9,sha8=1f2e3d4c)***", "***REDACTED(len=9,sha8=00000007)***"
     made(tmp_path / "a", {"c1": ("complete", f"{one} {other} {one}"), "c2": ("complete", "***REDACTED(1)*** ***REDACTED***")})
     made(tmp_path / "b", {"c3": ("complete", f"{other} ***REDACTED(1)*** ***REDACTED(default)***")})
@@ -62,7 +65,7 @@ def test_equal_secrets_have_equal_numbers(tmp_path) -> None:
 
 
 def test_slices(tmp_path) -> None:
-    """Every host as it was, whether its record is a directory or an archive."""
+    """Every host is preserved, whether its record is a directory or an archive."""
     first = made(tmp_path / "a", {"c1": ("complete", "one"), "C2/x": ("partial", "two")})
     second = made(tmp_path / "b", {"c3": ("complete", "three"), "c4": ("not_reached", "")}, finished="2026-11-22T03:05:00+00:00")
     result, notes = merged(tmp_path / "all", tmp_path / "a", packed(tmp_path / "b", tmp_path / "b.tgz"))
@@ -108,7 +111,7 @@ def test_our_own_failures_are_not_forgotten(tmp_path) -> None:
 
 
 def hostile(archive: Path, record: Path) -> Path:
-    """An archive with a record in it, and all that should not be."""
+    """Write an archive that holds a record together with malicious entries."""
     with tarfile.open(archive, "w") as tar:
         tar.add(record, "r")
         outside = ("../escaped", "/absolute", "r/../../hosts/c9/host.json", "r/hosts/../host.json")

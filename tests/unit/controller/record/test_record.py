@@ -1,4 +1,4 @@
-"""The record on disk: hostile names, damage, malice, and what a second writer or reader sees."""
+"""Test the record on disk: hostile names, damaged or malicious files, and concurrent access."""
 
 from __future__ import annotations
 
@@ -293,7 +293,7 @@ def test_a_copied_directory_becomes_a_host_of_its_own(record: Record) -> None:
 
 
 def test_a_worker_knows_its_host_without_the_manifest(record: Record) -> None:
-    """It must not read what is long for a large fleet."""
+    """A worker must not read the manifest, which is long for a large fleet."""
     (record.path / "manifest.json").rename(record.path / "away.json")
     worker = Record.for_writing(record.path)
     worker.write_host_output("compute2", ["compute"], 1, "partial", "slow", [output()])

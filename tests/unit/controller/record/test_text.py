@@ -1,4 +1,4 @@
-"""Evidence files: exact for any bytes, editable by people, readable when damaged."""
+"""Test that evidence files preserve any bytes, can be edited by hand, and stay readable when damaged."""
 
 from __future__ import annotations
 

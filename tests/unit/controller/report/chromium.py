@@ -17,7 +17,7 @@ _PATIENCE_S = 120  # only a failing test waits so long
 
 
 class Browser(webdriver.Chrome):
-    """With the installed driver, so that Selenium downloads none."""
+    """A browser that uses the installed driver, so that Selenium does not download one."""
 
     def __init__(self) -> None:
         options = webdriver.ChromeOptions()
@@ -31,16 +31,16 @@ class Browser(webdriver.Chrome):
         self.set_script_timeout(_PATIENCE_S)
 
     def resize(self, width: int, height: int = 900) -> None:
-        """A window cannot be as narrow as a phone."""
+        """Set the viewport through device emulation, because a window cannot be as narrow as a phone."""
         metrics = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
         self.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
 
     def one(self, selector: str) -> WebElement:
-        """Waits until the element exists."""
+        """Return the first matching element, waiting until it exists."""
         return self.find_element(By.CSS_SELECTOR, selector)
 
     def texts(self, selector: str) -> list[str]:
-        """Of the visible elements, without waiting."""
+        """Return the texts of the visible matching elements, without waiting."""
         visible = "[...document.querySelectorAll(arguments[0])].filter((one) => one.checkVisibility())"
         return self.execute_script(f"return {visible}.map((one) => one.textContent)", selector)
 

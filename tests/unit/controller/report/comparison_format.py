@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The format that the tests hold comparison.json to."""
+"""The format against which the tests validate comparison.json."""
 
 from __future__ import annotations
 

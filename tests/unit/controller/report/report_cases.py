@@ -58,7 +58,7 @@ ASSERTS = {
 
 
 def broken_fleet() -> DiagnosisInput:
-    """ZooKeeper without quorum for two reasons, a low MTU, a host that is down, one that is slow."""
+    """Return a fleet with a ZooKeeper quorum lost for two reasons, a low MTU, a host that is down and a slow host."""
     disk = finding(
         "underlay.resource.disk", "zk2", message="/var/lib/zookeeper is 100 % full, 0 B free", kind="filesystem", name="/var/lib/zookeeper",
         remedy="Free space there.", values={"used_ratio": 1.0, "available_bytes": 0}, command_ids=("underlay.filesystems",),
@@ -128,7 +128,7 @@ def broken_fleet() -> DiagnosisInput:
 
 
 def healthy_fleet(hosts=HOSTS) -> DiagnosisInput:
-    """Everything passes; one check does not apply."""
+    """Return a fleet in which every check passes, except one that is skipped."""
     found = [one for check in ASSERTS if check != "api.http" for one in passes(check, hosts)]
     found += [finding("api.http", hosts[0], "skipped", reason="not in the group api", layer="topology")]
     return DiagnosisInput(

@@ -1,6 +1,6 @@
-"""The HTML reports as a person sees them, in Chromium: on a phone and on a desk, with words that hold markup.
+"""Test the HTML reports in Chromium, at phone and desktop widths, with texts that contain markup.
 
-With `npm install --prefix .cache axe-core` axe looks at them, too.
+After `npm install --prefix .cache axe-core`, axe also checks their accessibility.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ def test_what_a_person_sees(tmp_path: Path) -> None:
         f'<iframe title="{name} {width}" style="width:{width}px;height:{SCREEN}px;border:0" srcdoc="{escape(page)}"></iframe>'
         for name, text in pages.items()
         for width in WIDTHS
-        # The policy would keep our looking out.
+        # The content security policy would block the test's scripts.
         for page in [re.sub(r'<meta http-equiv="Content-Security-Policy".*?>', lambda _found: axe, text)]
     ]
     file = tmp_path / "pages.html"

@@ -1,4 +1,4 @@
-"""What changed between two records."""
+"""Test the comparison of two records."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_kinds(before: str | None, after: str | None, kind: str) -> None:
 
 
 def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
-    """Neither a finding, nor the cause that it was."""
+    """This applies both to the finding and to its cause."""
     root = finding("a.b", "c1")
     cause = Cause("c1 is broken", (root,))
     for now in ((), (replace(root, status="unknown", reason="no response"),)):
@@ -128,7 +128,7 @@ def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, heal
 
 
 def test_what_a_cause_left_behind_is_not_new() -> None:
-    """A symptom that outlives its cause failed before."""
+    """A symptom that outlives its cause was already failing in the earlier record."""
     root, symptom = finding("a.b", "c1"), finding("a.c", "c1")
     before = of(root, symptom, causes=[Cause("root", (root,), ())])
     result = compared(before, of(replace(root, status="pass"), symptom))
@@ -152,7 +152,7 @@ def test_the_threshold(status: str, threshold: str, exceeded: bool) -> None:
 
 
 def test_values() -> None:
-    """What a finding was before; and words, not numbers, where nothing is wrong."""
+    """A changed finding shows its earlier values; for passing findings, changes of numbers are ignored."""
     then = [
         finding("a.mtu", "c1", "pass", values={"mtu": 1500, "used": 3, "up": True}),
         *(finding("a.release", host, "pass", values={"release": "5.2.1", "uptime_s": 1}) for host in ("c1", "c2")),

@@ -25,7 +25,7 @@ from oxidd.util import DDMemoryError
 from recorded_cloud import uuid
 
 POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
-# As Neutron deletes it: from the copy, and from the chain with its twin for later fragments.
+# Delete the rule as Neutron does: from the copy, and from the chain along with its duplicate for later fragments.
 NO_POSTGRES = {
     "changes": json.loads((Path(cloud_cases.__file__).parent / "topology/rule-never-reached-midonet/case.json").read_text())["changes"]
 }
@@ -79,7 +79,7 @@ def test_a_waiver(waiver, exceeded, tmp_path):
 def test_a_vm_that_went_is_no_change(tmp_path):
     connections = compared(tmp_path, {}, WEB2_STOPPED)["connections"]
     assert connections["went"] == ["web2"]
-    # It was a member of the load balancer's pool, and that is one.
+    # The VM was a member of the load balancer's pool, and losing a member does count as a change.
     assert {(change["on_some_paths"], change["reason"]) for change in connections["changes"]} == {(True, "port web2 is no longer active")}
 
 

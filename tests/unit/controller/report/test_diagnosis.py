@@ -1,4 +1,4 @@
-"""The diagnosis: its form, what it must not lose, what it must not depend on."""
+"""Test the diagnosis: its format, its completeness, and its independence of the order of its inputs."""
 
 from __future__ import annotations
 

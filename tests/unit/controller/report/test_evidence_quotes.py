@@ -1,4 +1,4 @@
-"""The marked line is the one that shows the fault, or there is none."""
+"""Test that quoted evidence highlights either the line that shows the fault or no line at all."""
 
 from __future__ import annotations
 

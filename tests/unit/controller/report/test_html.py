@@ -1,4 +1,4 @@
-"""The HTML report: one file, no way out, nothing that a host says becomes markup, and the lines that prove a finding."""
+"""Test that the HTML report is one file without external references, escapes host output, and quotes the evidence for findings."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ DF = "Filesystem Size Used Avail Use% Mounted on\n/dev/sda1 40G 9G 31G 24% /\n/d
 
 
 class Page(HTMLParser):
-    """Collects tags, attributes and texts, and complains about tags that do not match."""
+    """A parser that collects tags, attributes and texts, and rejects mismatched tags."""
 
     VOID = ("meta", "input", "br")
 

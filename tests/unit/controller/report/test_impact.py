@@ -1,4 +1,4 @@
-"""Which VMs a cause affects."""
+"""Test which VMs a cause affects."""
 
 from __future__ import annotations
 

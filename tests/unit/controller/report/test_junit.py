@@ -1,8 +1,8 @@
-"""JUnit XML: valid for any words, as many failures as there are things to repair."""
+"""Test that the JUnit XML is valid for any text, and has one failure for each problem to repair."""
 
 from __future__ import annotations
 
-import xml.etree.ElementTree as ET  # what we parse here is our own
+import xml.etree.ElementTree as ET  # only our own output is parsed
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.junit import junit

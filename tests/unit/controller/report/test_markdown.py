@@ -1,4 +1,4 @@
-"""The report for a ticket: short, and nothing that a host says becomes markup."""
+"""Test that the Markdown report is short and escapes host output."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The page of the matrix in Chromium: how it is used, and its answers against real packets and the simulator."""
+"""Test the matrix page in Chromium: its navigation, and its results against real packets and the simulator."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def open_page(browser: Browser, topology: Topology, folder: Path) -> None:
 
 
 def rows_of(browser: Browser, topology: Topology, folder: Path) -> list[dict[str, str]]:
-    """Both ends of a connection must list it."""
+    """Return the page's incoming connections, after checking that both ends list each connection."""
     open_page(browser, topology, folder)
     incoming, outgoing = json.loads(browser.execute_script(READ_ROWS))
     assert sorted(str(row) for row in incoming if row["sender"] != "outside") == sorted(map(str, outgoing))
@@ -152,7 +152,7 @@ def test_the_page_has_each_real_connection_and_no_other(name, has_transits, brow
 
 
 def verdict_of(topology: Topology, command: str) -> str:
-    """As trace reads the options and simulates."""
+    """Return the verdict that a printed trace command would give, by parsing its options and simulating."""
     options = dict(re.findall(r"-e midonet_(\w+)=(\S+)", command))
     ends = [resolve_endpoint(topology, options[end]) for end in ("from", "to")]
     question = build_question(topology, *ends, Traffic(parse_service(options["service"])))

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Every template of a proof or a fix gives a command that one dares to paste."""
+"""Test that every template of a proof or a fix gives a command that is safe to paste."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the drawing of a project holds."""
+"""Test the contents of a project's drawing."""
 
 from __future__ import annotations
 

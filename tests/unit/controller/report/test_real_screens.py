@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What the screens of real records say, and that they say it once."""
+"""Test that the screens of real records show each expected phrase exactly once."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The screen, against golden texts; and what holds whatever hosts say and however many there are.
+"""Test the screen against golden texts, and the properties that hold for any host output and any fleet size.
 
-GOLDEN_UPDATE=1 writes the golden texts anew: read them before you commit them.
+GOLDEN_UPDATE=1 rewrites the golden texts: read them before you commit them.
 """
 
 from __future__ import annotations
@@ -27,12 +27,12 @@ HOSTILE = "\x1b[2J\x1b]0;owned\x07 do  rm -rf /\r\n 1  \u202efake\u2028\x9b31m\u
 
 
 def without_paths(drawn: str) -> list[str]:
-    """The lines that must fit; a path or a command that is to be copied is never cut."""
+    """Return the lines that must fit the screen; paths and commands meant for copying are never cut."""
     return [line for line in drawn.splitlines() if "report.html" not in line and not line.startswith(("next    ", "    prove "))]
 
 
 def unresponsive_fleet() -> DiagnosisInput:
-    """Nobody answers."""
+    """Return a fleet in which no host responds."""
     names = [f"compute{number}" for number in range(1, 41)]
     found = [finding("meta.host.answered", name, message="ssh: connection timed out") for name in names]
     found += [finding("underlay.link.carrier", name, "unknown", reason="the host was not reached") for name in names]
@@ -41,7 +41,7 @@ def unresponsive_fleet() -> DiagnosisInput:
 
 
 def failing_tool() -> DiagnosisInput:
-    """A fault in the fleet, and one in this program."""
+    """Return a healthy fleet with a crashed check and an internal error in building facts."""
     inputs = healthy_fleet(("compute1", "compute2"))
     broken = finding("underlay.time.offset", "compute1", "error", reason="the check crashed: ZeroDivisionError: division by zero")
     findings = [*inputs.findings, broken]
@@ -67,7 +67,7 @@ def test_golden(name: str, inputs: DiagnosisInput, width: int) -> None:
 
 
 def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
-    """`number` hosts, each broken in its own way, folded into `causes`."""
+    """Return a fleet of `number` hosts without carrier, grouped into `causes` causes."""
     names = [f"rack{index % 7}-compute{index}.example.net" for index in range(number)]
     roots = [
         [finding("underlay.link.carrier", name, name="eth0", kind="link", message="no carrier") for name in names[i::causes]]

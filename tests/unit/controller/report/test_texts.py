@@ -1,4 +1,4 @@
-"""One file holds the wording of screens and reports."""
+"""Test the file that holds the wording of screens and reports."""
 
 from __future__ import annotations
 

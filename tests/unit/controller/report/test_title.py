@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Titles, and the names in them. printed_commands.flaws() holds the titles of all real records and generated faults to their length."""
+"""Test titles and the names in them. printed_commands.flaws() checks the length of titles for real records and generated faults."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ NETWORK = uuid("net:alpha-web")
 
 
 def found(topology) -> list[tuple[Kind, str, list[str]]]:
-    """All but the notes."""
+    """Return (kind, text, VM names) for each problem that is more than a note."""
     problems = [problem for problem in intent.problems(topology) if problem.kind not in (Kind.CHOICE, Kind.NOT_SIMULATED)]
     return [(problem.kind, problem.text, sorted(names.port(topology, vm).name for vm in problem.vms)) for problem in problems]
 

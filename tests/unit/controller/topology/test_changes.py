@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A run that has only NSDB: what it says of changes, and of a tree that it cannot read in full. The trees are real, with edits."""
+"""Test how a run with only NSDB reports changes and partly unreadable trees. The trees are real, with edits."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ BY_HAND = "12 min ago, through MidoNet's API and not by Neutron"
 
 
 def old_tree(version: str) -> dict:
-    """As if nothing had changed for three days."""
+    """Return a recorded NSDB tree with every node last modified three days ago."""
     tree = recorded_nsdb.recording(f"{version}-agents")["tree"]
     return {path: {**node, "mtime": int(time.time() - 3 * 86400) * 1000} for path, node in tree.items()}
 
 
 def edit(tree: dict, path: str, old: str, new: str) -> None:
-    """As MidoNet's own API did 12 minutes ago."""
+    """Replace text in a node as if MidoNet's own API had changed it 12 minutes ago."""
     node = tree[path]
     assert old in node["text"]
     node.update(text=node["text"].replace(old, new), version=node["version"] + 1, mtime=int(time.time() - 12 * 60) * 1000)
@@ -56,7 +56,7 @@ def diagnose(output: Output, path, *others: Output) -> dict:
 
 
 def group_rule(tree: dict):
-    """The rule of a security group that lets pings reach web1 from outside."""
+    """Return the security group rule that lets pings reach web1 from outside."""
     steps = ping(tree, "external", "203.0.113.21").round_trip.request.steps
     return [step.rule for step in steps if step.rule and step.rule.condition.protocol == 1 and step.rule.type == "accept"][-1]
 

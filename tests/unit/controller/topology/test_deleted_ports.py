@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""What deleted servers leave behind: addresses in security groups, and floating IPs."""
+"""Test the leftovers of deleted VMs: addresses in security groups, and floating IPs."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def found(topology: Topology) -> dict[Kind, Problem]:
 
 
 def cleaned_up(bodies: Listings, repair: str = "addresses") -> list[str]:
-    """The addresses that the repair deletes."""
+    """Return the addresses that the repair deletes."""
     with api_repairs.collecting_offers() as offers:
         found(topology_of(bodies))
     requests = next((offer.requests for offer in offers if offer.name == repair), [])

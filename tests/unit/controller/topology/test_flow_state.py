@@ -62,7 +62,7 @@ def faults(topology):
 
 
 def affected(topology):
-    """Return the VMs that lose some connections, on which the sets and the simulator must agree."""
+    """Return the VMs that lose some connections, after checking that header space analysis and the simulator agree."""
     vms = RunningVms(topology).running
     by_sets = {vm.name for fault in faults(topology) for vm in vms if vm.port_id in fault.vms}
     verdicts = {vm.name: ask(topology, Question(vm.endpoint(), outside(), HTTP)).verdict.value for vm in vms}

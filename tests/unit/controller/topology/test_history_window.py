@@ -1,4 +1,4 @@
-"""What a real cloud's transaction log tells (tests/recorded/past/NOTES.md)."""
+"""Test the history read from a real cloud's transaction log (tests/recorded/past/NOTES.md)."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from msgspec.structs import replace
 from real_records import real_records
 
 SNAPSHOT = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb.txt.xz").read_bytes()).decode()
-# By time: whether it went through Neutron, and the value that it took away or added.
+# By time of change: whether it went through Neutron, and the value that it removed or added.
 CUTS = {
     "16:28:09": (True, "before: security_groups db-locked"),
     "16:28:30": (False, "next_hop BLACKHOLE"),

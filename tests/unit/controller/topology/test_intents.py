@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The promises of the recorded Neutron cloud, each broken by hand."""
+"""Test the intents of the recorded Neutron cloud by violating each of them."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ POSTGRES = "a43b3343-db98-4e99-ab2b-09df544dfe7d"
 
 
 def found(bodies: Listings) -> list[tuple[Kind, str, list[str]]]:
-    """Without the notes that the healthy cloud has."""
+    """Return (kind, text, VM names) for each problem, except the notes that the healthy cloud also has."""
     topology = recorded_cloud.topology_of(bodies)
     problems = [
         problem

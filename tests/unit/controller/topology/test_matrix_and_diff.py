@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Who can reach whom, and what a change does to it, compared with a walk of every pair of VMs."""
+"""Test the connectivity matrix and the effects of changes on it, against a simulation of every pair of VMs."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from simulator.printers import nsdb
 
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
 HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
-Walk = tuple[str, str, str, Service]  # the sender's port or address, the receiver's port or nothing, the address that is sent to
+Walk = tuple[str, str, str, Service]  # sender's port or address, receiver's port or "", target address, service
 
 
 def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, str]:
-    """The verdict of each walk. floating: by port, the floating IPs to try."""
+    """Simulate every connection and return the verdicts; `floating` maps each port to the floating IPs to try."""
     vms = [traceroute.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
     vms = [vm for vm in vms if listed.ports[vm.port].active]
     hosts = list(map(outside, HOSTS_OUTSIDE))
@@ -65,7 +65,7 @@ def holds(entry: Any, address: str, service: Service) -> bool:
 
 
 def results_in(matrix: Matrix, walk: Walk) -> Iterator[str]:
-    """As the documentation says that the matrix is read."""
+    """Yield the matrix's results for a connection, reading the matrix as its documentation describes."""
     sender, receiver, address, service = walk
     name = next((vm["name"] for vm in matrix["vms"] if vm["port"] == sender), None)
     for end in matrix["destinations"]:
@@ -86,7 +86,7 @@ def verdict_in(matrix: Matrix, walk: Walk) -> str:
 
 
 def with_duplicate_vms(bodies: Listings) -> Listings:
-    """Three more VMs like tool1 and two like app2, so that senders share their differences."""
+    """Add three copies of tool1 and two of app2, so that several senders have the same differences."""
     for name, hosts in (("tool1", (31, 32, 33)), ("app2", (13, 14))):
         for host in hosts:
             _add_duplicate_vm(bodies, name, host)
@@ -156,7 +156,7 @@ def _disable(bodies: Listings, rng: random.Random) -> None:
 
 
 def _move_floating_ip(bodies: Listings, rng: random.Random) -> None:
-    """From web1 to another VM of its network."""
+    """Move the floating IP of web1 to another VM on its network."""
     port = rng.choice([port for port in bodies["/neutron/ports"] if port["name"].startswith(("web2", "tool1"))])
     address = port["fixed_ips"][0]["ip_address"]
     next(one for one in bodies["/neutron/floating_ips"] if one["port_id"] == uuid("port:web1")).update(
@@ -267,7 +267,7 @@ def test_twice_as_many_like_tenants_make_the_matrix_twice_as_large(monkeypatch):
 
 
 def from_outside(matrix: Matrix, address: str, result: str = "answered") -> dict[str, list[str]]:
-    """By receiver, what everybody reaches at an address."""
+    """Return the services that every external address reaches at `address`, by receiver."""
     entries = ((end["name"], entry) for end in matrix["destinations"] if end["addresses"] == [address] for entry in end["from_outside"])
     return {name: entry["services"] for name, entry in entries if (entry["result"], entry["addresses"]) == (result, ["all"])}
 

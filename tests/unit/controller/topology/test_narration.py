@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A round trip as sentences."""
+"""Test how a round trip is described in sentences."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .simulation.support import DB, MAC, WEB, Cloud
 
 
 def narrate(destination: str) -> traceroute.Narration:
-    """A ping from web, on compute1, to the outside or to db, on compute2."""
+    """Narrate a ping from web (on compute1) to the outside or to db (on compute2)."""
     cloud = Cloud()
     cloud.ports["web"]["host_id"] = "id-1"
     cloud.ports["db"]["host_id"] = "id-2"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A fix goes through the object's owner, and does not repeat what has made the difference."""
+"""Test that a fix goes through the object's owner, and does not repeat the request that caused the difference."""
 
 from __future__ import annotations
 

@@ -1,6 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A part of a real tree gives the answer of the whole, or asks for the whole. It never passes for the cloud."""
+"""Test that a partial snapshot of a real tree gives the same result as the full one, or requests a full read.
+
+A partial snapshot must never be mistaken for the whole cloud.
+"""
 
 from __future__ import annotations
 

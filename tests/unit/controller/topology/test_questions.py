@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Questions about the recorded Neutron cloud: the verdict, and the object that decides."""
+"""Test traces through the recorded Neutron cloud: the verdict, and the object responsible for it."""
 
 from __future__ import annotations
 
