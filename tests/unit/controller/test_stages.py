@@ -72,7 +72,7 @@ def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, sc
         ([[*NOT_YET, TORN, WRONG_NAT], []], "confirming verifying verifying", "healthy"),
     ],
 )
-def test_a_vm_is_looked_at_before_the_intents_and_the_verdict_waits_for_them(snapshots, order, result, tmp_path, screen):
+def test_a_vm_is_confirmed_before_the_intents_and_the_verdict_waits_for_them(snapshots, order, result, tmp_path, screen):
     assert result_of(run_live(record_with(tmp_path, *snapshots), screen)) == result
     assert first_words(screen) == order
 
@@ -94,7 +94,7 @@ def test_a_waived_host_is_not_shown(tmp_path, screen):
 
 
 @pytest.mark.parametrize("outcome", ["withdrawn", "follows from cause 1"])
-def test_what_was_shown_is_taken_back_aloud_and_once(outcome, tmp_path, screen):
+def test_an_early_cause_is_revised_on_the_screen_exactly_once(outcome, tmp_path, screen):
     record = run_live(generated(tmp_path, "S25"), screen)
     (cause,) = pipeline.diagnose(record)["causes"]
     later = [] if outcome == "withdrawn" else [{"number": 1, "findings": [], "symptoms": [cause]}]
@@ -132,7 +132,7 @@ def test_compare_verifies_nothing_again(tmp_path, screen):
 
 
 @pytest.mark.parametrize("origin", ["its own past", "another record", "an editor"])
-def test_a_kept_verification_hides_no_fault(origin, tmp_path):
+def test_a_cached_verification_hides_no_fault(origin, tmp_path):
     healthy = record_with(tmp_path / "healthy", [])
     assert result_of(healthy) == "healthy"
     record = healthy if origin == "its own past" else record_with(tmp_path / "other", [])

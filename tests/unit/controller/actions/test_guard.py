@@ -57,7 +57,7 @@ def test_an_action_that_cannot_be_imported_raises_when_it_runs():
         broken.act(None, {}, {})
 
 
-def test_no_secret_in_what_is_said_of_a_crash(tmp_path):
+def test_no_secret_in_a_crash_report(tmp_path):
     """An exception may quote a host's output before it is redacted."""
     try:
         raise ValueError("cannot read 'neighbor 10.0.0.1 password Tweety7Q'\nadmin_token = Tweety7Q")

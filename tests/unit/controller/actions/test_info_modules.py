@@ -105,9 +105,9 @@ def test_what_the_facts_look_for_was_collected(name, monkeypatch):
     collected = set()
     replay = task_host.collect_or_replay
 
-    def collect(face, task_vars, host, wanted, *rest):
+    def collect(action, task_vars, host, wanted, *rest):
         collected.update(command.id for command in wanted)
-        return replay(face, task_vars, host, wanted, *rest)
+        return replay(action, task_vars, host, wanted, *rest)
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)
     read = set()
@@ -134,11 +134,11 @@ def test_slow_programs_are_started_only_where_they_are_needed(name, programs):
 def test_a_host_in_no_group_is_collected(name):
     """With `ansible somehost -m …`, the host may be in none of our groups, or in a group that lacks the subsystem."""
     record, host = RECORDS[0], sample_host(name)
-    told = run_module(name, variables(record, host))
+    returned = run_module(name, variables(record, host))
     for groups in ([], ["all", "ungrouped"], ["mine"]):
         other = run_module(name, variables(record, host, group_names=groups))
-        for key in set(told) - {"about"}:
-            assert other[key] == told[key]
+        for key in set(returned) - {"about"}:
+            assert other[key] == returned[key]
 
 
 def sample_host(name):
@@ -146,8 +146,8 @@ def sample_host(name):
 
 
 def test_a_host_that_could_not_be_reached(monkeypatch):
-    told = HostOutput("not_reached", "no way")
-    monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: told)
+    returned = HostOutput("not_reached", "no way")
+    monkeypatch.setattr(task_host, "collect_or_replay", lambda *_arguments: returned)
     result = run_module("datapath_info", {"inventory_hostname": "a"})
     assert result == {"changed": False, "unreachable": True, "msg": "no way"}
 
@@ -162,7 +162,7 @@ def test_a_command_that_is_not_there_is_no_failure(monkeypatch):
     assert "command not found" in result["about"]["datapath"]["reason"]
 
 
-def test_our_own_crash_is_told(monkeypatch):
+def test_our_own_crash_is_reported(monkeypatch):
     def broken(_evidence):
         raise ZeroDivisionError("oh")
 
@@ -175,9 +175,9 @@ def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
     calls = []
     replay = task_host.collect_or_replay
 
-    def collect(face, task_vars, host, wanted, number, params, options):
+    def collect(action, task_vars, host, wanted, number, params, options):
         calls.append((number, sorted(command.id for command in wanted), params))
-        return replay(face, task_vars, host, wanted, number, params, options)
+        return replay(action, task_vars, host, wanted, number, params, options)
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)
     run_module("nsdb_info", variables(RECORDS[0], "compute1"))
@@ -196,9 +196,9 @@ def pinged(monkeypatch, record, host, **arguments):
     given = {}
     replay = task_host.collect_or_replay
 
-    def collect(face, task_vars, host, wanted, number, params, options):
+    def collect(action, task_vars, host, wanted, number, params, options):
         given.update(params)
-        return replay(face, task_vars, host, wanted, number, params, options)
+        return replay(action, task_vars, host, wanted, number, params, options)
 
     monkeypatch.setattr(task_host, "collect_or_replay", collect)
     result = info.run_module(ACTION, "ping_info", arguments, variables(record, host))
@@ -257,7 +257,7 @@ def test_packets_leave_with_the_address_and_size_of_the_way_to_the_peer(monkeypa
 def test_the_paths_to_a_network_are_collected_in_a_second_call(monkeypatch):
     calls = []
 
-    def collect(face, task_vars, host, wanted, number, params, options):
+    def collect(action, task_vars, host, wanted, number, params, options):
         calls.append((number, [command.id for command in wanted], params))
         return HostOutput("complete")
 
@@ -289,7 +289,7 @@ def test_only_addresses_are_pinged(arguments):
         info.run_module(ACTION, "ping_info", arguments, variables(RECORDS[0], "compute1"))
 
 
-def test_bindings_of_this_host_are_held_against_its_interfaces():
+def test_bindings_of_this_host_are_compared_with_its_interfaces():
     bindings = [
         {"host_id": "me", "interface": "tap1", "port": "p1"},
         {"host_id": "me", "interface": "tap2", "port": "p2"},
@@ -345,7 +345,7 @@ def test_what_a_module_does_without_is_not_missed():
     assert info._ignore_left_out({**about, "reason": "a.b was not collected", "state": "unknown"}, ("a.b",))["state"] == "unknown"
 
 
-def test_a_subset_that_nobody_knows():
+def test_an_unknown_subset():
     with pytest.raises(UserError, match=r"lnks is not a subset; did you mean links\?"):
         midonet_facts.run_module(ACTION, {"gather_subset": ["lnks"]}, variables(RECORDS[0], "compute1"))
 

@@ -41,7 +41,7 @@ def test_subsets(subset, wanted):
     assert wanted_subsystems(subset, KNOWN) == wanted
 
 
-def test_a_subset_that_nobody_knows():
+def test_an_unknown_subset():
     with pytest.raises(ValueError, match="lnks is not a subset; did you mean links"):
         wanted_subsystems(["lnks"], KNOWN)
     for word in ("!lnks", "!!links", "!", "Links", "links*"):

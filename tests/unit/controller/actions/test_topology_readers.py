@@ -170,7 +170,7 @@ def test_a_host_that_is_collected_again_keeps_its_snapshot(run):
 
 
 @pytest.mark.parametrize(("evidence", "reads_again"), [("api.http", False), (NSDB, True)])
-def test_a_run_that_waits_reads_again_only_for_what_rests_on_the_topology(run, evidence, reads_again):
+def test_a_run_that_waits_reads_again_only_for_what_depends_on_the_topology(run, evidence, reads_again):
     cause = {"findings": [{"evidence": [{"host": "a1", "item": evidence}]}], "symptoms": []}
     diagnosis = {"unconfirmed": [], "causes": [cause], "verdict": {"not_checked": [{"hosts": ["c1"]}]}}
     assert waiting.waits_for_topology(run.record, diagnosis) is reads_again

@@ -156,7 +156,7 @@ def _gateway(host: str) -> Iterable[Finding]:
 Selector = str | Mapping[str, Any]
 
 
-def ruin(findings: Iterable[Finding], **changes: Iterable[Selector]) -> list[Finding]:
+def with_statuses(findings: Iterable[Finding], **changes: Iterable[Selector]) -> list[Finding]:
     """Return the findings with new statuses, given as status=[selector, …]; a selector that is a mapping also sets values."""
     kept = list(findings)
     for status, selectors in changes.items():

@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from msgspec.structs import replace
-from broken_fleet import healthy, ruin, selected
+from broken_fleet import healthy, with_statuses, selected
 
 FAULTS: dict[str, dict[str, Any]] = yaml.safe_load(Path(__file__).with_name("faults.yml").read_text(encoding="utf-8"))
 STATUSES = ("fail", "warn", "info", "unknown")
@@ -24,7 +24,7 @@ def broken(fault: dict[str, Any], base: list[Finding] | None = None) -> list[Fin
     findings = base or healthy()
     for selector in fault.get("drop", ()):
         findings = [one for one in findings if not selected(one, selector)]
-    findings = ruin(findings, **{status: fault[status] for status in STATUSES if status in fault})
+    findings = with_statuses(findings, **{status: fault[status] for status in STATUSES if status in fault})
     keys, peers = fault.get("key", {}), fault.get("peer", {})
     findings = [with_key(one, keys[one.check]) if one.check in keys and one.status == "fail" else one for one in findings]
     return [replace(one, subject=replace(one.subject, peer=peers.get(one.check, one.subject.peer))) for one in findings]

@@ -67,7 +67,7 @@ def only_cause(diagnosis: Diagnosis) -> dict[str, Any]:
     return dict(diagnosis["causes"][0])
 
 
-def losing(output: Output, is_lost: Callable[[str], bool]) -> str:
+def with_lost_replies(output: Output, is_lost: Callable[[str], bool]) -> str:
     """Return the output as if no replies came from the addresses that is_lost() selects."""
 
     def lose_ping(run: re.Match[str]) -> str:
@@ -97,7 +97,7 @@ def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     racks = {host.address: host.rack for host in cloud.fleet_state.fleet.hosts.values()}
 
     def edit(host: Host, output: Output) -> str:
-        return losing(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths))
+        return with_lost_replies(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths))
 
     cause = only_cause(cloud.diagnose(edit))
     assert cause["title"].startswith("one of several paths")
@@ -110,7 +110,7 @@ def test_one_bad_member_of_a_bond_is_found_on_its_host(cloud: Cloud) -> None:
     victim = cloud.of("compute")[-1]
 
     def edit(host: Host, output: Output) -> str:
-        return losing(
+        return with_lost_replies(
             output, lambda peer: victim.address in (host.address, peer) and hashed_to_bad_path(host.name, peer, output.command_id, paths=2)
         )
 
@@ -148,7 +148,7 @@ def test_a_second_ping_that_is_answered_marks_a_hashed_path(cloud: Cloud) -> Non
             return output.stdout
         first_run = output.stdout[: output.stdout.index("rc=0\n") + 5]
         peer = first_run.split()[1]
-        return losing(output, peer.__eq__) + first_run.replace(f"### {peer}", f"### {peer} again")
+        return with_lost_replies(output, peer.__eq__) + first_run.replace(f"### {peer}", f"### {peer} again")
 
     assert only_cause(cloud.diagnose(edit))["title"].startswith("one of several paths between")
 
@@ -162,7 +162,7 @@ def test_a_host_that_is_cut_off_explains_all_that_it_fails_to_reach(cloud: Cloud
     victim = cloud.of("compute")[-1]
 
     def edit(host: Host, output: Output) -> str:
-        text = losing(output, lambda peer: victim.address in (host.address, peer))
+        text = with_lost_replies(output, lambda peer: victim.address in (host.address, peer))
         if output.command_id == "underlay.ip_neigh":
             address = r"[\d.]+" if host is victim else re.escape(victim.address)
             return re.sub(rf"(?m)^({address} dev \S+) .*", r"\1  FAILED", text)
@@ -181,7 +181,7 @@ def test_a_server_that_is_cut_off_explains_what_it_fails_to_reach(cloud: Cloud) 
     victim = next(host for host in cloud.of("cassandra") + cloud.of("zookeeper") if not host.is_agent)
 
     def edit(host: Host, output: Output) -> str:
-        text = losing(output, lambda peer: (host is victim) != (peer == victim.address))
+        text = with_lost_replies(output, lambda peer: (host is victim) != (peer == victim.address))
         return text + "### zookeeper.example.org\n" * (host is victim and output.command_id == "underlay.names")
 
     cause = only_cause(cloud.diagnose(edit))
@@ -196,7 +196,7 @@ def test_a_host_that_still_reaches_its_servers_is_not_cut_off(cloud: Cloud) -> N
 
     def edit(host: Host, output: Output) -> str:
         if output.command_id in ("underlay.ping", "underlay.ping_full_size"):
-            return losing(output, lambda peer: victim.address in (host.address, peer))
+            return with_lost_replies(output, lambda peer: victim.address in (host.address, peer))
         if output.command_id == "overlay.datapath":
             return output.stdout.partition("### tunnels")[0]
         return output.stdout + "### zookeeper.example.org\n" * (host is victim and output.command_id == "underlay.names")
@@ -220,7 +220,7 @@ def test_a_wrong_address_in_the_zone_is_not_a_route_on_every_agent(cloud: Cloud)
         if output.command_id == "underlay.ip_route":
             return f"unreachable 198.18.0.0/15\n{output.stdout}"
         if output.command_id in ("underlay.ping", "underlay.ping_full_size"):
-            return re.sub(rf"{re.escape(victim.address)}\b", wrong, losing(output, victim.address.__eq__)) * (host is not victim)
+            return re.sub(rf"{re.escape(victim.address)}\b", wrong, with_lost_replies(output, victim.address.__eq__)) * (host is not victim)
         return output.stdout
 
     [finding] = only_cause(cloud.diagnose(edit))["findings"]

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from msgspec.structs import replace
-from broken_fleet import finding, healthy, names, ruin
+from broken_fleet import finding, healthy, names, with_statuses
 
 EDGES = collection_edges()
 
@@ -513,7 +513,7 @@ def test_a_title_has_the_host_once() -> None:
     assert title("as on compute10") == "compute1: as on compute10"
 
 
-def test_remedies_are_told_once_with_their_hosts() -> None:
+def test_remedies_are_listed_once_with_their_hosts() -> None:
     findings = quorum()
     findings[0] = replace(findings[0], remedy="Free space.")
     findings[1] = replace(findings[1], remedy="Start ZooKeeper.")
@@ -525,7 +525,7 @@ def test_remedies_are_told_once_with_their_hosts() -> None:
 
 
 def work(computes: int) -> tuple[int, int]:
-    findings = ruin(
+    findings = with_statuses(
         healthy(computes=computes),
         fail=[
             "zookeeper.process@zk[12]",

@@ -57,7 +57,7 @@ def test_every_failed_finding_is_a_root_or_follows_from_one(findings: list[Findi
 
 
 @given(some_findings)
-def test_a_root_has_failed_is_told_once_and_is_nobodys_symptom(findings: list[Finding]) -> None:
+def test_a_root_has_failed_is_reported_once_and_is_nobodys_symptom(findings: list[Finding]) -> None:
     naming = find(findings, EDGES, LABELS)
     named = [id(one) for cause in naming.causes for one in cause.findings]
     assert len(named) == len(set(named))

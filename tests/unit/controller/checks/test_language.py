@@ -292,7 +292,7 @@ def test_one_finding_per_subject(tmp_path: Path) -> None:
     assert found[2].reason == "the evidence does not show mtu"
 
 
-def test_a_silent_subsystem_is_unknown(tmp_path: Path) -> None:
+def test_an_unresponsive_subsystem_is_unknown(tmp_path: Path) -> None:
     about = {"links": {"state": "unknown", "reason": "ip was not found", "evidence": []}}
     (found,) = evaluate(tmp_path, CHECK, host(links=None, about=about))
     assert (found.status, found.reason, found.subject) == ("unknown", "ip was not found", Subject("link", "c1"))

@@ -56,7 +56,7 @@ def test_tcp_passes_only_if_the_endpoint_confirms_every_byte(monkeypatch: pytest
     ],
     ids=["healthy", "a broken path", "a token bucket", "a ban"],
 )
-def test_a_rate_limit_is_told_from_a_broken_path(monkeypatch, capsys, answered, lost, is_erratic) -> None:
+def test_a_rate_limit_is_distinguished_from_a_broken_path(monkeypatch, capsys, answered, lost, is_erratic) -> None:
     rounds = itertools.count()
     script = PROBE["outside"].__globals__
     monkeypatch.setitem(script, "enter", lambda _side: None)

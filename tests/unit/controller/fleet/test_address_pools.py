@@ -36,7 +36,7 @@ def test_a_link_between_routers_may_be_full() -> None:
     assert full(pool("10.0.0.2"), owner="network:router_gateway") == ["external"]
 
 
-def test_one_subnet_with_room_is_enough() -> None:
+def test_one_subnet_with_free_addresses_is_enough() -> None:
     assert full(pool("10.0.0.2"), pool("10.0.0.3")) == []
 
 

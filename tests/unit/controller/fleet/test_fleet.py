@@ -66,15 +66,15 @@ def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:
     assert every == before
 
 
-def _holes(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
+def _nullable_fields(value: Any, schema: dict[str, Any]) -> Iterator[tuple[Any, Any]]:
     """Yield (container, key) for every nullable value in the facts, visiting only the first element of each list."""
     if isinstance(value, list):
         for one in value[:1]:
-            yield from _holes(one, schema["items"])
+            yield from _nullable_fields(one, schema["items"])
     for key, inner in value.items() if isinstance(value, dict) and "properties" in schema else ():
         if inner is not None and "null" in types_of(schema["properties"][key]):
             yield value, key
-        yield from _holes(inner, schema["properties"][key])
+        yield from _nullable_fields(inner, schema["properties"][key])
 
 
 @pytest.mark.slow
@@ -85,7 +85,7 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
     others = [one for one in every if one["host"]["name"] in {"c2", "z2", "a1"} - {name}]
     topology = topology_of([*others, mine])
     valid = copy.deepcopy(fleet.build([*others, mine], topology))
-    for container, key in list(_holes(mine, known_schemas()["facts"])):
+    for container, key in list(_nullable_fields(mine, known_schemas()["facts"])):
         kept, container[key] = container[key], None
         for part, value in fleet.build([*others, mine], topology).items():
             assert value == valid[part] or jsonschema.Draft202012Validator(SCHEMA["properties"][part]).is_valid(value), key
@@ -243,7 +243,7 @@ def _counting(value: Any) -> Any:
     return [_counting(inner) for inner in value] if isinstance(value, list) else value
 
 
-def _many(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
+def _large_fleet(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
     """Build a fleet of the servers and `count` compute hosts, each with its own addresses and host ID."""
     model, rest = every[0], [one for one in every if one["host"]["name"][0] in "zka"]
     api = copy.deepcopy(next(one for one in rest if one["host"]["name"] == "a1"))
@@ -265,7 +265,7 @@ def _many(every: list[dict[str, Any]], count: int) -> tuple[list[Any], Any]:
 
 
 def _count_lookups(every: list[dict[str, Any]], count: int) -> int:
-    many = _many(every, count)
+    many = _large_fleet(every, count)
     Counting.lookups = 0
     fleet.build(*many)
     return Counting.lookups

@@ -28,7 +28,7 @@ def api(**lists: Any) -> Facts:
     return {**host("api", "api"), "agent": None, "topology": lists}
 
 
-def of(name: str, *hosts: Facts) -> list[Facts]:
+def fleet_fact(name: str, *hosts: Facts) -> list[Facts]:
     sketch = next((one.pop("topology") for one in hosts if "topology" in one), {})
     built: list[Facts] = fleet.build(map(complete, hosts), topology_sketch.built(sketch, is_whole=True))[name]
     return built
@@ -45,13 +45,13 @@ def on(bridge: str, *names: str) -> list[Facts]:
     return [{"id": f"{bridge}-{name}", "kind": "bridge", "device": bridge, "host_id": f"id-{name}"} for name in names]
 
 
-def test_of_two_zones_with_as_many_hosts_both_sides_are_told() -> None:
-    told = of("zone_company", *(host(name, "compute") for name in "ab"), api(**zones(a="one", b="two"), ports=on("net", "a", "b")))
+def test_of_two_zones_with_as_many_hosts_both_sides_are_reported() -> None:
+    told = fleet_fact("zone_company", *(host(name, "compute") for name in "ab"), api(**zones(a="one", b="two"), ports=on("net", "a", "b")))
     assert {one["host"]: one["apart"] for one in told} == {"a": ["b"], "b": ["a"]}
 
 
 def test_zones_whose_vms_have_no_network_in_common_may_be_apart() -> None:
-    told = of(
+    told = fleet_fact(
         "zone_company",
         *(host(name, "compute") for name in "ab"),
         api(**zones(a="one", b="two"), ports=on("net", "a") + on("other", "b")),
@@ -61,15 +61,15 @@ def test_zones_whose_vms_have_no_network_in_common_may_be_apart() -> None:
 
 def test_a_gateway_needs_one_zone_with_vms_and_not_all() -> None:
     hosts = [host("a", "compute"), host("b", "compute"), host("g", "gateway")]
-    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="one"), ports=[]))
+    told = fleet_fact("zone_company", *hosts, api(**zones(a="one", b="two", g="one"), ports=[]))
     assert {one["host"]: one["apart_count"] for one in told} == {"a": 0, "b": 0, "g": 0}
-    told = of("zone_company", *hosts, api(**zones(a="one", b="two", g="three"), ports=[]))
+    told = fleet_fact("zone_company", *hosts, api(**zones(a="one", b="two", g="three"), ports=[]))
     assert {one["host"]: one["apart_count"] for one in told} == {"a": 0, "b": 0, "g": 2}
 
 
 def test_a_tap_of_a_common_name_belongs_to_no_port() -> None:
     hosts = [host("a", "compute", links=[link("tap0", carrier=False)]), host("b", "compute", links=[link("tap0")])]
-    assert of("taps", *hosts, api(bindings=[{"host_id": "id-a", "interface": "tap0", "port": PORT}])) == []
+    assert fleet_fact("taps", *hosts, api(bindings=[{"host_id": "id-a", "interface": "tap0", "port": PORT}])) == []
 
 
 @pytest.mark.parametrize(
@@ -79,7 +79,7 @@ def test_a_tap_is_compared_with_the_host_of_its_binding(there: list[Facts], work
     hosts = [host("a", "compute", links=there), host("b", "compute", links=[link("tap11f2c21f-6b")])]
     [told] = [
         one
-        for one in of("taps", *hosts, api(bindings=[{"host_id": "id-a", "interface": "tap11f2c21f-6b", "port": PORT}]))
+        for one in fleet_fact("taps", *hosts, api(bindings=[{"host_id": "id-a", "interface": "tap11f2c21f-6b", "port": PORT}]))
         if one["host"] == "b"
     ]
     assert (told["bound_here"], told["bound_host"], told["works_there"]) == (False, "a", works)
@@ -103,19 +103,19 @@ def port(number: int, **more: Any) -> Facts:
 
 
 @pytest.mark.parametrize("more", [{"peer": "port-9"}, {"active": True}, {"admin_up": False}, {"device": "tenant"}])
-def test_what_is_no_uplink_is_none_that_a_gateway_lacks(more: Facts) -> None:
-    [told] = of("uplink_ports", host("g", "gateway"), api(**routers(port(1, **more))))
+def test_other_ports_are_not_reported_as_missing_uplinks(more: Facts) -> None:
+    [told] = fleet_fact("uplink_ports", host("g", "gateway"), api(**routers(port(1, **more))))
     assert (told["bound"], told["free_ports"]) == (False, [])
 
 
 def test_a_gateway_by_which_a_bridge_leads_outside_lacks_no_uplink() -> None:
     bound = {**on("net", "g")[0], "interface": "eth2"}
-    assert of("uplink_ports", host("g", "gateway", links=[link("eth2")]), api(**routers(port(1), bound))) == []
+    assert fleet_fact("uplink_ports", host("g", "gateway", links=[link("eth2")]), api(**routers(port(1), bound))) == []
 
 
 def test_a_port_from_whose_address_a_daemon_speaks_is_its_gateways_uplink() -> None:
     bgp = {"routers": [{"namespace": "bgp-1", "addresses": ["192.0.2.2/24"]}]}
-    told = of("uplink_ports", host("g", "gateway", bgp=bgp), api(**routers(port(1), port(2))))
+    told = fleet_fact("uplink_ports", host("g", "gateway", bgp=bgp), api(**routers(port(1), port(2))))
     assert [(one["key"], one["namespace"], one["free_ports"]) for one in told] == [("port-2", "bgp-1", ["192.0.2.2"])]
 
 
@@ -147,5 +147,5 @@ def test_vms_are_told_what_the_subnet_has_or_the_agent_works_out(
         "bridges": [{"id": "net"}],
         "subnets": [{"bridge": "net", "network": "10.1.0.0/24", "mtu": subnet, "enabled": True}],
     }
-    [found] = of("announced_mtus", one, api(**lists))
+    [found] = fleet_fact("announced_mtus", one, api(**lists))
     assert (found["told"], found["room"]) == (told, 1350)

@@ -21,14 +21,14 @@ def output(text: str) -> Output:
     return Output("underlay.date", 1, "ok", 0, 10, text)
 
 
-def made(path: Path, by_host: dict[str, tuple[str, str]], **manifest) -> Record:
+def make_record(path: Path, by_host: dict[str, tuple[str, str]], **manifest) -> Record:
     """Create a record; `by_host` maps each host to its collection state and its output."""
     manifest = {"started": "2026-11-22T03:00:00+00:00", "finished": "2026-11-22T03:01:00+00:00", **manifest}
     hosts = {name: {"groups": ["compute"], "address": "192.0.2.1", "labels": {"rack": "r1"}} for name in by_host}
     record = Record.create(path, {"kind": "troubleshoot", "hosts": hosts, **manifest})
     for name, (state, text) in by_host.items():
-        said = [output(text)] if text else []
-        record.write_host_output(name, ["compute"], 1, state, "" if state == "complete" else "why", said)
+        outputs = [output(text)] if text else []
+        record.write_host_output(name, ["compute"], 1, state, "" if state == "complete" else "why", outputs)
     return record
 
 
@@ -38,7 +38,7 @@ def packed(record: Path, archive: Path, name: str = "records/it") -> Path:
     return archive
 
 
-def said(record: Record, host: str) -> list[str]:
+def outputs_of(record: Record, host: str) -> list[str]:
     return [one.stdout for one in record.outputs(host).values()]
 
 
@@ -53,21 +53,21 @@ def test_equal_secrets_have_equal_numbers(tmp_path) -> None:
     A number from a finished record means nothing in another record.
     """
     one, other = "***REDACTED(len=9,sha8=1f2e3d4c)***", "***REDACTED(len=9,sha8=00000007)***"
-    made(tmp_path / "a", {"c1": ("complete", f"{one} {other} {one}"), "c2": ("complete", "***REDACTED(1)*** ***REDACTED***")})
-    made(tmp_path / "b", {"c3": ("complete", f"{other} ***REDACTED(1)*** ***REDACTED(default)***")})
+    make_record(tmp_path / "a", {"c1": ("complete", f"{one} {other} {one}"), "c2": ("complete", "***REDACTED(1)*** ***REDACTED***")})
+    make_record(tmp_path / "b", {"c3": ("complete", f"{other} ***REDACTED(1)*** ***REDACTED(default)***")})
     result, _notes = merged(tmp_path / "all", tmp_path / "a", tmp_path / "b")
-    text = " ".join(text for host in result.hosts() for text in said(result, host))
+    text = " ".join(text for host in result.hosts() for text in outputs_of(result, host))
     assert re.findall(r"\((\w+)\)", text) == ["1", "2", "1", "3", "2", "4", "default"] and text.count("***REDACTED***") == 1
     for kind, told in (("gather", one), ("smoke", "***REDACTED(1)***")):
-        record = made(tmp_path / kind, {"c1": ("complete", one)}, kind=kind)
+        record = make_record(tmp_path / kind, {"c1": ("complete", one)}, kind=kind)
         number_secrets(record)
-        assert said(record, "c1") == [told]
+        assert outputs_of(record, "c1") == [told]
 
 
 def test_slices(tmp_path) -> None:
     """Every host is preserved, whether its record is a directory or an archive."""
-    first = made(tmp_path / "a", {"c1": ("complete", "one"), "C2/x": ("partial", "two")})
-    second = made(tmp_path / "b", {"c3": ("complete", "three"), "c4": ("not_reached", "")}, finished="2026-11-22T03:05:00+00:00")
+    first = make_record(tmp_path / "a", {"c1": ("complete", "one"), "C2/x": ("partial", "two")})
+    second = make_record(tmp_path / "b", {"c3": ("complete", "three"), "c4": ("not_reached", "")}, finished="2026-11-22T03:05:00+00:00")
     result, notes = merged(tmp_path / "all", tmp_path / "a", packed(tmp_path / "b", tmp_path / "b.tgz"))
     assert ["did not probe the other slices" in note for note in notes] == [True]
     assert result.hosts() == ["C2/x", "c1", "c3", "c4"]
@@ -83,16 +83,16 @@ def test_slices(tmp_path) -> None:
 def test_the_most_complete_output_wins(tmp_path, order) -> None:
     early = {"c1": ("complete", "early"), "c2": ("complete", "early"), "c3": ("not_reached", "")}
     late = {"c1": ("complete", "late"), "c2": ("partial", "late"), "c3": ("partial", "late")}
-    made(tmp_path / "a", early)
-    made(tmp_path / "b", late, started="2026-11-22T04:00:00+00:00")
+    make_record(tmp_path / "a", early)
+    make_record(tmp_path / "b", late, started="2026-11-22T04:00:00+00:00")
     result, notes = merged(tmp_path / "all", *[tmp_path / "a", tmp_path / "b"][::order])
-    assert [said(result, host) for host in ("c1", "c2", "c3")] == [["late"], ["early"], ["late"]]
+    assert [outputs_of(result, host) for host in ("c1", "c2", "c3")] == [["late"], ["early"], ["late"]]
     assert [note.partition(" ")[0] for note in notes] == ["c1", "c2", "c3"]
 
 
 def test_rules_are_those_of_the_first(tmp_path) -> None:
-    made(tmp_path / "a", {"c1": ("complete", "x")}, limits={"x": 1})
-    made(tmp_path / "b", {"c2": ("complete", "x")}, limits={"x": 2}, finished=None)
+    make_record(tmp_path / "a", {"c1": ("complete", "x")}, limits={"x": 1})
+    make_record(tmp_path / "b", {"c2": ("complete", "x")}, limits={"x": 2}, finished=None)
     result, notes = merged(tmp_path / "all", tmp_path / "a", tmp_path / "b")
     assert result.manifest["limits"] == {"x": 1}
     assert result.manifest["finished"] is None
@@ -103,14 +103,14 @@ def test_rules_are_those_of_the_first(tmp_path) -> None:
 
 
 def test_our_own_failures_are_not_forgotten(tmp_path) -> None:
-    made(tmp_path / "a", {"c1": ("complete", "x")})
-    made(tmp_path / "b", {"c2": ("complete", "x")})
+    make_record(tmp_path / "a", {"c1": ("complete", "x")})
+    make_record(tmp_path / "b", {"c2": ("complete", "x")})
     (tmp_path / "b" / "errors.log").write_text("==== 2026 collect for c2: ValueError\n")
     result, _notes = merged(tmp_path / "all", tmp_path / "a", packed(tmp_path / "b", tmp_path / "b.tgz"))
     assert "ValueError" in result.read_text("errors.log")
 
 
-def hostile(archive: Path, record: Path) -> Path:
+def hostile_archive(archive: Path, record: Path) -> Path:
     """Write an archive that holds a record together with malicious entries."""
     with tarfile.open(archive, "w") as tar:
         tar.add(record, "r")
@@ -127,12 +127,12 @@ def hostile(archive: Path, record: Path) -> Path:
 
 
 def test_nothing_leaves_the_record(tmp_path, monkeypatch) -> None:
-    made(tmp_path / "a", {"c1": ("complete", "x")})
+    make_record(tmp_path / "a", {"c1": ("complete", "x")})
     room = tmp_path / "room"
     room.mkdir()
     monkeypatch.setenv("TMPDIR", str(room))
     monkeypatch.setattr("tempfile.tempdir", None)
-    with opened([hostile(tmp_path / "x.tar", tmp_path / "a")]) as records:
+    with opened([hostile_archive(tmp_path / "x.tar", tmp_path / "a")]) as records:
         (record,) = records.values()
         files = sorted(str(path.relative_to(record.path)) for path in record.path.rglob("*") if not path.is_dir())
         assert files == ["hosts/c1/host.json", "hosts/c1/underlay.evidence", "manifest.json"]
@@ -141,7 +141,7 @@ def test_nothing_leaves_the_record(tmp_path, monkeypatch) -> None:
 
 
 def test_what_is_no_record_is_refused_in_one_line(tmp_path) -> None:
-    made(tmp_path / "a", {"c1": ("complete", "x" * 100_000)})
+    make_record(tmp_path / "a", {"c1": ("complete", "x" * 100_000)})
     whole = packed(tmp_path / "a", tmp_path / "a.tgz")
     (tmp_path / "cut.tgz").write_bytes(whole.read_bytes()[:-200])
     (tmp_path / "text").write_text("nonsense")
@@ -164,7 +164,7 @@ def test_what_is_no_record_is_refused_in_one_line(tmp_path) -> None:
 
 
 def test_an_archive_that_unpacks_to_far_more_than_it_is(tmp_path) -> None:
-    record = made(tmp_path / "big", {"c1": ("complete", "one")})
+    record = make_record(tmp_path / "big", {"c1": ("complete", "one")})
     for number in range(3):
         record.write_text(f"hosts/c1/role{number}.evidence", " " * 30_000_000)
     with pytest.raises(RecordError, match="unpacks to more than 67108864 bytes"):
@@ -172,7 +172,7 @@ def test_an_archive_that_unpacks_to_far_more_than_it_is(tmp_path) -> None:
 
 
 def test_a_record_that_cannot_be_written_whole_is_not_left(tmp_path, monkeypatch) -> None:
-    made(tmp_path / "a", {"c1": ("complete", "x"), "c2": ("complete", "x")})
+    make_record(tmp_path / "a", {"c1": ("complete", "x"), "c2": ("complete", "x")})
     rename = os.rename
 
     def full(source, target, **more):
@@ -208,7 +208,7 @@ def test_notes_about_a_record_have_no_escape_codes() -> None:
 
 def test_a_record_cannot_choose_the_cache_key_of_its_findings(tmp_path) -> None:
     keys = set()
-    record = made(tmp_path / "a", {"c1": ("complete", "one")})
+    record = make_record(tmp_path / "a", {"c1": ("complete", "one")})
     for _time in range(2):
         time.sleep(0.02)
         for file in (record.path / "hosts" / "c1").iterdir():

@@ -32,7 +32,7 @@ def side(inputs: DiagnosisInput, **more) -> Side:
     return Side("records/x", diagnosis(inputs), lambda: iter(findings), names, **more)
 
 
-def of(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = ("c1",)) -> Side:
+def side_with(*findings: Finding, causes: Sequence[Cause] = (), hosts: Sequence[str] = ("c1",)) -> Side:
     return side(DiagnosisInput(hosts=[HostSummary(host) for host in hosts], findings=findings, causes=causes))
 
 
@@ -56,7 +56,7 @@ def test_nothing_changed() -> None:
         assert result["verdict"] == {"threshold": "fail", "exceeded": False, "gaps": []}
 
 
-def test_what_came_goes_the_other_way() -> None:
+def test_new_problems_are_fixed_in_the_reverse_comparison() -> None:
     forth = compared(side(healthy_fleet()), side(broken_fleet()))
     back = compared(side(broken_fleet()), side(healthy_fleet()))
     assert [one["title"] for one in forth["causes"]["new"]] == [one["title"] for one in back["causes"]["gone"]]
@@ -92,7 +92,7 @@ def test_what_came_goes_the_other_way() -> None:
 )
 def test_kinds(before: str | None, after: str | None, kind: str) -> None:
     then, now = ([finding("a.b", "c1", status)] if status else [] for status in (before, after))
-    result = compared(of(*then), of(*now))
+    result = compared(side_with(*then), side_with(*now))
     assert {name: len(found) for name, found in result["findings"].items() if found} == ({kind: 1} if kind else {})
 
 
@@ -101,12 +101,12 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
     root = finding("a.b", "c1")
     cause = Cause("c1 is broken", (root,))
     for now in ((), (replace(root, status="unknown", reason="no response"),)):
-        result = compared(of(root, causes=[cause]), of(*now))
+        result = compared(side_with(root, causes=[cause]), side_with(*now))
         (gone,) = result["causes"]["gone"]
         assert not gone["judged"]
         assert "no longer seen" in comparison_screen(result)
         assert "gone" not in comparison_screen(result)
-    (gone,) = compared(of(root, causes=[cause]), of(replace(root, status="pass")))["causes"]["gone"]
+    (gone,) = compared(side_with(root, causes=[cause]), side_with(replace(root, status="pass")))["causes"]["gone"]
     assert gone["judged"]
 
 
@@ -123,32 +123,32 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
 )
 def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, healthy: dict, is_fixed: bool) -> None:
     root = finding(check, "c1", **broken)
-    (gone,) = compared(of(root, causes=[Cause("broken", (root,))]), of(finding(check, "c1", "pass", **healthy)))["causes"]["gone"]
+    (gone,) = compared(side_with(root, causes=[Cause("broken", (root,))]), side_with(finding(check, "c1", "pass", **healthy)))["causes"]["gone"]
     assert gone["judged"] is is_fixed
 
 
 def test_what_a_cause_left_behind_is_not_new() -> None:
     """A symptom that outlives its cause was already failing in the earlier record."""
     root, symptom = finding("a.b", "c1"), finding("a.c", "c1")
-    before = of(root, symptom, causes=[Cause("root", (root,), ())])
-    result = compared(before, of(replace(root, status="pass"), symptom))
+    before = side_with(root, symptom, causes=[Cause("root", (root,), ())])
+    result = compared(before, side_with(replace(root, status="pass"), symptom))
     assert result["causes"]["new"] == []
     assert not result["verdict"]["exceeded"]
 
 
 def test_waived_problems_are_none() -> None:
     waived = finding("a.b", "c1", waiver=Waiver("spare", "2027-01-31"))
-    result = compared(of(finding("a.b", "c1", "pass")), of(waived))
+    result = compared(side_with(finding("a.b", "c1", "pass")), side_with(waived))
     assert not any(result["findings"].values())
-    assert names(compared(of(waived), of(finding("a.b", "c1"))), "appeared") == ["a.b"]
-    assert names(compared(of(finding("a.b", "c1")), of(waived)), "cleared") == ["a.b"]
+    assert names(compared(side_with(waived), side_with(finding("a.b", "c1"))), "appeared") == ["a.b"]
+    assert names(compared(side_with(finding("a.b", "c1")), side_with(waived)), "cleared") == ["a.b"]
 
 
 @pytest.mark.parametrize(("status", "threshold", "exceeded"), [("fail", "fail", True), ("warn", "fail", False), ("warn", "warn", True)])
 def test_the_threshold(status: str, threshold: str, exceeded: bool) -> None:
-    result = compared(of(finding("a.b", "c1", "pass")), of(finding("a.b", "c1", status)), threshold=threshold)
+    result = compared(side_with(finding("a.b", "c1", "pass")), side_with(finding("a.b", "c1", status)), threshold=threshold)
     assert result["verdict"]["exceeded"] is exceeded
-    assert not compared(of(), of(finding("a.b", "c1", status)), threshold="never")["verdict"]["exceeded"]
+    assert not compared(side_with(), side_with(finding("a.b", "c1", status)), threshold="never")["verdict"]["exceeded"]
 
 
 def test_values() -> None:
@@ -161,7 +161,7 @@ def test_values() -> None:
         finding("a.mtu", "c1", "fail", values={"mtu": 1400, "used": 3, "up": True}),
         *(finding("a.release", host, "pass", values={"release": "5.2.2", "uptime_s": 2}) for host in ("c1", "c2")),
     ]
-    result = compared(of(*then), of(*now))
+    result = compared(side_with(*then), side_with(*now))
     assert result["findings"]["appeared"][0]["values"] == {"mtu": {"before": 1500, "after": 1400}}
     assert result["values"] == [
         {"check": "a.release", "value": "release", "before": "5.2.1", "after": "5.2.2", "hosts": ["c1", "c2"], "count": 2}
@@ -181,10 +181,10 @@ def test_hosts_checks_and_thresholds() -> None:
 
 @settings(deadline=None)
 @given(st.data())
-def test_each_finding_is_told_once_and_swapping_swaps(data) -> None:
+def test_each_finding_is_reported_once_and_swapping_swaps(data) -> None:
     statuses = st.lists(st.sampled_from((None, *STATUSES)), min_size=6, max_size=6)
     then, now = data.draw(statuses), data.draw(statuses)
-    sides = [of(*(finding("a.b", f"c{at}", status) for at, status in enumerate(one) if status)) for one in (then, now)]
+    sides = [side_with(*(finding("a.b", f"c{at}", status) for at, status in enumerate(one) if status)) for one in (then, now)]
     forth, back = compared(*sides), compared(*reversed(sides))
     problems = ("fail", "warn")
     changed = sum((one in problems or other in problems) and one != other for one, other in zip(then, now, strict=True))
@@ -208,9 +208,9 @@ def test_the_screen_fits_and_is_plain_whatever_hosts_say() -> None:
     hostile = "\x1b[2J\x07\u202e" + "x" * 300
     bad = finding("a.b", hostile, message=hostile, name=hostile, values={"v": hostile}, remedy=hostile)
     good = replace(bad, status="pass", values={"v": "fine"})
-    after = of(bad, causes=[Cause(hostile, (bad,), remedy=hostile)], hosts=(hostile,))
-    drawn = comparison_screen(comparison(of(good), after), 80)
+    after = side_with(bad, causes=[Cause(hostile, (bad,), remedy=hostile)], hosts=(hostile,))
+    drawn = comparison_screen(comparison(side_with(good), after), 80)
     assert "\x1b" not in drawn
     assert "\u202e" not in drawn
     assert max(cell_len(line) for line in drawn.splitlines()) <= 80
-    assert "\x1b[1;31m" in comparison_screen(comparison(of(good), after), 80, colour=True)
+    assert "\x1b[1;31m" in comparison_screen(comparison(side_with(good), after), 80, colour=True)

@@ -48,7 +48,7 @@ def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(tmp_pat
     assert comparison["verdict"]["exceeded"]
 
 
-def test_a_connection_that_is_gained_inside_the_cloud_is_told_and_passes(tmp_path):
+def test_a_connection_that_is_gained_inside_the_cloud_is_reported_and_passes(tmp_path):
     comparison = compared(tmp_path, NO_POSTGRES, {})
     [change] = comparison["connections"]["changes"]
     assert change["text"] == f"web1, web2 can now reach db1 on tcp/5432: rule {POSTGRES} of security group db is new"
@@ -76,7 +76,7 @@ def test_a_waiver(waiver, exceeded, tmp_path):
     assert compared(tmp_path, {}, NO_POSTGRES, waiver)["verdict"]["exceeded"] is exceeded
 
 
-def test_a_vm_that_went_is_no_change(tmp_path):
+def test_a_removed_vm_is_no_change(tmp_path):
     connections = compared(tmp_path, {}, WEB2_STOPPED)["connections"]
     assert connections["went"] == ["web2"]
     # The VM was a member of the load balancer's pool, and losing a member does count as a change.

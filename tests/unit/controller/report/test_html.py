@@ -100,7 +100,7 @@ def test_one_file_without_external_references(inputs: DiagnosisInput) -> None:
     assert "\u202e" not in text
 
 
-def test_a_comparison_tells_causes_first() -> None:
+def test_a_comparison_lists_causes_first() -> None:
     def side(inputs: DiagnosisInput) -> Side:
         return Side("records/1", diagnosis(inputs), lambda: inputs.findings, [host.name for host in inputs.hosts])
 

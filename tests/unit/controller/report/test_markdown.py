@@ -13,7 +13,7 @@ from report_cases import broken_fleet, finding, healthy_fleet
 EVIL = "*a* [b](http://x.test) ![c](//x.test/c.png) <img src=x> `d` ``e`` @everyone #12 https://x.test www.x.test a_b_ ~~f~~ &lt; \\ | g"
 
 
-def test_a_ticket_has_what_it_takes_to_act() -> None:
+def test_the_report_has_enough_to_act_on() -> None:
     text = markdown(diagnosis(broken_fleet()), lambda host, command_id: ("file", "/dev/sdb1 10G 10G 0 100% /var/lib/zookeeper\n"))
     for words in ("## Diagnosis: 2 causes", "- **Fix:** ", "- **Confirm:** `ansible", "/dev/sdb1 10G 10G 0 100%", "- **Hosts:** zk2, zk3"):
         assert words in text
@@ -21,7 +21,7 @@ def test_a_ticket_has_what_it_takes_to_act() -> None:
     assert "## Diagnosis: healthy" in markdown(diagnosis(healthy_fleet()))
 
 
-def test_words_of_hosts_stay_words() -> None:
+def test_host_output_never_becomes_markup() -> None:
     renderer = pytest.importorskip("markdown_it").MarkdownIt("gfm-like", {"linkify": False})
     found = finding("underlay.link.carrier", EVIL, message=EVIL, name=EVIL, command_ids=("a",), remedy=EVIL)
     inputs = DiagnosisInput(hosts=[HostSummary(EVIL, (), "failed", EVIL)], findings=[found], causes=[Cause(EVIL, (found,), remedy=EVIL)])

@@ -66,7 +66,7 @@ def test_golden(name: str, inputs: DiagnosisInput, width: int) -> None:
     assert drawn == path.read_text("utf-8")
 
 
-def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
+def fleet_of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> DiagnosisInput:
     """Return a fleet of `number` hosts without carrier, grouped into `causes` causes."""
     names = [f"rack{index % 7}-compute{index}.example.net" for index in range(number)]
     roots = [
@@ -98,7 +98,7 @@ def of_size(number: int, causes: int = 3, remedy: str = "plug in the cable") -> 
 @pytest.mark.sweep
 @pytest.mark.parametrize(("number", "causes"), [(1, 1), (10, 3), (10, 12), (1000, 1), (1000, 12), (3000, 3)])
 def test_it_stays_a_screen(number: int, causes: int) -> None:
-    made = diagnosis(of_size(number, causes))
+    made = diagnosis(fleet_of_size(number, causes))
     for width in (60, 80, 120):
         lines = screen(made, width, report=REPORT).splitlines()
         assert len(lines) <= (45 if causes <= 3 else 60)
@@ -108,7 +108,7 @@ def test_it_stays_a_screen(number: int, causes: int) -> None:
 @pytest.mark.parametrize("causes", [1, 3, 5])
 def test_every_cause_keeps_its_proof_and_its_whole_fix(causes: int) -> None:
     remedy = "plug in " * 40 + "the cable"
-    words = " ".join(screen(diagnosis(of_size(10, causes, remedy)), 80, report=REPORT).split())
+    words = " ".join(screen(diagnosis(fleet_of_size(10, causes, remedy)), 80, report=REPORT).split())
     assert words.count(remedy) == causes
     assert words.count("ip -s link show eth0") == causes
 

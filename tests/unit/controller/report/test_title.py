@@ -76,7 +76,7 @@ def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
 
 
 @pytest.mark.parametrize("project", ['"acme"', "1e09f3b0604f428cbae09bacb2fc269c"])
-def test_a_port_gets_the_name_that_nova_told_after_the_checks(project):
+def test_a_port_gets_the_name_that_nova_returned_after_the_checks(project):
     vm_id = "9ea5663c-c713-45a6-a161-b3df9c79b19b"
     vm = Vm(PORT, '"acme/db"', "", "", "", "", [], server=vm_id, server_name="db")
     cause = Cause(f"port 10.0.3.12, fd00::c (VM {vm_id} of project {project}) is down", ())

@@ -131,7 +131,7 @@ def test_sessions_that_expired_together_are_one_event():
     assert [event.text.split()[1] for event in events.timeline(topology)] == ["session", "session", "sessions"]
 
 
-def test_an_anonymised_record_keeps_its_past_without_former_names(record, tmp_path):
+def test_an_anonymised_record_keeps_its_history_without_former_names(record, tmp_path):
     copy, _aliases = merge.anonymised(record, tmp_path / "anonymised")
     original, anonymous = (events.timeline(topology_of(each)) for each in (record, copy))
     assert len(anonymous) == len(original) and "pub1-prod" in str(original) and "pub1-prod" not in str(anonymous)

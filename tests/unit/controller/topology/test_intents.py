@@ -118,7 +118,7 @@ def test_the_healthy_cloud_satisfies_every_intent():
 
 @pytest.mark.sweep
 @pytest.mark.parametrize("breach", BREACHES)
-def test_a_breach_is_one_problem_with_its_vms(breach):
+def test_a_violation_is_one_problem_with_its_vms(breach):
     change, kind, words, vms = BREACHES[breach]
     bodies = recorded_cloud.listings()
     change(bodies)
@@ -269,7 +269,7 @@ def test_the_diagnosis_says_if_neutron_was_not_fully_compared(case, said, tmp_pa
     assert any("topology.sync" in group["checks"] for group in unknown) is said
 
 
-def test_a_lack_of_memory_is_said(monkeypatch):
+def test_a_lack_of_memory_is_reported(monkeypatch):
     monkeypatch.setattr(space, "_NODES_FOR_ANY_CLOUD", 3000)
     monkeypatch.setattr(space, "_NODES_PER_PORT", 0)
     [(kind, text, _vms)] = found(recorded_cloud.listings())

@@ -32,10 +32,10 @@ from simulator.printers import nsdb
 
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 5432), Service(6, 8080), Service(17, 53), Service(47)]
 HOSTS_OUTSIDE = ["198.18.7.7", "192.0.2.9"]
-Walk = tuple[str, str, str, Service]  # sender's port or address, receiver's port or "", target address, service
+Connection = tuple[str, str, str, Service]  # sender's port or address, receiver's port or "", target address, service
 
 
-def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, str]:
+def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Connection, str]:
     """Simulate every connection and return the verdicts; `floating` maps each port to the floating IPs to try."""
     vms = [traceroute.vm(listed, port) for port, wanted in listed.neutron.ports.items() if wanted.kind == "compute:nova"]
     vms = [vm for vm in vms if listed.ports[vm.port].active]
@@ -48,8 +48,8 @@ def every_pair(listed: Topology, floating: dict[str, set[str]]) -> dict[Walk, st
     verdicts = {}
     for (source, destination), service in product(pairs, SERVICES):
         possible = traceroute.round_trips(listed, Question(source, destination, service), explainer)
-        walk = source.port or source.address, destination.port or "", destination.target_address or destination.address, service
-        verdicts[walk] = traceroute.verdict_of(possible).value
+        connection = source.port or source.address, destination.port or "", destination.target_address or destination.address, service
+        verdicts[connection] = traceroute.verdict_of(possible).value
     return verdicts
 
 
@@ -64,9 +64,9 @@ def holds(entry: Any, address: str, service: Service) -> bool:
     return has_address(entry["addresses"], entry["excepted"], address) and has_service(entry["services"], service)
 
 
-def results_in(matrix: Matrix, walk: Walk) -> Iterator[str]:
+def results_in(matrix: Matrix, connection: Connection) -> Iterator[str]:
     """Yield the matrix's results for a connection, reading the matrix as its documentation describes."""
-    sender, receiver, address, service = walk
+    sender, receiver, address, service = connection
     name = next((vm["name"] for vm in matrix["vms"] if vm["port"] == sender), None)
     for end in matrix["destinations"]:
         if end["id"] != (receiver or "outside") or not has_address(end["addresses"], end["excepted"], address):
@@ -80,8 +80,8 @@ def results_in(matrix: Matrix, walk: Walk) -> Iterator[str]:
                     yield taken["result"] if sent["result"] == "answered" else sent["result"]
 
 
-def verdict_in(matrix: Matrix, walk: Walk) -> str:
-    results = set(results_in(matrix, walk))
+def verdict_in(matrix: Matrix, connection: Connection) -> str:
+    results = set(results_in(matrix, connection))
     return next((verdict for result, verdict in (("answered", "reaches"), ("on_some_paths", "depends")) if result in results), "blocked")
 
 
@@ -185,12 +185,12 @@ def unchanged() -> Topology:
 
 
 @cache
-def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict[Walk, str]:
+def unchanged_verdicts(floating: tuple[tuple[str, frozenset[str]], ...]) -> dict[Connection, str]:
     return every_pair(unchanged(), {port: set(addresses) for port, addresses in floating})
 
 
-def covers(change: diff.Change, walk: Walk) -> bool:
-    sender, receiver, address, service = walk
+def covers(change: diff.Change, connection: Connection) -> bool:
+    sender, receiver, address, service = connection
     is_source = any(
         end.id == sender if end.id else sender in HOSTS_OUTSIDE and has_address(*astuple(end.addresses), sender) for end in change.sources
     )
@@ -221,12 +221,12 @@ def test_a_random_change_gives_what_a_simulation_of_every_pair_finds(seed):
     before = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating.items())))
     after = every_pair(changed, floating)
     assert found.contradicted == []
-    for walk, verdict in before.items():
-        covering = [(change.kind.replace("opened", "gained"), change.is_uniform) for change in found.changes if covers(change, walk)]
+    for connection, verdict in before.items():
+        covering = [(change.kind.replace("opened", "gained"), change.is_uniform) for change in found.changes if covers(change, connection)]
         claimed = {kind for kind, is_uniform in covering if is_uniform}
-        in_blocks = (change for change in found.changes if any(covers(block, walk) for block in change.blocks))
+        in_blocks = (change for change in found.changes if any(covers(block, connection) for block in change.blocks))
         claimed |= {change.kind.replace("opened", "gained") for change in in_blocks}
-        assert claimed <= set(expected_kind(verdict, after[walk])) <= {kind for kind, _is_uniform in covering}, walk
+        assert claimed <= set(expected_kind(verdict, after[connection])) <= {kind for kind, _is_uniform in covering}, connection
 
 
 @pytest.mark.parametrize("has_transits", [False, True])
@@ -234,7 +234,7 @@ def test_the_matrix_is_what_a_simulation_of_every_pair_finds(has_transits, monke
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     matrix = build_matrix(unchanged())
     verdicts = unchanged_verdicts(tuple((port, frozenset(addresses)) for port, addresses in sorted(floating_ips(unchanged()).items())))
-    assert {walk: verdict for walk, verdict in verdicts.items() if verdict != verdict_in(matrix, walk)} == {}
+    assert {connection: verdict for connection, verdict in verdicts.items() if verdict != verdict_in(matrix, connection)} == {}
     assert bool(matrix["transits"]) is has_transits
 
 
@@ -288,8 +288,8 @@ def test_a_forwarded_port_and_a_vms_own_floating_ip_are_destinations():
 
 def test_a_vip_is_answered_on_all_paths_by_each_of_its_members():
     matrix = build_matrix(recorded_cloud.topology())
-    walks = [(uuid("port:tool1"), uuid(f"port:{member}"), "10.0.1.50", Service(6, 80)) for member in ("web1", "web2")]
-    assert [verdict_in(matrix, walk) for walk in walks] == ["reaches", "reaches"]
+    connections = [(uuid("port:tool1"), uuid(f"port:{member}"), "10.0.1.50", Service(6, 80)) for member in ("web1", "web2")]
+    assert [verdict_in(matrix, connection) for connection in connections] == ["reaches", "reaches"]
 
 
 def test_what_arrives_without_a_reply_is_listed_as_that():
@@ -304,5 +304,5 @@ def test_a_new_subnet_hides_a_part_of_the_outside_only_if_it_is_public(prefix, i
         return recorded_cloud.topology_of(json.loads(json.dumps(recorded_cloud.listings()).replace("10.0.2.", f"{subnet}.")))
 
     found = diff.changes(with_subnet("10.0.2"), with_subnet(prefix))
-    walk = uuid("port:web1"), "", f"{prefix}.200", Service(6, 80)
-    assert any(change.kind == "lost" and covers(change, walk) for change in found.changes) == is_loss
+    connection = uuid("port:web1"), "", f"{prefix}.200", Service(6, 80)
+    assert any(change.kind == "lost" and covers(change, connection) for change in found.changes) == is_loss
