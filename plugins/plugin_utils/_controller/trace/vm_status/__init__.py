@@ -1,11 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Whether a server works, and whose move it is if not (docs/tasks/vm-unreachable.md).
+"""Evaluate whether a VM's networking works, and who has to act if it does not (docs/tasks/vm-unreachable.md).
 
-stage       one thing that a server needs, and its state
-faults      the diagnosis as far as it concerns one port
-attachment  its state in Nova, and the stages on its host: guest, agent, tap, binding, tunnels
-liveness    whether the guest has its address; replies: whether it answers requests
-network     the stages in the virtual topology; owners: whose matter a drop there is
-verdict     all stages, and the one that decides
+Each prerequisite, such as the tap or DHCP, is reported as a Stage (stage.py). Start at evaluate_vm_status() in verdict.py, which gathers
+the stages from these modules and picks the deciding ones:
+
+- attachment: the VM's state in Nova and libvirt, and its agent, tap, port binding and tunnels.
+- liveness: whether the guest OS has its IP address.
+- replies: whether the guest OS answers probes.
+- network: DHCP, routing, security groups and metadata in the virtual topology.
+
+faults.py turns the fleet's diagnosis into stages, and owners.py decides whether the tenant or the operator has to fix a drop.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A server's state in Nova, and the stages on its host: guest, agent, tap, binding and tunnels."""
+"""Evaluate a VM's state in Nova and its attachment to its host: libvirt domain, agent, tap, port binding and tunnels."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from .faults import Faults
 from .owners import drop_owner
 from .stage import Stage, Status
 
-# The statuses in which its tenant has put a server to rest, each with the command that ends it.
-_AT_REST = {
+# The Nova statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.
+_START_COMMANDS = {
     "SHUTOFF": "start",
     "PAUSED": "unpause",
     "SUSPENDED": "resume",
@@ -32,14 +32,15 @@ _AT_REST = {
     "SOFT_DELETED": "restore",
 }
 
-_LIKE_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova's statuses that say no more than the domain's state
+_STATUSES_SHOWN_BY_LIBVIRT = ("SHUTOFF", "SUSPENDED", "PAUSED")  # Nova statuses that add nothing to the libvirt domain's state
 
 
 class HostedPort(Struct, frozen=True):
-    """A port with the facts of its host.
+    """A VM's port together with the facts of the host that it is bound to.
 
-    facts        None if the host was not asked, or did not answer
-    guest_state  None if libvirt shows no guest on this port
+    Attributes:
+        facts: None if the host was not contacted or did not respond.
+        vm_state: The VM's state in libvirt, or None if libvirt shows no VM on this port.
     """
 
     topology: Topology
@@ -50,53 +51,69 @@ class HostedPort(Struct, frozen=True):
 
     @property
     def link(self) -> Link | None:
+        """The port's tap interface, or None if the host's facts do not list it."""
         links = self.facts["links"] if self.facts else None
         return next((link for link in links or () if link["name"] == self.vm["interface"]), None)
 
     def stages(self) -> list[Stage]:
-        """The server's stage in Nova and its stages on the host. If Nova reports a problem that the host does not explain, only Nova's.
+        """Return the stage for the VM's state in Nova, followed by the stages on its host.
 
-        What the host shows wins over Nova, which calls a crashed server SHUTOFF, and may call a running one ERROR.
+        Evidence from the host overrides Nova, which reports a crashed VM as SHUTOFF and may report a running VM as ERROR. If Nova reports a
+        problem that the host does not explain, only the Nova stage is returned. A port in a transitional state also gets a single stage.
         """
         if provisional := self.faults.provisional():
             return [provisional]
         in_nova = nova_stage(self.topology, self.vm)
         if in_nova is None:
-            return self._on_host()
+            return self._host_stages()
         if in_nova.status is Status.WORKS:
-            return [in_nova, *self._on_host()]
-        outcome = self.vm_state.outcome if self.vm_state else "unknown"
-        if outcome == "pass" or self.faults.of_port("binding"):
-            return [replace(in_nova, status=Status.WARNING), *self._on_host()]
-        # Only libvirt's fix knows whether a start through Nova would work.
-        is_plainly_stopped = outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _LIKE_LIBVIRT
-        return self._on_host() if outcome in ("fail", "warn") or is_plainly_stopped else [in_nova]
+            return [in_nova, *self._host_stages()]
+        libvirt_outcome = self.vm_state.outcome if self.vm_state else "unknown"
+        if libvirt_outcome == "pass" or self.faults.of_port("binding"):
+            return [replace(in_nova, status=Status.WARNING), *self._host_stages()]
+        # For a stopped VM, prefer the libvirt stage: only its fix takes into account whether starting the VM through Nova would work.
+        is_plainly_stopped = libvirt_outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _STATUSES_SHOWN_BY_LIBVIRT
+        if libvirt_outcome in ("fail", "warn") or is_plainly_stopped:
+            return self._host_stages()
+        return [in_nova]
 
-    def _on_host(self) -> list[Stage]:
-        """The stages guest, agent, tap and binding, minus mere consequences: a stopped VM has no tap, a dead agent activates no port."""
+    def _host_stages(self) -> list[Stage]:
+        """Return the stages for libvirt, the agent, the tap and the port binding.
+
+        Stages that would only fail because of an earlier failure are left out: a stopped VM has no tap, and a dead agent activates no port.
+        A disabled port is a separate problem, so it is still reported in those cases.
+        """
         if not self.vm["host_id"]:
-            return self._unbound()
-        libvirt, agent = self._libvirt(), self._agent()
+            return self._unbound_port_stages()
+        libvirt, agent = self._libvirt_stage(), self._agent_stages()
         is_vm_detached = self.vm_state is not None and self.vm_state.explains_tap
         if is_vm_detached or agent[0].status is Status.BROKEN:
-            return [libvirt, *agent, *self._disabled()]
-        tap = self._tap()
+            return [libvirt, *agent, *self._disabled_port_stages()]
+        tap = self._tap_stages()
         if tap and tap[0].status is Status.BROKEN:
-            return [libvirt, *agent, *tap, *self._disabled()]
-        return [libvirt, *agent, *tap, *self._binding()]
+            return [libvirt, *agent, *tap, *self._disabled_port_stages()]
+        return [libvirt, *agent, *tap, *self._binding_stages()]
 
     def tunnels(self) -> list[Stage]:
-        problems = self.faults.breaking("tunnels", "tunnels")
+        """Return the "tunnels" stages, which cover the tunnels of the port's host and of its gateways.
+
+        The list is empty if the host has no facts and no root cause is known to break its tunnels.
+        """
+        problems = self.faults.broken_stages("tunnels", "tunnels")
         if problems or self.facts is None:
             return problems
         if not self.faults.has_remote_gateway:
             return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
-        return self.faults.unless_doubted(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
+        return self.faults.doubts_or_working(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
 
-    def _libvirt(self) -> Stage:
+    def _libvirt_stage(self) -> Stage:
+        """Return the "guest" stage, which shows the VM's state in libvirt.
+
+        An inconclusive state counts as SUSPECT if it at least shows who has to act, and as UNKNOWN otherwise.
+        """
         state = self.vm_state
         if state is None:
-            return self._unseen_vm()
+            return self._missing_domain_stage()
         text = t("stage_text.vm_state", state=state.text)
         if state.outcome == "pass":
             return Stage("guest", Status.WORKS, text)
@@ -105,17 +122,19 @@ class HostedPort(Struct, frozen=True):
         status = Status.SUSPECT if state.outcome == "unknown" else Status.BROKEN
         return Stage("guest", status, text, state.owner, state.remedy)
 
-    def _unseen_vm(self) -> Stage:
+    def _missing_domain_stage(self) -> Stage:
+        """Return the "guest" stage for a port with no known libvirt domain: UNKNOWN if libvirt could not be read, otherwise SKIPPED."""
         if self.facts is None:
             return Stage("guest", Status.UNKNOWN, t("stage_text.no_host", host=self.vm["host"]), fix=t("stage_fix.no_host"))
-        about = self.facts["about"]["libvirt"]
-        if about["state"] in ("known", "not_applicable"):
+        collection = self.facts["about"]["libvirt"]
+        if collection["state"] in ("known", "not_applicable"):
             return Stage("guest", Status.SKIPPED, t("stage_text.no_domain"))
-        return Stage("guest", Status.UNKNOWN, t("stage_text.libvirt_unread", reason=about["reason"]), fix=t("stage_fix.become"))
+        return Stage("guest", Status.UNKNOWN, t("stage_text.libvirt_unread", reason=collection["reason"]), fix=t("stage_fix.become"))
 
-    def _agent(self) -> list[Stage]:
+    def _agent_stages(self) -> list[Stage]:
+        """Return at least one "agent" stage, which shows whether the MidoNet agent on the port's host can set up new connections."""
         host = self.vm["host"] or self.vm["host_id"]
-        causes = self.faults.breaking("agent", "connections")
+        causes = self.faults.broken_stages("agent", "connections")
         if causes:
             return causes
         if self.vm["alive"] is False:
@@ -123,23 +142,29 @@ class HostedPort(Struct, frozen=True):
             return [Stage("agent", Status.BROKEN, text, "operator", t("stage_fix.no_session", host=host))]
         if self.facts is None:
             return [Stage("agent", Status.UNKNOWN, t("stage_text.no_host", host=host), fix=t("stage_fix.no_host"))]
-        return self.faults.unless_doubted(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), "connections")
+        return self.faults.doubts_or_working(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), "connections")
 
-    def _tap(self) -> list[Stage]:
+    def _tap_stages(self) -> list[Stage]:
+        """Return a "tap" stage for each diagnosed problem, or else a working stage if the host lists the tap."""
         problems = self.faults.of_port("tap")
         if problems or self.link is None:
             return problems
         return [Stage("tap", Status.WORKS, t("stage_text.tap", tap=self.vm["interface"]))]
 
-    def _binding(self) -> list[Stage]:
+    def _binding_stages(self) -> list[Stage]:
+        """Return the "binding" stages of a port that is bound to a host.
+
+        Problems that were noticed while looking up the port are only added if no broken stage already explains them.
+        """
         fix = t("stage_fix.troubleshoot")
         endpoint_problems = [Stage("binding", Status.BROKEN, problem, "operator", fix) for problem in self.vm["troubles"]]
-        found = self._disabled() or self.faults.of_port("binding")
-        is_explained = any(stage.status is Status.BROKEN for stage in found)
-        problems = found if is_explained else [*endpoint_problems, *found]
+        diagnosed = self._disabled_port_stages() or self.faults.of_port("binding")
+        is_explained = any(stage.status is Status.BROKEN for stage in diagnosed)
+        problems = diagnosed if is_explained else [*endpoint_problems, *diagnosed]
         return problems or [Stage("binding", Status.WORKS, t("stage_text.binding", host=self.vm["host"]))]
 
-    def _disabled(self) -> list[Stage]:
+    def _disabled_port_stages(self) -> list[Stage]:
+        """Return a broken "binding" stage if the port is administratively down, or an empty list."""
         if self.vm["admin_up"] is not False:
             return []
         explanation = drops.disabled_port(self.topology, self.vm["port"])
@@ -154,45 +179,53 @@ class HostedPort(Struct, frozen=True):
             )
         ]
 
-    def _unbound(self) -> list[Stage]:
-        """The stage "binding" of an unbound port. A shelved server's is rightly unbound, so blaming the operator takes more evidence."""
+    def _unbound_port_stages(self) -> list[Stage]:
+        """Return the "binding" stages of a port that is not bound to any host.
+
+        That is normal for a shelved VM, so the operator is only blamed if the diagnosis found a fault or Nova has the VM running.
+        """
         faults = [stage for stage in self.faults.of_port("binding") if stage.status is Status.BROKEN]
         if faults:
             return faults
         kind = "server" if self.vm["server"] else "port"
         fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
-        if self.vm["server"] in self.topology.directory.states:  # Nova has it running
+        if self.vm["server"] in self.topology.directory.states:  # stages() has already dealt with VMs that Nova reports as stopped
             return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), "operator", t("stage_fix.troubleshoot"))]
         if self._looks_shelved():
             return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), "tenant", fix)]
         return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), fix=fix)]
 
     def _looks_shelved(self) -> bool:
-        """Whether no host has the server, and its port is not one that Neutron has only just made."""
-        without_it = self.topology.directory.absent.get(self.vm["server"] or "")
+        """Return whether the VM is probably shelved: no host has it, and its port is not a new one that is still waiting to be bound."""
+        hosts_without_vm = self.topology.directory.absent.get(self.vm["server"] or "")
         change = self.topology.last_changes.get(self.vm["port"])
         may_be_new = change is None or (change.writer != "binding" and change.age_s <= PLUG_LIMIT_S)
-        return without_it is not None and not uncollected_hosts(self.topology, without_it) and not may_be_new
+        is_on_no_host = hosts_without_vm is not None and not uncollected_hosts(self.topology, hosts_without_vm)
+        return is_on_no_host and not may_be_new
 
 
 def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
-    """The stage "server", which is its state in Nova. None if Nova was not asked."""
+    """Return the "server" stage, which shows the VM's state in Nova, or None if that state was not fetched."""
     state = topology.directory.states.get(vm["server"] or "")
     if state is None:
         return None
     text = t("stage_text.nova", status=state.status, detail=state.task or state.fault)
     if activity_of(state.task) or state.status == "BUILD":
-        return _on_its_way(state, text)
+        return _transitional_stage(state, text)
     if state.status == "ERROR":
         return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", vm=vm["server"]))
-    if state.status in _AT_REST:
-        command = remedy("`openstack server {} {}`", _AT_REST[state.status], vm["server"])
+    if state.status in _START_COMMANDS:
+        command = remedy("`openstack server {} {}`", _START_COMMANDS[state.status], vm["server"])
         return Stage("server", Status.BROKEN, text, "tenant", t("stage_fix.at_rest", command=command))
     return Stage("server", Status.WORKS, text)
 
 
-def _on_its_way(state: NovaState, text: str) -> Stage:
-    """The stage of a server that Nova is building or working on: in flux at first, and stuck after PLUG_LIMIT_S."""
+def _transitional_stage(state: NovaState, text: str) -> Stage:
+    """Return the stage of a VM that Nova is building or running a task on.
+
+    The stage is provisional at first. Once the state has not changed for PLUG_LIMIT_S, the VM counts as stuck. `text` describes the state
+    for the user.
+    """
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
         return Stage("server", Status.PROVISIONAL, text, fix=t("confirmation.again"))

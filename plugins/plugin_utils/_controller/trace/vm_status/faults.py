@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The causes, warnings and gaps of a diagnosis, as far as they concern one port."""
+"""Select the root causes, warnings and unevaluated checks of a diagnosis that concern one VM port, and turn them into stages."""
 
 from __future__ import annotations
 
@@ -20,12 +20,19 @@ from .owners import is_extra_route, object_owner
 from .stage import Stage, Status
 
 NEUTRON_SYNC_CHECK = "topology.sync"
-# The stages "guest" and "binding" say the same as these checks, and also whose matter it is.
-_TOLD_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
+# Findings of these checks are left out: the "guest" and "binding" stages report the same problems, and also who has to act.
+_CHECKS_COVERED_BY_STAGES = ("vm.guest.state", "topology.port.vm_admin")
 
 
 class Faults:
-    """Sorts a diagnosis into stages. host, gateways: inventory names of the port's host, and of those with its uplinks."""
+    """The parts of the fleet's diagnosis that concern one VM port, as stages.
+
+    A `function` in these methods is a service that the cloud provides to VMs, such as "dhcp" or "outside" (external connectivity).
+
+    Args:
+        host: The inventory name of the port's host, if known.
+        gateways: The inventory names of the hosts whose uplinks the port uses.
+    """
 
     def __init__(self, topology: Topology, diagnosis: Diagnosis, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
         self._topology = topology
@@ -38,49 +45,61 @@ class Faults:
 
     @property
     def has_remote_gateway(self) -> bool:
+        """Whether the port uses a gateway other than its own host, and so needs a tunnel to reach it."""
         return any(gateway != self._host for gateway in self._gateways)
 
     def is_offered(self, function: Function) -> bool:
+        """Return whether the cloud offers a function such as "metadata". It is assumed to unless the diagnosis says otherwise."""
         return function not in self._functions or self._functions[function]["state"] != "not_offered"
 
-    def breaking(self, name: str, function: Function) -> list[Stage]:
-        """Return a broken stage `name` for each cause on the port's hosts that has cost it `function`, such as "dhcp"."""
+    def broken_stages(self, stage_name: str, function: Function) -> list[Stage]:
+        """Return a broken stage for each root cause on the providing hosts that breaks a function, such as "dhcp", for this port."""
         causes = [cause for cause in self._causes_on_providers(function) if self._has_lost(function, cause)]
-        return [Stage(name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in causes]
+        return [Stage(stage_name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in causes]
 
     def _has_lost(self, function: Function, cause: NumberedCause) -> bool:
-        """Tell whether the port has lost a function to a cause. One whose VMs are not known may have broken it for any."""
+        """Return whether a root cause breaks a cloud function, such as "dhcp", for this port.
+
+        If the cause's affected VMs are not known, it is assumed to affect every port.
+        """
         if not cause["impact"]["vm_count"]:
             return function in cause["impact"]["functions"]
         return self._vm["port"] in affected_ports(cause, function)
 
-    def unless_doubted(self, working: Stage, function: Function) -> list[Stage]:
-        """The stages for the function's missed checks and warnings; if there are none, just `working`."""
-        return [*self._unchecked(working.name, function), *self._warnings(working.name, function)] or [working]
+    def doubts_or_working(self, working: Stage, function: Function) -> list[Stage]:
+        """Return stages for the unevaluated checks and the warnings that concern a cloud function, or `[working]` if there are none."""
+        doubts = [*self._unchecked_stages(working.name, function), *self._warning_stages(working.name, function)]
+        return doubts or [working]
 
-    def _unchecked(self, name: str, function: Function) -> list[Stage]:
-        """An unknown stage for the first check that the function needs, and that could not run on the hosts that provide it; else empty."""
+    def _unchecked_stages(self, stage_name: str, function: Function) -> list[Stage]:
+        """Return one UNKNOWN stage if a check that the function depends on could not run on a providing host, or an empty list."""
         for gap in self._diagnosis["unknown"]:
             hosts = sorted(self._providers(function).intersection(gap["hosts"]))
-            needed = [check for check in gap["checks"] if function in self._details[check].needed_for]
-            if hosts and needed:
-                text = t("stage_text.unchecked", check=needed[0], hosts=", ".join(hosts), reason=gap["reason"])
-                return [Stage(name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
+            needed_checks = [check for check in gap["checks"] if function in self._details[check].needed_for]
+            if hosts and needed_checks:
+                text = t("stage_text.unchecked", check=needed_checks[0], hosts=", ".join(hosts), reason=gap["reason"])
+                return [Stage(stage_name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
         return []
 
-    def _warnings(self, name: str, function: Function) -> list[Stage]:
-        """A stage for each warning on the function's hosts, from checks that it needs or that can break it."""
+    def _warning_stages(self, stage_name: str, function: Function) -> list[Stage]:
+        """Return a stage for each group of warnings on the hosts that provide a cloud function.
+
+        A warning only counts if its check is needed to confirm the function, or detects faults that can break it.
+        """
         hosts = self._providers(function)
         stages = []
         for group in self._diagnosis["warnings"]:
             functions = {*self._details[group["check"]].broken_functions, *self._details[group["check"]].needed_for}
-            finding = next((finding for finding in group["findings"] if self._is_on(hosts, function, finding)), None)
+            finding = next((finding for finding in group["findings"] if self._concerns_hosts(hosts, function, finding)), None)
             if finding and function in functions:
-                stages.append(Stage(name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
+                stages.append(Stage(stage_name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
         return stages
 
     def provisional(self) -> Stage | None:
-        """The stage "server" if the port is in transition or changed during the run, so that its own stages cannot be checked."""
+        """Return a "server" stage if the port is in a transitional state or changed during the run, or None if it is stable.
+
+        The usual stages cannot be checked for such a port, so this one replaces them.
+        """
         for finding in self._diagnosis["in_flux"]:
             if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
@@ -91,37 +110,47 @@ class Faults:
         return None
 
     def of_host(self) -> list[Stage]:
-        """Return a stage for each cause on hosts that affects the port, and a warning for each other cause on its own host."""
-        on_own_host = self._causes_on_providers("connections")
+        """Return a broken "host" stage for each host-level cause that affects the port, and a warning for other causes on its host."""
+        causes_on_host = self._causes_on_providers("connections")
         stages = []
         for cause in self._diagnosis["causes"]:
             is_affected = self._vm["port"] in affected_ports(cause) and not self._root_for_port(cause)
-            if is_affected or cause in on_own_host:
-                stages.append(
-                    Stage("host", Status.BROKEN if is_affected else Status.WARNING, cause["description"], "operator", cause["remedy"])
-                )
+            if is_affected or cause in causes_on_host:
+                status = Status.BROKEN if is_affected else Status.WARNING
+                stages.append(Stage("host", status, cause["description"], "operator", cause["remedy"]))
         return stages
 
-    def of_port(self, name: str) -> list[Stage]:
-        """The causes and warnings about the port and its objects that belong to the stage "tap", "binding" or "topology"."""
+    def of_port(self, stage_name: str) -> list[Stage]:
+        """Return stages for the root causes and warnings about the port itself or the virtual objects that it uses.
+
+        Args:
+            stage_name: "tap", "binding" or "topology". Only findings that belong to this stage are included.
+        """
         stages = []
         for status, groups in ((Status.BROKEN, self._diagnosis["causes"]), (Status.WARNING, self._diagnosis["warnings"])):
             for group in groups:
                 finding = self._root_for_port(group)
-                if finding and finding["check"] not in _TOLD_BY_STAGES and _stage_of(finding) == name:
-                    stages.append(self._as_stage(name, status, finding))
+                if finding and finding["check"] not in _CHECKS_COVERED_BY_STAGES and _stage_name_for(finding) == stage_name:
+                    stages.append(self._as_stage(stage_name, status, finding))
         return stages
 
-    def _as_stage(self, name: str, status: Status, finding: FindingEntry) -> Stage:
-        """The stage for a finding. A warning about a tenant's setting becomes LIMITED: harmless to the fleet, it restricts this server."""
+    def _as_stage(self, stage_name: str, status: Status, finding: FindingEntry) -> Stage:
+        """Convert a finding to a stage.
+
+        A warning about a tenant's setting becomes LIMITED: the setting is harmless to the fleet, but restricts this VM.
+        """
         uuid = finding["subject"]["key"]
         owner = self._owner(finding["check"], uuid)
         if owner == "tenant" and status is Status.WARNING:
             status = Status.LIMITED
-        return Stage(name, status, finding["message"].replace(f"the VM of port {uuid}", "the VM"), owner, finding["remedy"], uuid)
+        return Stage(stage_name, status, finding["message"].replace(f"the VM of port {uuid}", "the VM"), owner, finding["remedy"], uuid)
 
     def _owner(self, check: str, uuid: str) -> ActionOwner | None:
-        """Who must fix a finding about an object. None for a dead end, such as a pool member, that either side may have caused."""
+        """Return who has to fix a check's finding about the virtual object with this UUID.
+
+        The result is None if that is not known. For example, either the tenant or the operator may have caused a dead end, such as a pool
+        member that leads nowhere.
+        """
         if is_extra_route(self._topology, self._vm, uuid):
             return "tenant"
         if check == "topology.disabled":
@@ -129,24 +158,36 @@ class Faults:
         return None if check == "topology.dead_ends" else "operator"
 
     def _root_for_port(self, group: NumberedCause | WarningGroup) -> FindingEntry | None:
-        """The group's finding about this port, or the one that explains a symptom of this port."""
-        own = next(filter(self._is_about_port, group["findings"]), None)
-        if own or "symptoms" not in group:
-            return own
-        of_ports = (symptom for symptom in symptoms_of(cast("NumberedCause", group)) if symptom["subject"]["kind"] == "port")
-        return group["findings"][0] if any(map(self._is_about_port, of_ports)) else None
+        """Return the finding through which a root cause or a group of warnings concerns this port, or None if it does not.
+
+        A finding about the port itself is preferred. If the port only appears among a cause's symptoms, the cause's first finding is used.
+        """
+        port_finding = next(filter(self._is_about_port, group["findings"]), None)
+        if port_finding or "symptoms" not in group:
+            return port_finding
+        port_symptoms = (symptom for symptom in symptoms_of(cast("NumberedCause", group)) if symptom["subject"]["kind"] == "port")
+        return group["findings"][0] if any(map(self._is_about_port, port_symptoms)) else None
 
     def _causes_on_providers(self, function: Function) -> list[NumberedCause]:
+        """Return the root causes that have a failure on a host that provides this cloud function to the port."""
         hosts = self._providers(function)
-        return [cause for cause in self._diagnosis["causes"] if any(self._is_on(hosts, function, found) for found in _failures(cause))]
+        causes = []
+        for cause in self._diagnosis["causes"]:
+            if any(self._concerns_hosts(hosts, function, finding) for finding in _failures(cause)):
+                causes.append(cause)
+        return causes
 
     def _providers(self, function: Function) -> set[str]:
-        """The hosts that provide a function to this port: its own, plus the gateways for "outside" and "tunnels"."""
-        own = {self._host} if self._host else set()
-        return own.union(self._gateways) if function in ("outside", "tunnels") else own
+        """Return the hosts that provide a cloud function to this port: its own host, plus its gateways for "outside" and "tunnels"."""
+        port_host = {self._host} if self._host else set()
+        return port_host.union(self._gateways) if function in ("outside", "tunnels") else port_host
 
-    def _is_on(self, hosts: set[str], function: Function, finding: FindingEntry) -> bool:
-        """Whether a finding is about one of these hosts as a whole, or about the fleet."""
+    def _concerns_hosts(self, hosts: set[str], function: Function, finding: FindingEntry) -> bool:
+        """Return whether a finding is about one of these hosts or the whole fleet, rather than about a single port or virtual object.
+
+        Findings about gateways or external connectivity count on any host, but only for the function "outside". A finding about a pair of
+        hosts counts if the port's host is one of the two.
+        """
         subject = finding["subject"]
         if self._details[finding["check"]].impact in ("gateway", "outside"):
             return function == "outside"
@@ -157,21 +198,27 @@ class Faults:
         return subject["kind"] == "fleet" or subject["host"] in hosts
 
     def _is_about_port(self, finding: FindingEntry) -> bool:
-        vm, subject = self._vm, finding["subject"]
-        is_its_tap = (subject["host"], subject["name"]) == (self._host, vm["interface"])
-        if is_its_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(AFFECTED_PORTS) or ())):
+        """Return whether a finding is about this port or its tap, or reports its floating IP or security group as out of sync."""
+        vm = self._vm
+        subject = finding["subject"]
+        is_about_tap = (subject["host"], subject["name"]) == (self._host, vm["interface"])
+        if is_about_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(AFFECTED_PORTS) or ())):
             return True
         neutron_objects = {*vm["floating"], *(vm["security_groups"] or ()), *vm["security_group_names"]}
         return finding["check"] == NEUTRON_SYNC_CHECK and subject["name"].split()[-1] in neutron_objects
 
 
 def _failures(cause: NumberedCause) -> Iterable[FindingEntry]:
-    """A cause's findings and failed symptoms. Pairs are left out: every host fails towards one that is cut off."""
+    """Return a root cause's own findings and its failed symptoms.
+
+    Symptoms about pairs of hosts are left out, because every healthy host fails to reach a host that is cut off.
+    """
     symptoms = (symptom for symptom in symptoms_of(cause) if symptom["status"] == "fail" and symptom["subject"]["kind"] != "pair")
     return (*cause["findings"], *symptoms)
 
 
-def _stage_of(finding: FindingEntry) -> str:
+def _stage_name_for(finding: FindingEntry) -> str:
+    """Return the stage that a finding about a port is shown under: "tap", "topology" or "binding"."""
     if finding["check"].startswith(("vm.", "underlay.", "overlay.")):
         return "tap"
     is_about_object = finding["subject"]["kind"] == "object" or finding["check"] == NEUTRON_SYNC_CHECK

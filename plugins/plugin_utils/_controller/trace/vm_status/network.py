@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The stages in the virtual topology: DHCP, gateway, way out, floating IP, security groups and metadata."""
+"""Evaluate a VM's stages in the virtual topology: DHCP, gateway, egress, ingress, security groups and metadata."""
 
 from __future__ import annotations
 
@@ -28,7 +28,12 @@ from .stage import Stage, Status
 
 
 class Network(Struct, frozen=True):
-    """A port with its simulated needs. service: what should get in, or ANY."""
+    """A VM's port together with the simulation of its traffic through the virtual topology.
+
+    Attributes:
+        needs: The simulation results for DHCP, metadata, egress and ingress.
+        service: The service that the user expects to be reachable on the VM, or ANY.
+    """
 
     topology: Topology
     vm: ResolvedEndpoint
@@ -37,35 +42,48 @@ class Network(Struct, frozen=True):
     service: Service
 
     def dhcp(self) -> list[Stage]:
+        """Return the "dhcp" stages, which show whether the VM can get a lease, or an empty list if DHCP does not apply to the port."""
         if self.needs.dhcp is None:
             return []
         subnet = self._subnet()
         if subnet and subnet.dhcp is False:
             fix = t("stage_fix.no_dhcp", command=remedy("`openstack subnet set --dhcp {}`", subnet.id))
             return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._subnet_owner(subnet), fix)]
-        return self._with_host_faults("dhcp", self._unreached("dhcp", self.needs.dhcp) or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
+        failure = self._failure_stage("dhcp", self.needs.dhcp)
+        return self._with_host_faults("dhcp", failure or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
     def gateway(self) -> list[Stage]:
-        """The stage "gateway": whether an enabled router has that address. Empty without a gateway, which egress() covers."""
+        """Return the "gateway" stage, which shows whether an enabled router has the VM's gateway address.
+
+        The list is empty if the VM has no gateway. egress() covers that case.
+        """
         address = self.needs.gateway
         if address is None:
             return []
         bridge = self.topology.bridges.resolve(self.vm["network"])
         router = next((port.device_id for port in bridge.router_ports.known if port.address == address), None)
         if router is None:
-            return [self._no_router(address)]
+            return [self._no_router_stage(address)]
         if is_disabled(self.topology, router):
-            return [self._stopped_by("gateway", drops.disabled_device(self.topology, router))]
+            return [self._drop_stage("gateway", drops.disabled_device(self.topology, router))]
         return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
 
     def egress(self) -> list[Stage]:
+        """Return the "egress" stages, which show whether the VM can reach the outside.
+
+        Faults on hosts are irrelevant, and left out, if the tenant's own settings block egress and the VM has no public address.
+        """
         simulated = self._outside_stage("egress", self.needs.egress, "egress")
-        stays_inside = simulated.owner == "tenant" and not self.needs.ingress
-        return [simulated] if stays_inside else self._with_host_faults("outside", simulated)
+        is_isolated_by_tenant = simulated.owner == "tenant" and not self.needs.ingress
+        return [simulated] if is_isolated_by_tenant else self._with_host_faults("outside", simulated)
 
     def ingress(self) -> list[Stage]:
+        """Return the "ingress" stages, which show whether each of the VM's public addresses can be reached from outside.
+
+        A restriction that may be deliberate counts as broken if it blocks the service that the user asked about.
+        """
         if not self.needs.ingress:
-            return [self._no_public_address()]
+            return [self._no_public_address_stage()]
         stages = []
         for address, answers in self.needs.ingress.items():
             simulated = self._outside_stage("ingress", answers, "ingress", address)
@@ -75,6 +93,7 @@ class Network(Struct, frozen=True):
         return stages
 
     def groups(self) -> list[Stage]:
+        """Return the "groups" stage, which shows what the port's security groups let in, or an empty list for a port not in Neutron."""
         if self.vm["port"] not in self.topology.neutron.ports:
             return []
         rules = group_rules(self.topology, self.vm, "ingress")
@@ -90,32 +109,46 @@ class Network(Struct, frozen=True):
         return [Stage("groups", Status.WORKS, text)]
 
     def metadata(self) -> list[Stage]:
+        """Return the "metadata" stages, which show whether the VM can reach the metadata service."""
         answer = self.needs.metadata
         if answer is None or not self.faults.is_offered("metadata"):
             return [Stage("metadata", Status.SKIPPED, t("stage_text.no_metadata"))]
-        # The topology does not tell whether agents serve metadata themselves. The checks of the host do.
+        # The topology does not show whether agents serve metadata themselves, so any simulated path will do. The host's checks cover that.
         can_reach = any(round_trip.verdict is Reachability.REACHES for round_trip in answer.round_trips)
-        unreached = None if can_reach else self._unreached("metadata", answer)
-        return self._with_host_faults("metadata", unreached or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
+        failure = None if can_reach else self._failure_stage("metadata", answer)
+        return self._with_host_faults("metadata", failure or Stage("metadata", Status.WORKS, t("stage_text.metadata")))
 
     def _with_host_faults(self, function: Function, simulated: Stage) -> list[Stage]:
-        """The simulated stage, replaced by any causes on the hosts that break the function. A stage that is up to the tenant is kept.
+        """Combine a simulated stage with the diagnosis of the hosts that provide the same cloud function.
 
-        Causes win because the topology may only reflect them, as with the routes of a lost BGP session.
+        Root causes on the hosts replace the simulated stage, because the topology may merely reflect them, as when routes vanish with a BGP
+        session. A stage that the tenant has to fix is kept as well. A working stage is replaced by any warnings or unevaluated checks.
         """
-        causes = self.faults.breaking(simulated.name, function)
+        causes = self.faults.broken_stages(simulated.name, function)
         if causes:
             return [*causes, simulated] if simulated.owner == "tenant" else causes
         if simulated.status is not Status.WORKS:
             return [simulated]
-        return self.faults.unless_doubted(simulated, function)
+        return self.faults.doubts_or_working(simulated, function)
 
     def _outside_stage(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
-        """The stage "egress" or "ingress", from the worst answer. A filter that lets some service pass is taken to be deliberate."""
-        passing = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
-        failures = list(filter(None, (self._unreached(name, answer, is_partial=bool(passing)) for answer in answers.values())))
+        """Return the "egress" or "ingress" stage for the worst simulation result among the services.
+
+        A filter that lets at least one service through is assumed to be deliberate.
+
+        Args:
+            name: The name of the stage.
+            answers: The simulation result for each service.
+            direction: The direction of the security group rule to suggest if the groups deny every service.
+            address: For ingress, the public address that was simulated.
+        """
+        passing_services = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
+        failures = []
+        for answer in answers.values():
+            if failure := self._failure_stage(name, answer, is_partial=bool(passing_services)):
+                failures.append(failure)
         if not failures:
-            return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing)))
+            return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing_services)))
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))
         if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
@@ -123,26 +156,43 @@ class Network(Struct, frozen=True):
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
+        """Return whether the simulated request can end at the security groups' default deny rule."""
         request = answer.round_trip.request
-        return request is not None and any(end.rule and drops.is_default_deny(self.topology, end.rule) for end in request.terminations)
+        if request is None:
+            return False
+        return any(end.rule and drops.is_default_deny(self.topology, end.rule) for end in request.terminations)
 
-    def _unreached(self, name: str, answer: Answer, is_partial: bool = False) -> Stage | None:
-        """The stage for a packet that is stopped or not simulated; else None. is_partial: other services get through."""
+    def _failure_stage(self, name: str, answer: Answer, is_partial: bool = False) -> Stage | None:
+        """Return the stage for a packet that is dropped or could not be simulated, or None if the packet gets through.
+
+        Args:
+            name: The name of the stage.
+            answer: The simulation result.
+            is_partial: Whether other services get through.
+        """
         explanation = answer.round_trip.explanation
         if explanation is None:
             return None
         if answer.verdict is Reachability.UNKNOWN:
             return Stage(name, Status.UNCONFIRMED, t("stage_text.not_simulated", why=explanation.text), fix=t("stage_fix.trace"))
-        stage = self._stopped_by(name, explanation, is_partial)
+        stage = self._drop_stage(name, explanation, is_partial)
         return replace(stage, text=answer.summary) if answer.verdict is Reachability.DEPENDS else stage
 
-    def _stopped_by(self, name: str, explanation: DropExplanation, is_partial: bool = False) -> Stage:
+    def _drop_stage(self, name: str, explanation: DropExplanation, is_partial: bool = False) -> Stage:
+        """Return the stage called `name` for a dropped packet: BROKEN for an outage, or LIMITED if the drop may be deliberate.
+
+        Faults and disabled objects are outages. So is a drop that the operator controls, unless other services get through (`is_partial`).
+        """
         owner = drop_owner(self.topology, self.vm, explanation)
         is_outage = explanation.is_fault or is_disabled(self.topology, explanation.subject.id) or (owner == "operator" and not is_partial)
         return Stage(name, Status.BROKEN if is_outage else Status.LIMITED, explanation.text, owner, explanation.fix, explanation.subject.id)
 
-    def _no_router(self, address: str) -> Stage:
-        """The stage when no router has the gateway address: LIMITED if it is the subnet's and no port has it, else left to egress()."""
+    def _no_router_stage(self, address: str) -> Stage:
+        """Return the "gateway" stage for a gateway address that no router has.
+
+        If it is the subnet's gateway and no other port has the address either, the subnet lacks a router, and the stage is LIMITED.
+        Otherwise the stage is skipped, and egress() shows whether traffic gets out.
+        """
         text = t("stage_text.no_router", address=address)
         subnet = self._subnet()
         neighbours = (port for port in self.topology.neutron.ports.values() if port.network_id == self.vm["network"])
@@ -151,13 +201,15 @@ class Network(Struct, frozen=True):
         fix = t("stage_fix.no_router", command=remedy("`openstack router add subnet ROUTER {}`", subnet.id))
         return Stage("gateway", Status.LIMITED, text, self._subnet_owner(subnet), fix)
 
-    def _no_public_address(self) -> Stage:
+    def _no_public_address_stage(self) -> Stage:
+        """Return the "ingress" stage of a VM without a public address. For a Neutron port, its fix suggests a floating IP."""
         if self.vm["port"] not in self.topology.neutron.ports:
             return Stage("ingress", Status.SKIPPED, t("stage_text.no_elastic_address"))
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
         return Stage("ingress", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
 
     def _fix_to_allow(self, direction: str) -> str:
+        """Return advice on allowing "ingress" or "egress" traffic: add a security group rule, or a group if the port has none."""
         groups = self.vm["security_groups"]
         if not groups:
             return t("stage_fix.no_group", command=remedy("`openstack port set --security-group GROUP {}`", self.vm["port"]))
@@ -165,7 +217,9 @@ class Network(Struct, frozen=True):
         return t("stage_fix.allow", command=remedy(f"`{create} {{}}`", groups[0] if len(groups) == 1 else "GROUP"))
 
     def _subnet(self) -> NeutronSubnet | None:
-        return subnet_of(self.topology, self.vm["network"], next(filter(is_ipv4, self.vm["addresses"]), None))
+        """Return the Neutron subnet of the VM's first IPv4 address, or None if it is not known."""
+        address = next(filter(is_ipv4, self.vm["addresses"]), None)
+        return subnet_of(self.topology, self.vm["network"], address)
 
     def _subnet_owner(self, subnet: NeutronSubnet) -> ActionOwner:
         return "tenant" if subnet.project == self.vm["project"] else "operator"

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""One thing that a server needs, and its state."""
+"""Define a stage: one prerequisite of a VM's connectivity, such as its tap or DHCP, together with its status."""
 
 from __future__ import annotations
 
@@ -13,27 +13,28 @@ from ...topology.vm_state import ActionOwner
 
 
 class Status(Enum):
-    """The worst comes first."""
+    """The status of a stage. The members are ordered from worst to best."""
 
     BROKEN = "broken"
     SUSPECT = "suspect"  # probably broken
-    PROVISIONAL = "in_flux"  # the server is in transition (such as starting or migrating), or changed during the run
+    PROVISIONAL = "in_flux"  # the VM is in a transitional state (such as starting or migrating), or changed during the run
     UNKNOWN = "unknown"  # evidence is missing
-    LIMITED = "limited"  # by a setting that may be intended
+    LIMITED = "limited"  # restricted by a setting that may be intended
     UNCONFIRMED = "unconfirmed"  # nothing is wrong, but nothing shows it working
     WARNING = "warning"
     WORKS = "works"
-    SKIPPED = "skipped"  # it does not apply
+    SKIPPED = "skipped"  # does not apply to this port
 
 
 class Stage(Struct, frozen=True):
-    """One line of the answer.
+    """One prerequisite of a VM's connectivity, shown as one line of the VM's status.
 
-    name     a key of "stage_name" in en.yml
-    text     a clause, without a full stop
-    owner    who can change it; None if nobody has to, or it is not known who
-    fix      whole sentences on what to do, or on what would tell
-    subject  UUID of the virtual object that decides, if one does
+    Attributes:
+        name: A key under "stage_name" in en.yml.
+        text: What was found, as a clause without a full stop.
+        owner: Who can fix the problem. None if nobody has to act, or if it is not known who.
+        fix: Whole sentences on what to do, or on how to find out more.
+        subject: The UUID of the virtual object that causes the status, or "" if there is none.
     """
 
     name: str
@@ -44,4 +45,5 @@ class Stage(Struct, frozen=True):
     subject: str = ""
 
     def as_dict(self) -> dict[str, str | None]:
+        """Return the fields as a dict that can be serialised as JSON."""
         return {**asdict(self), "status": self.status.value}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""All stages of a server's ports, and the one that decides whose move it is."""
+"""Gather the stages of all ports of a VM, and derive the verdict: whether the VM works, and who has to act."""
 
 from __future__ import annotations
 
@@ -32,8 +32,9 @@ Outcome = Literal["healthy", "faults", "incomplete"]
 
 _FAILED = (Status.BROKEN, Status.SUSPECT, Status.PROVISIONAL)
 _WORKS_OR_SKIPPED = (Status.WORKS, Status.SKIPPED)
-# A limit does not matter if this stage works: on another port of the server, or with a static address.
-_MADE_UP_BY = {
+# A LIMITED stage (key) does not matter if another stage (value) works on any port of the VM. For example, a VM with a static address
+# needs no DHCP.
+_COMPENSATED_BY = {
     "dhcp": "address",
     "gateway": "egress",
     "egress": "egress",
@@ -44,7 +45,15 @@ _MADE_UP_BY = {
 
 
 class PortEvidence(Struct, frozen=True):
-    """What the hosts have told about one port. Hosts have their inventory names; facts is None if its own did not answer."""
+    """The evidence that was collected from hosts about one VM port.
+
+    Attributes:
+        host: The inventory name of the port's host, if known.
+        gateways: The inventory names of the hosts whose uplinks the port uses.
+        facts: The facts of the port's host, or None if it did not respond.
+        vm_state: The VM's state in libvirt, or None if libvirt shows no VM on this port.
+        probes: The results of the probes on the port's tap.
+    """
 
     vm: ResolvedEndpoint
     host: str | None
@@ -55,7 +64,13 @@ class PortEvidence(Struct, frozen=True):
 
 
 class Verdict(Struct, frozen=True):
-    """action: who must act next, in words. deciding: the stages that give the reason, the main one first."""
+    """The overall result for a VM.
+
+    Attributes:
+        owner: Who has to act next. None if nobody has to, or if it is not known who.
+        action: The same in words, for the screen.
+        deciding: The stages that justify the verdict, most important first.
+    """
 
     outcome: Outcome
     owner: ActionOwner | None
@@ -64,16 +79,18 @@ class Verdict(Struct, frozen=True):
 
     @property
     def summary(self) -> str:
-        """The last line of a run. It only names the stage, whose text stands just above."""
+        """The last line of a run. It only names the deciding stage, because that stage's text is printed just above."""
         name = self.deciding[0].name if self.deciding else ""
-        return t("action.summary", action=self.action, stage=name and t(f"stage_name.{name}"))
+        label = t(f"stage_name.{name}") if name else ""
+        return t("action.summary", action=self.action, stage=label)
 
     def as_dict(self) -> dict[str, Any]:
+        """Return the fields as a dict that can be serialised as JSON."""
         return {**asdict(self), "deciding": [stage.as_dict() for stage in self.deciding]}
 
 
 class VmStatus(Struct, frozen=True):
-    """stages: a list for each port."""
+    """A VM's stages, as one list for each port, and the verdict derived from them."""
 
     stages: list[list[Stage]]
     verdict: Verdict
@@ -84,77 +101,101 @@ class VmStatus(Struct, frozen=True):
 
 
 def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence[PortEvidence], service: Service) -> VmStatus:
-    """Whether the server with these ports works. service: what should get in, or ANY. Never raises."""
+    """Evaluate whether a VM's networking works, and who has to act if it does not.
+
+    Problems and missing evidence are reported as stages, never raised.
+
+    Args:
+        ports: The evidence for each of the VM's ports. A VM without ports, or an endpoint that is not a VM, still has an entry.
+        service: The service that the user expects to be reachable on the VM, or ANY.
+    """
     if ports[0].vm["kind"] != "vm":
-        return _not_a_vm(ports[0].vm)
+        return _non_vm_status(ports[0].vm)
     if not ports[0].vm["port"]:
-        return _portless(topology, ports[0].vm)
+        return _portless_vm_status(topology, ports[0].vm)
     explainer = DropExplainer(topology)
-    by_port = []
+    stages_by_port = []
     for port in ports:
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
         hosted = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
         network = Network(topology, port.vm, faults, simulate_prerequisites(topology, port.vm, service, explainer), service)
-        by_port.append(_without_repeats(_stages(hosted, network, port.probes)))
-    return VmStatus(by_port, decide(list(chain.from_iterable(by_port))))
+        stages_by_port.append(_without_repeats(_port_stages(hosted, network, port.probes)))
+    return VmStatus(stages_by_port, decide(list(chain.from_iterable(stages_by_port))))
 
 
-def _not_a_vm(end: ResolvedEndpoint) -> VmStatus:
-    endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in end["troubles"]]
-    return VmStatus(
-        [[]], Verdict("faults" if endpoint_problems else "healthy", None, t("action.not_a_vm", role=end["role"]), endpoint_problems)
-    )
+def _non_vm_status(endpoint: ResolvedEndpoint) -> VmStatus:
+    """Return the status of an endpoint that is not a VM. It has no stages, so only problems found while looking it up count."""
+    endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in endpoint["troubles"]]
+    outcome: Outcome = "faults" if endpoint_problems else "healthy"
+    verdict = Verdict(outcome, None, t("action.not_a_vm", role=endpoint["role"]), endpoint_problems)
+    return VmStatus([[]], verdict)
 
 
-def _portless(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
+def _portless_vm_status(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
+    """Return the status of a VM without a port, explained by its state in Nova or else by the problem found while looking it up."""
     stage = nova_stage(topology, vm)
     if stage is None or stage.status is Status.WORKS:
         stage = Stage("server", Status.BROKEN, vm["troubles"][0])
     return VmStatus([[stage]], decide([stage]))
 
 
-def _stages(hosted: HostedPort, network: Network, probes: Sequence[VmProbe]) -> list[Stage]:
-    """All stages of one port. Each comes before those that depend on it, and those that cut a server off before those that impair it."""
+def _port_stages(hosted: HostedPort, network: Network, probes: Sequence[VmProbe]) -> list[Stage]:
+    """Return all stages of one port, in the order in which decide() should consider them.
+
+    A stage comes before the stages that depend on it, and those that cut the VM off come before those that only impair it. If a stage on
+    the host has failed, only the security groups are evaluated in addition.
+    """
     on_host = hosted.stages()
     if any(stage.status in _FAILED for stage in on_host):
         return [*on_host, *network.groups()]
     dhcp = network.dhcp()
-    address = [_after_dhcp(with_late_binding(hosted, stage), dhcp) for stage in address_stages(hosted, probes)]
+    address = [_attribute_to_dhcp(with_late_binding(hosted, stage), dhcp) for stage in address_stages(hosted, probes)]
     gateway = network.gateway()
     paths = [*gateway, *hosted.tunnels(), *network.egress(), *network.ingress(), *network.groups(), *network.metadata()]
-    named = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
-    objects = [stage for stage in network.faults.of_port("topology") if stage.subject not in named - {""}]
-    # Without its address or a router, a guest cannot reply whatever it runs.
+    # Do not report a virtual object again if a broken stage already blames it.
+    blamed_ids = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
+    object_stages = [stage for stage in network.faults.of_port("topology") if stage.subject not in blamed_ids - {""}]
+    # Without its address or a router, a VM cannot reply, whatever services it runs.
     can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *gateway))
     replies = reply_stage(network, probes) if can_reply else None
-    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *objects, *network.faults.of_host()]
+    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *object_stages, *network.faults.of_host()]
 
 
-def _after_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
-    """The address stage. If it failed and DHCP has a problem, it takes DHCP's owner and fix, because the guest is not to blame."""
+def _attribute_to_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:
+    """Return the "address" stage, with the owner and fix of the DHCP stage if both have a problem.
+
+    The guest OS is not to blame for lacking an address that DHCP could not give it.
+    """
     if address.status not in _FAILED or not dhcp or dhcp[0].status in _WORKS_OR_SKIPPED:
         return address
     return replace(address, text=t("stage_text.after_dhcp", address=address.text, dhcp=dhcp[0].text), owner=dhcp[0].owner, fix=dhcp[0].fix)
 
 
 def _first_of_each(stages: Iterable[Stage], key: Callable[[Stage], str | None]) -> list[Stage]:
-    return [alike[0] for alike in group_by(stages, key).values()]
+    """Return the first stage for each distinct value of `key`."""
+    return [group[0] for group in group_by(stages, key).values()]
 
 
 def _without_repeats(stages: Iterable[Stage]) -> list[Stage]:
-    """Keep only the first of the stages with the same text, because one fault often stops several."""
+    """Remove stages that repeat the text of an earlier stage, because one fault often breaks several stages."""
     return _first_of_each(stages, lambda stage: stage.text)
 
 
 def decide(stages: Sequence[Stage]) -> Verdict:
-    """The first of the worst stages decides. A limit is never healthy, because it may be what the ticket is about."""
+    """Derive a VM's verdict from the stages of all its ports. The first stage with the worst status determines who has to act.
+
+    A VM with a limitation, such as a closed security group, is never reported as healthy, because that may be the very problem that the
+    user is investigating.
+    """
     by_status = {status: [stage for stage in stages if stage.status is status] for status in Status}
-    broken, suspect, unknown = by_status[Status.BROKEN], by_status[Status.SUSPECT], by_status[Status.UNKNOWN]
+    broken = by_status[Status.BROKEN]
+    suspect = by_status[Status.SUSPECT]
+    unknown = by_status[Status.UNKNOWN]
     limited = _limitations(stages)
     unconfirmed = by_status[Status.UNCONFIRMED]
     warnings = by_status[Status.WARNING]
     if broken:
-        # One for each owner, so that a tenant's mistake does not hide an outage.
+        # Keep one stage for each owner, so that a tenant's mistake does not hide an outage.
         return _verdict("faults", "certain", _first_of_each(broken, lambda stage: stage.owner))
     if suspect:
         return _verdict("incomplete", "probable", [suspect[0], *limited])
@@ -173,14 +214,20 @@ def decide(stages: Sequence[Stage]) -> Verdict:
 
 
 def _limitations(stages: Sequence[Stage]) -> list[Stage]:
-    """The LIMITED stages that no working stage makes up for. "ingress" comes last, because most servers are not meant to be public."""
+    """Return the LIMITED stages that no working stage compensates for.
+
+    "ingress" comes last, because most VMs are not meant to be public.
+    """
     working = {stage.name for stage in stages if stage.status is Status.WORKS}
-    limitations = (stage for stage in stages if stage.status is Status.LIMITED and _MADE_UP_BY.get(stage.name) not in working)
+    limitations = (stage for stage in stages if stage.status is Status.LIMITED and _COMPENSATED_BY.get(stage.name) not in working)
     return sorted(_without_repeats(limitations), key=lambda stage: stage.name == "ingress")
 
 
-def _verdict(outcome: Outcome, wording: str, deciding: list[Stage]) -> Verdict:
-    """The verdict that names the first stage's owner as the one to act. wording: a key under "action" in en.yml."""
+def _verdict(outcome: Outcome, action_key: str, deciding: list[Stage]) -> Verdict:
+    """Build a verdict that asks the owner of the first deciding stage to act.
+
+    `action_key` is a key under "action" in en.yml, such as "certain" or "probable".
+    """
     owner = deciding[0].owner
-    action = t(f"action.{wording}", owner=t(f"action_owner.{owner}")) if owner else t("action.unknown")
+    action = t(f"action.{action_key}", owner=t(f"action_owner.{owner}")) if owner else t("action.unknown")
     return Verdict(outcome, owner, action, deciding)
