@@ -31,7 +31,7 @@ SIOCGIFMTU = 0x8921
 ECHO_PORT = 7100
 GUARDED_PORT = 7101
 FORBIDDEN_PORT = 7102
-# A fixed port keeps a watch on one path of a bundle.
+# A fixed source port keeps the datagrams of watch() on one member of an aggregated link.
 WATCH_PORT = 7103
 TAG_BYTES = 24
 UDP_HEADERS = 28
@@ -39,10 +39,10 @@ UDP_HEADERS = 28
 BULK_BYTES = 20000
 ATTEMPTS = 4
 SLOW_MS = 250
-# The flows of the first batch, and of the second, which is only sent after a loss and then replaces the first.
+# The number of flows in each batch. The second batch is only sent after a loss, and its result then replaces that of the first.
 BATCHES = (8, 16)
 DATAGRAMS_PER_FLOW = 3
-# Each takes up to 16 sockets and 10 threads, and a gateway has every host as a peer.
+# Each peer takes up to 16 sockets and 10 threads, and a gateway has every host as a peer.
 PEERS_AT_ONCE = 64
 # An agent takes equal-cost routes in turn (5.0 and older), or by a weighted sum of addresses and ports. Consecutive ports use them all.
 OUTSIDE_CONNECTIONS = 48
@@ -56,10 +56,10 @@ PORTS = itertools.count(10000 + struct.unpack("H", os.urandom(2))[0] % 40000)
 
 
 class RateLimiter:
-    """Keeps all threads together below what the agent can simulate.
+    """A limit on the combined packet rate of all threads, which keeps it below what the agent can simulate.
 
-    An agent silently drops the packets of a port once a few are waiting (vm_incoming_burst_capacity). So after each short burst we ask
-    its router for ARP, and go on when that request has had its turn.
+    An agent silently drops a port's packets once a few are queued (vm_incoming_burst_capacity). So after each short burst, the limiter
+    sends an ARP request to the virtual router, and continues when the agent has got round to answering it.
     """
 
     def __init__(self):
@@ -68,19 +68,22 @@ class RateLimiter:
         self.link = self.request = None
 
     def follow_agent(self, own_address):
+        """Enable pacing by ARP requests from the endpoint's IP address. Until this is called, wait() only adds a fixed delay."""
         self.link = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
         self.link.bind(("eth0", ETH_P_ARP))
         addresses = self.link.getsockname()[4], socket.inet_aton(own_address), socket.inet_aton(GATEWAY)
         self.request = struct.pack("!HHBBH6s4s6x4s", 1, 0x0800, 6, 4, 1, *addresses)
 
     def wait(self):
+        """Block until the next packet may be sent."""
         with self.lock:
             time.sleep(SEND_GAP_S)
             if self.link and next(self.packets) % BURST == 0:
                 self.let_agent_catch_up()
 
     def let_agent_catch_up(self):
-        while select.select([self.link], [], [], 0)[0]:  # late answers
+        """Send an ARP request, and wait up to CATCH_UP_S for the answer, which shows that the agent has worked through its queue."""
+        while select.select([self.link], [], [], 0)[0]:  # discard late answers to earlier requests
             self.link.recv(128)
         self.link.sendto(self.request, ("eth0", ETH_P_ARP, 0, 0, b"\xff" * 6))
         select.select([self.link], [], [], CATCH_UP_S)
@@ -90,21 +93,25 @@ RATE_LIMITER = RateLimiter()
 
 
 def enter(side):
+    """Enter the network namespace of endpoint "a", "b" or "x". Raise EnvironmentError if that fails."""
     with open(side + ".pid") as stream:
         namespace = os.open("/proc/%d/ns/net" % int(stream.read()), os.O_RDONLY)
     if ctypes.CDLL(None).setns(namespace, CLONE_NEWNET) != 0:
         raise OSError("its namespace cannot be entered")
 
 
-def full_size():
-    """The bytes of a datagram that fills the MTU."""
+def max_payload_bytes():
+    """Return the size of the UDP payload that exactly fills the endpoint's MTU."""
     with closing(socket.socket()) as any_socket:
         answer = fcntl.ioctl(any_socket, SIOCGIFMTU, struct.pack("40s", b"eth0"))
     return struct.unpack_from("i", answer, 16)[0] - UDP_HEADERS
 
 
 def udp_socket(port=None):
-    """It stays unconnected. Otherwise the kernel hashes its packets at random, and a flow would not keep to one path."""
+    """Return a UDP socket that is bound to this source port, or by default to a new one.
+
+    The socket stays unconnected. Otherwise the kernel would hash its packets at random, and a flow would not keep to one path.
+    """
     sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     sender.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     sender.bind(("", port or next(PORTS)))
@@ -112,15 +119,16 @@ def udp_socket(port=None):
 
 
 def send(sender, address, tag, size=TAG_BYTES):
+    """Send the text `tag`, padded to `size` bytes, from the socket `sender` to a peer's echo port, within the rate limit."""
     RATE_LIMITER.wait()
     try:
         sender.sendto(tag.encode().ljust(size), socket.MSG_DONTWAIT, (address, ECHO_PORT))
-    except socket.error:  # it counts as lost
+    except socket.error:  # the datagram counts as lost
         pass
 
 
 def arrivals(sockets, seconds):
-    """Yield (address, packet) for what arrives within this time."""
+    """Yield (source address, first 128 bytes) for each packet that arrives on any of the sockets within `seconds`."""
     by_descriptor = {receiver.fileno(): receiver for receiver in sockets}
     poller = select.poll()
     for descriptor in by_descriptor:
@@ -133,23 +141,30 @@ def arrivals(sockets, seconds):
 
 
 def timed(exchange, *arguments):
-    """The milliseconds that an exchange takes; None if it fails."""
+    """Call `exchange` with the arguments, and return the milliseconds that it took, or None if it returned false."""
     started = time.time()
-    return round((time.time() - started) * 1000, 1) if exchange(*arguments) else None
+    if not exchange(*arguments):
+        return None
+    return round((time.time() - started) * 1000, 1)
 
 
 def echo(sender, seconds, destination, size):
+    """Send a datagram of `size` bytes to an (address, port), and return whether a reply arrives within `seconds`."""
     sender.sendto(b"echo".ljust(size), destination)
     return any(arrivals([sender], seconds))
 
 
 def udp(seconds, address, size=TAG_BYTES):
+    """Return the round-trip time in milliseconds of a datagram of `size` bytes on a new flow, or None after `seconds`."""
     with closing(udp_socket()) as sender:
         return timed(echo, sender, seconds, (address, ECHO_PORT), size)
 
 
 def stateful_udp(seconds, address):
-    """The connection is opened ahead of time, because on a busy host the reply to its first packet can overtake its flow state."""
+    """Return the round-trip time in milliseconds of a datagram whose reply needs flow state to pass the filter, or None if it is lost.
+
+    The connection is opened in advance, because on a busy host the reply to its first packet can overtake its flow state.
+    """
     with closing(udp_socket()) as sender:
         sender.sendto(b"open", (address, GUARDED_PORT))
         time.sleep(seconds / 2)
@@ -157,9 +172,10 @@ def stateful_udp(seconds, address):
 
 
 def established_udp(seconds, address):
-    """The shortest round trip on one flow, which goes on while it is slow.
+    """Return the shortest round-trip time in milliseconds on a single UDP flow, or None if nothing was answered.
 
-    Only its first packet needs the agents, and the load that the test puts on them does not last.
+    Datagrams are sent until one is faster than SLOW_MS or `seconds` have passed. This excludes temporary delays: only a flow's first packet
+    needs the agents, and the load that the test puts on them does not last.
     """
     RATE_LIMITER.wait()
     deadline = time.time() + seconds
@@ -174,10 +190,12 @@ def established_udp(seconds, address):
 
 
 def ping(seconds, address, identifier=None):
+    """Return the round-trip time of one ICMP echo request in milliseconds, or None after `seconds`."""
     identifier = identifier or next(PORTS)
     request = struct.pack("!4H16x", 0x0800, -(0x0800 + identifier) % 0xFFFF, identifier, 0)
 
     def exchange(sender):
+        """Send the request, and return whether an echo reply (type 0, after the IP header) with the same identifier and data arrives."""
         sender.sendto(request, (address, 0))
         return any(packet[20:21] == b"\0" and packet[24:] == request[4:] for _sender, packet in arrivals([sender], seconds))
 
@@ -186,6 +204,10 @@ def ping(seconds, address, identifier=None):
 
 
 def tcp(seconds, address, size=TAG_BYTES):
+    """Return the milliseconds that it takes to connect to a peer, send `size` bytes and have their number confirmed.
+
+    The result is None if the peer confirms another number. A timeout or a failed connection raises socket.error.
+    """
     def exchange(connection):
         connection.connect((address, ECHO_PORT))
         connection.sendall(b" " * size)
@@ -196,14 +218,18 @@ def tcp(seconds, address, size=TAG_BYTES):
         return timed(exchange, connection)
 
 
-def handshake(seconds, address, port, own_port=None):
-    """A refusal has come back from outside too."""
+def handshake(seconds, address, port, source_port=None):
+    """Return the milliseconds until a TCP connection is accepted or refused, or None if neither happens within `seconds`.
+
+    A refusal counts as success, because it also proves that packets come back from outside.
+    """
     with closing(tcp_socket(seconds)) as connection:
-        connection.bind(("", own_port or next(PORTS)))
+        connection.bind(("", source_port or next(PORTS)))
         return timed(lambda: connection.connect_ex((address, port)) in (0, errno.ECONNREFUSED))
 
 
 def tcp_socket(seconds):
+    """Return a TCP socket with this timeout, which resets its connection when it is closed."""
     connection = socket.socket()
     connection.settimeout(seconds)
     connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # a failed attempt stops sending
@@ -211,13 +237,17 @@ def tcp_socket(seconds):
 
 
 def round_trip_ms(seconds, probe, *arguments):
-    """The time of the first attempt that succeeds, or None. Each waits twice as long as the last, and all together `seconds`."""
+    """Retry a probe until it succeeds, and return that attempt's milliseconds, or None if all ATTEMPTS fail.
+
+    The probe is called as probe(timeout in seconds, *arguments). The timeout doubles with each attempt, and the timeouts add up to
+    `seconds`.
+    """
     for attempt in range(ATTEMPTS):
-        patience = seconds * 2**attempt / (2**ATTEMPTS - 1)
+        timeout_s = seconds * 2**attempt / (2**ATTEMPTS - 1)
         RATE_LIMITER.wait()
-        deadline = time.time() + patience
+        deadline = time.time() + timeout_s
         try:
-            elapsed_ms = probe(patience, *arguments)
+            elapsed_ms = probe(timeout_s, *arguments)
         except socket.error:
             elapsed_ms = None
         if elapsed_ms is not None:
@@ -226,25 +256,32 @@ def round_trip_ms(seconds, probe, *arguments):
     return None
 
 
-def send_batch(seconds, address, flows):
-    """Send numbered datagrams on several flows; the peer notes those that arrive. Returns whether all were answered.
+def send_batch(seconds, address, flow_count):
+    """Send numbered datagrams to a peer on several UDP flows, and return whether all were answered.
 
-    A flow's next datagram waits for the answer to the last, so that only its first goes through the agent.
+    The peer logs the datagrams that arrive. Each flow waits for an answer before it sends again, so that only its first datagram goes
+    through the agent. That one is given `seconds`, and the later ones a quarter of that.
     """
-    senders = [udp_socket() for _flow in range(flows)]
+    senders = [udp_socket() for _flow in range(flow_count)]
     answers = set()
     for number in range(DATAGRAMS_PER_FLOW):
         for flow, sender in enumerate(senders):
-            send(sender, address, "flow.%d.%d.%d" % (flows, flow, number))
-        answers.update(itertools.islice(arrivals(senders, seconds if number == 0 else seconds / 4), flows))
+            send(sender, address, "flow.%d.%d.%d" % (flow_count, flow, number))
+        timeout_s = seconds if number == 0 else seconds / 4
+        answers.update(itertools.islice(arrivals(senders, timeout_s), flow_count))
     for sender in senders:
         sender.close()
-    return len(answers) == flows * DATAGRAMS_PER_FLOW
+    return len(answers) == flow_count * DATAGRAMS_PER_FLOW
 
 
-def together(calls):
-    """Run {key: (function, arguments...)} at the same time. Returns the results by key; raises the first error."""
-    results, errors = {}, []
+def run_in_parallel(calls):
+    """Run each call in {key: (function, arguments...)} in its own thread, and return {key: result}.
+
+    Raises:
+        EnvironmentError: The first such error from any call, once all calls have ended.
+    """
+    results = {}
+    errors = []
 
     def run(key, function, *arguments):
         try:
@@ -263,17 +300,28 @@ def together(calls):
 
 
 def send_flows(seconds, routed):
-    """They go to the peer's second port, so that its answers do not compete with what it sends itself."""
-    round_trip_ms(seconds, udp, routed)  # until the two agents have loaded each other's ports
-    for flows in BATCHES:
-        if send_batch(seconds / 5, routed, flows):
+    """Test a peer for packet loss on several flows, then send it one datagram that the filter must drop.
+
+    Args:
+        routed: The peer's address on bridge b. Using that port keeps its answers from competing with its own probes from bridge a.
+
+    Returns:
+        The number of flows in the last batch that was sent.
+    """
+    round_trip_ms(seconds, udp, routed)  # warm up until the two agents have loaded each other's ports
+    for flow_count in BATCHES:
+        if send_batch(seconds / 5, routed, flow_count):
             break
     with closing(udp_socket(FORBIDDEN_PORT)) as sender:
         send(sender, routed, "forbidden")
-    return flows
+    return flow_count
 
 
 def probe_peer(seconds, bridged, routed):
+    """Run every kind of probe against one peer in parallel, and return the round-trip times in milliseconds (None if lost) by name.
+
+    `bridged` is the peer's address on our own bridge, and `routed` its address behind the test's router.
+    """
     probes = {
         "udp_ms": (udp, bridged),
         "ping_ms": (ping, bridged),
@@ -281,72 +329,88 @@ def probe_peer(seconds, bridged, routed):
         "routed_ping_ms": (ping, routed),
         "routed_tcp_ms": (tcp, routed),
         "routed_udp_ms": (udp, routed),
-        "full_size_ms": (udp, bridged, full_size()),
+        "full_size_ms": (udp, bridged, max_payload_bytes()),
         "bulk_ms": (tcp, bridged, BULK_BYTES),
         "reply_ms": (stateful_udp, bridged),
     }
-    return together({key: (round_trip_ms, seconds) + probe for key, probe in probes.items()})
+    return run_in_parallel({key: (round_trip_ms, seconds) + probe for key, probe in probes.items()})
 
 
 def report(kind, name, measured):
-    print(" ".join([kind, name] + ["%s=%s" % pair for pair in sorted(measured.items()) if pair[1] is not None]))
+    """Print the line "KIND NAME KEY=VALUE...", leaving out measurements that are None."""
+    values = ["%s=%s" % (key, value) for key, value in sorted(measured.items()) if value is not None]
+    print(" ".join([kind, name] + values))
 
 
-def peers(seconds, own, *others):
+def peers(seconds, local_host, *other_hosts):
+    """Probe this host's second endpoint and then the other hosts, and print a line for each. A host is given as "ADDRESS_A@ADDRESS_B"."""
     enter("a")
-    own_bridged, own_routed = own.split("@")
+    own_bridged, own_routed = local_host.split("@")
     RATE_LIMITER.follow_agent(own_bridged)
     report("probe", own_bridged, {"routed_udp_ms": round_trip_ms(seconds, udp, own_routed)})
-    for first in range(0, len(others), PEERS_AT_ONCE):
-        probe_peers(seconds, [peer.split("@") for peer in others[first : first + PEERS_AT_ONCE]])
+    for first in range(0, len(other_hosts), PEERS_AT_ONCE):
+        probe_peers(seconds, [peer.split("@") for peer in other_hosts[first : first + PEERS_AT_ONCE]])
 
 
 def probe_peers(seconds, addresses):
-    flows = together({bridged: (send_flows, seconds, routed) for bridged, routed in addresses})
-    results = together({bridged: (probe_peer, seconds, bridged, routed) for bridged, routed in addresses})
+    """Probe several peers in parallel, and print a line for each. `addresses` has each peer's (bridged, routed) addresses."""
+    flows = run_in_parallel({bridged: (send_flows, seconds, routed) for bridged, routed in addresses})
+    results = run_in_parallel({bridged: (probe_peer, seconds, bridged, routed) for bridged, routed in addresses})
     reached = [address for address in results if results[address]["udp_ms"] is not None]
-    established = together({address: (established_udp, seconds, address) for address in reached})
+    established = run_in_parallel({address: (established_udp, seconds, address) for address in reached})
     for address in sorted(results):
         report("probe", address, dict(results[address], flows=flows[address], established_ms=established.get(address)))
 
 
-def connect_outside(delay_s, seconds, address, port, own_port):
-    """Time one connection. Its packets are repeated from the same port, so that they keep to their gateways."""
+def connect_outside(delay_s, seconds, address, port, source_port):
+    """Wait `delay_s`, then time a TCP handshake with an external address, or a ping if `port` is empty.
+
+    Retries keep the same source port, which is also the ping's identifier, so that they pass through the same gateways.
+
+    Returns:
+        The round-trip time in milliseconds, or None if there was no answer within `seconds`.
+    """
     time.sleep(delay_s)
     if port:
-        return handshake(seconds, address, int(port), own_port)
-    return round_trip_ms(seconds, ping, address, own_port)
+        return handshake(seconds, address, int(port), source_port)
+    return round_trip_ms(seconds, ping, address, source_port)
 
 
-def connect_all_outside(seconds, address, port, own_ports):
-    """Open one connection from each port, in this order. Return the times of those that were answered, by port."""
-    delays = {own_port: number * OUTSIDE_GAP_S for number, own_port in enumerate(own_ports)}
-    times = together({own_port: (connect_outside, delay_s, seconds, address, port, own_port) for own_port, delay_s in delays.items()})
-    return {own_port: elapsed_ms for own_port, elapsed_ms in times.items() if elapsed_ms is not None}
+def connect_all_outside(seconds, address, port, source_ports):
+    """Start one connection from each source port, in order, and return {source port: milliseconds} for those that were answered."""
+    delays = {source_port: number * OUTSIDE_GAP_S for number, source_port in enumerate(source_ports)}
+    times = run_in_parallel({source_port: (connect_outside, delay_s, seconds, address, port, source_port) for source_port, delay_s in delays.items()})
+    return {source_port: elapsed_ms for source_port, elapsed_ms in times.items() if elapsed_ms is not None}
 
 
 def outside(seconds, target):
+    """Open enough connections to an external target to use every gateway, and print which of them were answered.
+
+    `target` is "ADDRESS" to ping, or "ADDRESS:PORT" to connect with TCP.
+    """
     enter("x")
     address, _colon, port = target.partition(":")
     probe = (handshake, address, int(port)) if port else (ping, address)
-    round_trip_ms(seconds / 2, *probe)  # until the agents have loaded the devices on the way
-    own_ports = list(itertools.islice(PORTS, OUTSIDE_CONNECTIONS))
-    answers = connect_all_outside(seconds, address, port, own_ports)
+    round_trip_ms(seconds / 2, *probe)  # warm up until the agents have loaded the devices on the path
+    source_ports = list(itertools.islice(PORTS, OUTSIDE_CONNECTIONS))
+    answers = connect_all_outside(seconds, address, port, source_ports)
     measured = {"answer_ms": min(answers.values()) if answers else None}
-    if 0 < len(answers) < len(own_ports):
-        # A broken path loses the same connections again. A target with a rate limit answers those that come first, or none.
-        lost_first = sorted(own_ports, key=lambda own_port: own_port in answers)
+    if 0 < len(answers) < len(source_ports):
+        # Repeat with the lost connections first. A broken path loses the same ones again, whereas a target with a rate limit answers
+        # the earliest connections, or none.
+        lost_first = sorted(source_ports, key=lambda source_port: source_port in answers)
         repeated = connect_all_outside(seconds / 2, address, port, lost_first)
         measured["changed"] = len(set(answers) ^ set(repeated))
         answers.update(repeated)
-    tags = ["%s.%d" % ("answered" if own_port in answers else "lost", own_port) for own_port in own_ports]
+    tags = ["%s.%d" % ("answered" if source_port in answers else "lost", source_port) for source_port in source_ports]
     report("outside", " ".join([target] + tags), measured)
 
 
 def watch(seconds, *addresses):
+    """Send a small and a full-size datagram to each address every second, then print the periods in which they were answered or lost."""
     enter("a")
     sender = udp_socket(WATCH_PORT)
-    sizes = {"tunnel": TAG_BYTES, "full_size": full_size()}
+    sizes = {"tunnel": TAG_BYTES, "full_size": max_payload_bytes()}
     started = time.time()
     answers = set()
     for second in range(int(seconds)):
@@ -357,6 +421,7 @@ def watch(seconds, *addresses):
     answers.update(itertools.islice(arrivals([sender], 1), max(0, missing)))
 
     def state(kind, address, second):
+        """Return "up" or "lost" for one datagram, or "unknown" for a full-size datagram that was lost along with the small one."""
         if (address, ("%s.%d" % (kind, second)).encode().ljust(TAG_BYTES)) in answers:
             return "up"
         return "unknown" if kind == "full_size" and state("tunnel", address, second) == "lost" else "lost"
@@ -367,6 +432,10 @@ def watch(seconds, *addresses):
 
 
 def print_runs(kind, address, states):
+    """Print "KIND ADDRESS START END COUNT STATE" for each run of equal states.
+
+    `states` has one entry for each second. START and END are in hundredths of a second.
+    """
     start = 0
     for value, run in itertools.groupby(states):
         length = len(list(run))
@@ -375,6 +444,7 @@ def print_runs(kind, address, states):
 
 
 def main(action, seconds, *arguments):
+    """Run the action "peers", "outside" or "watch", and exit with a one-line message if the endpoint cannot be used."""
     threading.stack_size(256 * 1024)
     try:
         {"peers": peers, "outside": outside, "watch": watch}[action](float(seconds), *arguments)

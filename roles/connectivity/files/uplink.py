@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Note which of the test's connections to the outside pass an uplink. For Python 2.7 and 3.
+"""Record which of the connectivity test's external connections pass through an uplink. For Python 2.7 and 3.
 
 Arguments: INTERFACE@ADDRESS TARGET. The kernel hands over only the headers of packets between these two addresses.
 
@@ -30,29 +30,33 @@ ECHO_REPLY, ECHO_REQUEST = 0, 8
 
 
 def packet_filter(address, target):
-    """Return a program that accepts IPv4 between two addresses. A jump names the instructions to skip if true, and if false."""
-    one, other = struct.unpack("!II", socket.inet_aton(address) + socket.inet_aton(target))
+    """Return a classic BPF program that accepts the headers of IPv4 packets between two addresses.
+
+    Each instruction is (opcode, instructions to skip if true, instructions to skip if false, operand).
+    """
+    endpoint_ip, target_ip = struct.unpack("!II", socket.inet_aton(address) + socket.inet_aton(target))
     return [
         (LOAD_HALF_WORD, 0, 0, ETHERTYPE),
         (JUMP_IF_EQUAL, 0, 7, ETH_P_IP),
         (LOAD_WORD, 0, 0, SOURCE),
-        (JUMP_IF_EQUAL, 1, 0, one),
-        (JUMP_IF_EQUAL, 0, 4, other),
+        (JUMP_IF_EQUAL, 1, 0, endpoint_ip),
+        (JUMP_IF_EQUAL, 0, 4, target_ip),
         (LOAD_WORD, 0, 0, DESTINATION),
-        (JUMP_IF_EQUAL, 1, 0, one),
-        (JUMP_IF_EQUAL, 0, 1, other),
+        (JUMP_IF_EQUAL, 1, 0, endpoint_ip),
+        (JUMP_IF_EQUAL, 0, 1, target_ip),
         (RETURN, 0, 0, HEADER_BYTES),
         (RETURN, 0, 0, 0),
     ]
 
 
 def attach_filter(link, program):
+    """Attach a BPF program from packet_filter() to the socket `link`."""
     code = ctypes.create_string_buffer(b"".join(struct.pack("HBBI", *instruction) for instruction in program))
     link.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", len(program), ctypes.addressof(code)))
 
 
 def port_of(frame, is_outgoing):
-    """Return the endpoint's port in an outgoing request or an incoming reply, and None for any other packet."""
+    """Return the test endpoint's TCP port or ping identifier from an outgoing request or an incoming reply, or None for other frames."""
     if len(frame) < HEADER_BYTES:
         return None
     (protocol,) = struct.unpack_from("B", frame, PROTOCOL)
@@ -67,14 +71,16 @@ def port_of(frame, is_outgoing):
     return destination
 
 
-def note(interface, tag):
+def log_connection(interface, tag):
+    """Append the line "uplink INTERFACE TAG" to uplinks.seen. A tag is "out.PORT", "in.PORT" or empty."""
     with open("uplinks.seen", "a") as stream:
         stream.write("uplink %s %s\n" % (interface, tag))
 
 
 def main(uplink, target):
+    """Capture on the uplink, logging each connection once per direction, until the test's clean-up removes the file "undo"."""
     interface, address = uplink.rsplit("@", 1)
-    note(interface, "")  # an uplink is listed even if it cannot be opened
+    log_connection(interface, "")  # an uplink is listed even if it cannot be opened
     link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
     attach_filter(link, packet_filter(address, target.partition(":")[0]))
     link.bind((interface, ETH_P_ALL))
@@ -88,7 +94,7 @@ def main(uplink, target):
         tag = "%s.%s" % ("out" if is_outgoing else "in", port)
         if port and tag not in seen:
             seen.add(tag)
-            note(interface, tag)
+            log_connection(interface, tag)
 
 
 if __name__ == "__main__":
