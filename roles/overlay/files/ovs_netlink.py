@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask the kernel about its datapaths, in Python 2.7 or 3.
+"""Query the kernel's Open vSwitch datapaths, in Python 2.7 or 3.
 
-It only sends generic netlink dumps, which change nothing and need no privileges. The numbers are those of linux/openvswitch.h.
+It only sends generic netlink dumps, which change nothing and need no privileges. The constants come from linux/openvswitch.h.
 """
 
 import os
@@ -49,7 +49,7 @@ TUNNEL_TOS = 3
 TUNNEL_TTL = 4
 ACTION_OUTPUT = 1
 ACTION_SET = 3
-# By the number of a key: its layout in the kernel, and its text in mm-dpctl.
+# For each type of flow key: its struct format in the kernel, and the format in which mm-dpctl prints it.
 KEY_FORMS = {
     KEY_IN_PORT: ("=i", "InPort{%d}"),
     KEY_ETHERNET: ("6s6s", "Ethernet{src=%s, dst=%s}"),
@@ -73,12 +73,19 @@ TEST_MAC_PREFIX = b"\xd2\xa6\x7e"
 MESSAGE_HEADER = struct.Struct("=IHHII")  # length, type, flags, sequence, sender
 GENERIC_HEADER = struct.Struct("=BBH")  # command, version, reserved
 ATTRIBUTE_HEADER = struct.Struct("=HH")  # length, type
-TYPE_BITS = 0x3FFF  # the other two are flags
+TYPE_BITS = 0x3FFF  # the top two bits are flags
 EVERY_DATAPATH = struct.pack("=i", 0)
 
 
 def records(data, header):
-    """Yield the type and payload of each message or attribute."""
+    """Yield (type, payload) for each netlink message or attribute in a buffer. Each is padded to a multiple of 4 bytes.
+
+    Args:
+        header: MESSAGE_HEADER or ATTRIBUTE_HEADER.
+
+    Raises:
+        ValueError: A length does not fit the buffer.
+    """
     offset = 0
     while offset < len(data):
         length, kind = header.unpack_from(data, offset)[:2]
@@ -89,18 +96,31 @@ def records(data, header):
 
 
 def raise_if_failed(payload):
-    """Raise the error of a final message. A dump that fails reports it in MESSAGE_DONE."""
+    """Raise OSError if the payload of a dump's final message holds an error code.
+
+    This also applies to MESSAGE_DONE, in which the kernel reports a dump that failed.
+    """
     code = -struct.unpack_from("=i", payload)[0]
     if code:
         raise OSError(code, os.strerror(code))
 
 
 def attributes(data):
+    """Parse a buffer of netlink attributes into {type: payload bytes}."""
     return dict(records(data, ATTRIBUTE_HEADER))
 
 
 def dump(channel, family, family_header=b""):
-    """Yield the family's own header and the attributes of every object of a family."""
+    """Dump all objects of a generic netlink family, and yield (family-specific header, attributes) for each.
+
+    Args:
+        channel: The netlink socket.
+        family: The family's numeric ID.
+        family_header: For the Open vSwitch families, the packed index of the datapath.
+
+    Raises:
+        EnvironmentError: The kernel reports an error.
+    """
     body = GENERIC_HEADER.pack(COMMAND_GET, 2, 0) + family_header
     channel.send(MESSAGE_HEADER.pack(MESSAGE_HEADER.size + len(body), family, REQUEST_DUMP, 0, 0) + body)
     while True:
@@ -112,43 +132,54 @@ def dump(channel, family, family_header=b""):
 
 
 def number(value):
+    """Decode an unsigned 32-bit integer in the host's byte order."""
     return struct.unpack("=I", value)[0]
 
 
 def printable(name):
+    """Decode a NUL-terminated name, replacing spaces and anything but printable ASCII with "?"."""
     return "".join(chr(byte) if 32 < byte < 127 else "?" for byte in bytearray(name.rstrip(b"\0")))
 
 
 def family_ids(channel):
-    """By name. Asking for a family by its name would load the module, so all are listed."""
+    """Return the IDs of all generic netlink families by name.
+
+    They are all listed because requesting one family by name would load its kernel module.
+    """
     return {printable(family[FAMILY_NAME]): struct.unpack("=H", family[FAMILY_ID])[0] for _header, family in dump(channel, CONTROLLER)}
 
 
 def find_datapath(channel, families):
-    """The index and attributes of MidoNet's datapath. Raises KeyError without the module or the datapath."""
+    """Return (packed index, attributes) of the datapath "midonet". Raise KeyError if it or the kernel module is missing."""
     datapaths = dump(channel, families["ovs_datapath"], EVERY_DATAPATH)
-    return {printable(listed[DATAPATH_NAME]): (header, listed) for header, listed in datapaths}["midonet"]
+    by_name = {printable(datapath[DATAPATH_NAME]): (index, datapath) for index, datapath in datapaths}
+    return by_name["midonet"]
 
 
 def uptime_centiseconds():
-    """Python 2.7 has no monotonic clock."""
+    """Return the time since boot in hundredths of a second. It comes from /proc, because Python 2.7 has no monotonic clock."""
     with open("/proc/uptime") as uptime:
         return int(uptime.read().split()[0].replace(".", ""))
 
 
 def usage(flow):
-    """Its packets, its bytes, and its last use in milliseconds since boot. A flow that was never hit has none of them."""
+    """Return a flow's (packets, bytes, last use in milliseconds since boot). All three are 0 if no packet has hit the flow."""
     packets, size = struct.unpack("=2Q", flow[FLOW_STATS]) if FLOW_STATS in flow else (0, 0)
     used_ms = struct.unpack("=Q", flow[FLOW_USED])[0] if FLOW_USED in flow else 0
     return packets, size, used_ms
 
 
 def tunnel_address(key, end):
+    """Return the tunnel's IPv4 address from the attributes of a flow key, or None if it is missing or 0.0.0.0.
+
+    `end` is TUNNEL_SOURCE or TUNNEL_DESTINATION.
+    """
     address = attributes(key.get(KEY_TUNNEL, b"")).get(end)
     return socket.inet_ntoa(address) if address and number(address) else None
 
 
 def describe_address(packed):
+    """Format a packed IPv4, MAC or IPv6 address, depending on its length."""
     if len(packed) == 4:
         return socket.inet_ntoa(packed)
     if len(packed) == 6:
@@ -157,7 +188,10 @@ def describe_address(packed):
 
 
 def main(report, *arguments):
-    """Print all of a report, or else one line on standard error. Returns the exit code."""
+    """Print the lines that report(netlink socket, *arguments) returns, and return the exit code.
+
+    On failure, only a one-line message is printed, on standard error.
+    """
     try:
         lines = report(socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, NETLINK_GENERIC), *arguments)
     except (EnvironmentError, KeyError, ValueError, struct.error) as error:

@@ -59,37 +59,44 @@ PORT_NAME = 3
 PORT_STATS = 6
 PORT_TYPES = {1: "NetDev", 2: "Internal", 3: "Gre", 4: "VXLan"}
 PORT_COUNTERS = ("rxPackets", "txPackets", "rxBytes", "txBytes", "rxErrors", "txErrors", "rxDropped", "txDropped")
-# Their tunnels lead to no agent.
+# The tunnels of these ports do not lead to another agent.
 OTHER_TUNNEL_PORTS = ("tnvxlan-vtep", "tnvxlan-recirc", "tnvxlan-fip64")
 
 MAX_KEYS = 1000  # so that a scan of tunnel keys cannot fill the output
 LARGE_PACKET_BYTES = 1200
 
 Port = namedtuple("Port", "number name type counters")
-# source: the tunnel peer that it comes from, or None; peers: those that it goes to
+# source: the address of the tunnel peer that the flow comes from, or None. peers: the addresses of the peers that it is sent to.
+# is_test: it belongs to a connectivity test. dropped_key: the tunnel key of a flow that drops, or None for other flows.
 Flow = namedtuple("Flow", "in_port source peers out_ports drops packets bytes used_ms is_test dropped_key")
 
 
-def describe(datapath):
-    """One line for a datapath. Kernels before 3.14 have no user features."""
+def describe_features(datapath):
+    """Format a datapath's name and features as one line. Kernels before 3.14 have no user features, which is shown as 0."""
     user_features = number(datapath.get(DATAPATH_USER_FEATURES, b"\0\0\0\0"))
     masks_cache = "yes" if DATAPATH_MASKS_CACHE in datapath else "no"
     return "datapath %s features %d masks_cache %s" % (printable(datapath[DATAPATH_NAME]), user_features, masks_cache)
 
 
 def features(channel):
-    """The lines to print."""
+    """Return a line with the features of each datapath, or the single line "no module" or "no datapath"."""
     family = family_ids(channel).get("ovs_datapath")
     if family is None:
         return ["no module"]
-    return [describe(datapath) for _index, datapath in dump(channel, family, EVERY_DATAPATH)] or ["no datapath"]
+    return [describe_features(datapath) for _index, datapath in dump(channel, family, EVERY_DATAPATH)] or ["no datapath"]
 
 
 def show(channel):
-    """The lines to print. Raises KeyError without the module or the datapath."""
+    """Return lines with the statistics and ports of MidoNet's datapath, followed by its flow totals under "### tunnels".
+
+    The flows are not read if there are more than MAX_FLOWS.
+
+    Raises:
+        KeyError: The kernel module or the datapath is missing.
+    """
     families = family_ids(channel)
     index, datapath = find_datapath(channel, families)
-    hits, misses, lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
+    hits, misses, lost_packets, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
     ports = sorted(read_port(port) for _index, port in dump(channel, families["ovs_vport"], index))
     lines = [
         "Name: midonet",
@@ -98,7 +105,7 @@ def show(channel):
         "Stats:",
         "  Flows  %d" % flow_count,
         "  Hits   %d" % hits,
-        "  Lost   %d" % lost,
+        "  Lost   %d" % lost_packets,
         "  Misses %d" % misses,
     ]
     lines += [describe_port(port) for port in ports]
@@ -113,18 +120,20 @@ def show(channel):
 
 
 def read_port(port):
+    """Convert the netlink attributes of a datapath port to a Port."""
     kind = number(port[PORT_TYPE])
     counters = struct.unpack_from("=8Q", port[PORT_STATS])
     return Port(number(port[PORT_NUMBER]), printable(port[PORT_NAME]), PORT_TYPES.get(kind, "Type%d" % kind), counters)
 
 
 def describe_port(port):
+    """Format a Port with its counters as mm-dpctl does."""
     counters = ", ".join("%s=%d" % counter for counter in zip(PORT_COUNTERS, port.counters))
     return "Port #%d '%s' %s Stats{%s}" % (port.number, port.name, port.type, counters)
 
 
 def distinct_flows(channel, families, index):
-    """Yield each flow once. A table that grows during a dump repeats some."""
+    """Yield the attributes of each flow of a datapath once. The kernel repeats some flows if its table grows during the dump."""
     seen = set()
     for _index, flow in dump(channel, families["ovs_flow"], index):
         identity = hash((flow[FLOW_KEY], flow.get(FLOW_MASK)))
@@ -134,6 +143,13 @@ def distinct_flows(channel, families, index):
 
 
 def read_flow(flow, other_tunnels):
+    """Convert the netlink attributes of a flow to a Flow.
+
+    A flow sends to a peer by setting a tunnel destination before an output action. A flow without actions drops its packets.
+
+    Args:
+        other_tunnels: The numbers of the tunnel ports that do not lead to agents. Their destinations do not count as peers.
+    """
     key = attributes(flow[FLOW_KEY])
     peers = set()
     out_ports = set()
@@ -155,38 +171,47 @@ def read_flow(flow, other_tunnels):
 
 
 def tunnel_key(tunnel):
+    """Return the tunnel key from a flow's tunnel attributes, or 0 if there is none."""
     return struct.unpack(">q", tunnel.get(TUNNEL_ID, b"\0" * 8))[0]
 
 
 def totals(flows, ports, now):
-    """The lines that parse_tunnel_flows reads."""
-    existing = {port.number for port in ports}
+    """Sum the Flows, and return the lines that parse_tunnel_flows reads.
+
+    The lines give the traffic from and to each tunnel peer, the dropped packets by tunnel key and by input port, and the packets sent to
+    ports that no longer exist. `now` is the uptime in hundredths of a second.
+    """
+    existing_ports = {port.number for port in ports}
     by_peer = defaultdict(Counter)
-    by_key = Counter()
-    lost = Counter()
+    drops_by_key = Counter()
+    lost_packets = Counter()
     count = 0
     for flow in flows:
         count += 1
         if flow.is_test:
             continue
         if flow.source:
-            add(by_peer[flow.source + " from"], flow)
+            add_to_total(by_peer[flow.source + " from"], flow)
             if flow.drops and flow.packets:
-                by_key["%s key %d" % (flow.source, flow.dropped_key)] += flow.packets
+                drops_by_key["%s key %d" % (flow.source, flow.dropped_key)] += flow.packets
         elif flow.drops and flow.packets and flow.in_port is not None:
-            lost["%d drops" % flow.in_port] += flow.packets
+            lost_packets["%d drops" % flow.in_port] += flow.packets
         for peer in flow.peers:
-            add(by_peer[peer + " to"], flow)
-        for port in flow.out_ports - existing:
-            lost["%d gone" % port] += flow.packets
+            add_to_total(by_peer[peer + " to"], flow)
+        for port in flow.out_ports - existing_ports:
+            lost_packets["%d gone" % port] += flow.packets
     columns = ("flows", "packets", "bytes", "large", "mean", "dropped", "used_ms")
     lines = ["%d of %d flows at %d" % (count, count, now)]
     lines += [" ".join([peer] + ["%.0f" % total[column] for column in columns]) for peer, total in sorted(by_peer.items())]
-    lines += ["%s drops %d" % dropped for dropped in sorted(by_key.items())[:MAX_KEYS]]
-    return lines + ["port %s %d" % loss for loss in sorted(lost.items())]
+    lines += ["%s drops %d" % dropped for dropped in sorted(drops_by_key.items())[:MAX_KEYS]]
+    return lines + ["port %s %d" % loss for loss in sorted(lost_packets.items())]
 
 
-def add(total, flow):
+def add_to_total(total, flow):
+    """Add a Flow to the Counter for one peer and direction.
+
+    "mean" is the highest mean packet size of any flow, and "large" counts the packets of flows whose mean reaches LARGE_PACKET_BYTES.
+    """
     mean_bytes = flow.bytes / flow.packets if flow.packets else 0
     total["flows"] += 1
     total["packets"] += flow.packets
@@ -200,7 +225,7 @@ def add(total, flow):
 
 
 def list_flows(channel):
-    """The texts to print. Raises KeyError without the module or the datapath."""
+    """Return a heading and the text of each flow in MidoNet's datapath. Raise KeyError if the datapath or the module is missing."""
     families = family_ids(channel)
     index, _datapath = find_datapath(channel, families)
     flows = [describe_flow(flow) for flow in distinct_flows(channel, families, index)]
@@ -208,7 +233,7 @@ def list_flows(channel):
 
 
 def describe_flow(flow):
-    """Kernels before 3.12 have no masks."""
+    """Format a flow's keys, masks, actions and statistics as `mm-dpctl --dump-dp` does. Kernels before 3.12 have no masks."""
     masks = describe_keys(flow.get(FLOW_MASK, b""))
     lines = ["  Flow:", "    match keys:"]
     for kind, key in sorted(describe_keys(flow[FLOW_KEY]).items()):
@@ -226,7 +251,10 @@ def describe_flow(flow):
 
 
 def describe_keys(data):
-    """The texts of the keys that MidoNet matches on, by their numbers. Those inside a VLAN tag replace the outer ones."""
+    """Format the packed flow keys that MidoNet matches on, and return {key type: text}.
+
+    Keys that are encapsulated in a VLAN tag replace the outer keys of the same type.
+    """
     keys = attributes(data)
     keys.update(attributes(keys.get(KEY_ENCAPSULATED, b"")))
     texts = {kind: describe_key(kind, key) for kind, key in keys.items() if kind in KEY_FORMS}
@@ -236,12 +264,13 @@ def describe_keys(data):
 
 
 def describe_key(kind, key):
+    """Format one packed flow key as mm-dpctl does, for example "TCP{src=80, dst=4000}". `kind` must be in KEY_FORMS."""
     layout, text = KEY_FORMS[kind]
     return text % tuple(describe_address(field) if isinstance(field, bytes) else field for field in struct.unpack_from(layout, key))
 
 
 def describe_tunnel(tunnel):
-    """The kernel leaves out the fields that are zero."""
+    """Format a flow's tunnel attributes as mm-dpctl does. The kernel omits the fields that are zero."""
     return "Tunnel{tun_id=%d, ipv4_src=%s, ipv4_dst=%s, tun_flag=0, ipv4_tos=%d, ipv4_ttl=%d}" % (
         tunnel_key(tunnel),
         socket.inet_ntoa(tunnel.get(TUNNEL_SOURCE, b"\0" * 4)),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print a sample of the flows of MidoNet's datapath (docs/internals/confirmation.md). Runs on hosts, with Python 2.7 or 3.
 
-Its one argument is the size of the sample, and after spaces any addresses whose flows come first.
+Its one argument is "SIZE [ADDRESS...]": the size of the sample, and any IP addresses whose flows take priority.
 """
 
 import socket
@@ -45,7 +45,8 @@ from ovs_netlink import (
     usage,
 )
 
-ENOUGH_FLOWS = 20000  # unless certain ones are wanted: the kernel lists them in the order of a hash
+# The kernel lists flows in hash order, so the first ones are a fair sample unless particular addresses are wanted.
+ENOUGH_FLOWS = 20000
 FLOW_LIFETIME_MS = 60000
 TCP_FIN = 0x01
 TCP_SYN = 0x02
@@ -56,17 +57,20 @@ ECHO_REPLY = 0
 ECHO_REQUEST = 8
 ARP_REQUEST = 1
 
-# is_opening: it cannot be a reply. The ports of ICMP are its type and code.
+# is_opening: the packet cannot be a reply (a SYN, or an echo or ARP request). For ICMP, the two ports hold the type and code.
 Headers = namedtuple("Headers", "protocol tos ttl source_mac source source_port destination_mac destination destination_port is_opening")
-# received, sent: the Headers of its first packet; out_port: None if it drops; peer: the tunnel's destination, if any
-# handshake: see read_handshake()
+# What the agent decided for a flow. received, sent: the Headers of the first packet, before and after rewriting.
+# out_port: None if the flow drops. peer: the tunnel's destination, if any. handshake: the result of read_handshake().
 Decision = namedtuple("Decision", "in_port received sent out_port peer handshake")
-# example: one of its Decisions; handshakes: how many of its flows have each result
+# Flows that differ only in the client's port. example: the Decision of one flow. handshakes: a Counter of their handshake results.
 Conversation = namedtuple("Conversation", "example handshakes")
 
 
 def sample(channel, size, *addresses):
-    """The lines that parse_flow_sample reads."""
+    """Sample up to `size` conversations from MidoNet's datapath, and return the lines that parse_flow_sample reads.
+
+    Flows from or to `addresses` take priority. If the datapath does not exist, the sample is empty.
+    """
     families = family_ids(channel)
     try:
         index, datapath = find_datapath(channel, families)
@@ -74,42 +78,49 @@ def sample(channel, size, *addresses):
         return ["0 of 0 flows"]
     _hits, _misses, _lost, flow_count = struct.unpack_from("=4Q", datapath[DATAPATH_STATS])
     flows = (flow for _index, flow in dump(channel, families["ovs_flow"], index))
-    most_flows = MAX_FLOWS if addresses else ENOUGH_FLOWS
-    lines = sample_lines(islice(flows, most_flows), 10 * uptime_centiseconds(), int(size), addresses)
+    max_flows = MAX_FLOWS if addresses else ENOUGH_FLOWS
+    lines = sample_lines(islice(flows, max_flows), 10 * uptime_centiseconds(), int(size), addresses)
     return ["%d of %d flows" % (len(lines), max(flow_count, len(lines)))] + lines
 
 
 def sample_lines(flows, now_ms, size, addresses):
-    """Return one line for each sampled conversation.
+    """Choose up to `size` conversations among the flows, and return one line for each.
 
-    Those with these addresses come first. The ports take turns, each with its busiest. So do the results of handshakes,
-    because a connection that fails is never busy.
+    Conversations from or to `addresses` come first. The input ports take turns, each offering its busiest conversation. The results of TCP
+    handshakes also take turns, because a failing connection is never busy and would otherwise not be chosen.
+
+    Args:
+        flows: The netlink attributes of each flow.
+        now_ms: The time since boot.
     """
-    wanted = {socket.inet_aton(address) for address in addresses}
+    wanted_addresses = {socket.inet_aton(address) for address in addresses}
 
-    def matches(conversation):
+    def wanted_count(conversation):
         received = conversation.example.received
-        return len(wanted.intersection((received.source, received.destination)))
+        return len(wanted_addresses.intersection((received.source, received.destination)))
 
-    def port(conversation):
-        return matches(conversation), conversation.example.in_port
+    def port_group(conversation):
+        return wanted_count(conversation), conversation.example.in_port
 
-    def result(conversation):
+    def handshake_group(conversation):
         handshakes = conversation.handshakes
-        return matches(conversation), handshakes["completed"] > 0, handshakes["failed"] > 0
+        return wanted_count(conversation), handshakes["completed"] > 0, handshakes["failed"] > 0
 
-    ranked = round_robin(round_robin(conversations(flows, now_ms), port), result)
-    return [describe_conversation(conversation) for conversation in sorted(ranked, key=matches, reverse=True)[:size]]
+    ranked = round_robin(round_robin(conversations(flows, now_ms), port_group), handshake_group)
+    return [describe_conversation(conversation) for conversation in sorted(ranked, key=wanted_count, reverse=True)[:size]]
 
 
 def round_robin(entries, group_of):
-    """Order the entries so that the first of each group comes before the second of any."""
-    turns = defaultdict(count)
-    return sorted(entries, key=lambda entry: next(turns[group_of(entry)]))
+    """Return the entries with their groups interleaved: the first entry of every group, then the second of every group, and so on."""
+    counters = defaultdict(count)
+    return sorted(entries, key=lambda entry: next(counters[group_of(entry)]))
 
 
 def conversations(flows, now_ms):
-    """Return one Conversation for all flows that differ only in the client's port, the busiest first."""
+    """Group the current flows that differ only in the client's port, and return a Conversation for each group, busiest first.
+
+    `flows` has the netlink attributes of each flow, and `now_ms` is the time since boot.
+    """
     packets = Counter()
     examples = {}
     handshakes = defaultdict(Counter)
@@ -119,7 +130,8 @@ def conversations(flows, now_ms):
             continue
         received = decision.received
         hits, _size, used_ms = usage(flow)
-        # An agent can leave the flow of a reply behind for good (docs/behaviour.md), and one that was never hit has no age.
+        # Skip stale flows: an agent can leave a reply's flow in the datapath permanently (docs/behaviour.md). A flow that was never hit
+        # has no age, so it is only kept if it looks like a request.
         may_be_request = received.is_opening or received.source_port > received.destination_port
         is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else may_be_request
         if not is_current:
@@ -136,7 +148,11 @@ def conversations(flows, now_ms):
 
 
 def read_decision(flow):
-    """What the agent decided for a flow's first packet. None if it came out of a tunnel, or is copied or tagged."""
+    """Return the Decision that the agent made for a flow's first packet, or None if the flow is not suitable for the sample.
+
+    A flow is unsuitable if it comes out of a tunnel, belongs to a connectivity test, copies or tags its packets, or has headers that
+    read_headers() does not support.
+    """
     keys = attributes(flow[FLOW_KEY])
     received = read_headers(keys)
     if received is None or tunnel_address(keys, TUNNEL_SOURCE) or received.source_mac.startswith(TEST_MAC_PREFIX):
@@ -151,42 +167,47 @@ def read_decision(flow):
             out_port = number(action)
     sent = read_headers(keys)
     peer = tunnel_address(keys, TUNNEL_DESTINATION)
-    return sent and Decision(number(keys[KEY_IN_PORT]), received, sent, out_port, peer, read_handshake(flow, keys))
+    if sent is None:
+        return None
+    return Decision(number(keys[KEY_IN_PORT]), received, sent, out_port, peer, read_handshake(flow, keys))
 
 
 def read_handshake(flow, keys):
-    """Tell whether a flow's TCP handshake is "completed", "failed" or "undecided". Return None if the flow did not begin with one.
+    """Classify a flow's TCP handshake as "completed", "failed" or "undecided". Return None if the flow did not begin with a SYN.
 
-    The key has the flags of the first packet, and the kernel collects those of all later ones. So one direction is enough:
-    a sender that got no answer has only repeated itself.
+    The flow key has the flags of the first packet, and the kernel accumulates the flags of all later packets. One direction is therefore
+    enough: a sender that got no answer has only repeated its first packet.
     """
     first = first_flags(keys)
     if not first & TCP_SYN:
         return None
     later = ord(flow.get(FLOW_TCP_FLAGS, b"\0"))
-    needs_answer = (TCP_ACK | TCP_PSH | TCP_FIN) & ~first
-    if later & needs_answer or later == TCP_ACK:
+    flags_after_answer = (TCP_ACK | TCP_PSH | TCP_FIN) & ~first
+    if later & flags_after_answer or later == TCP_ACK:
         return "completed"
     return "failed" if later & (TCP_SYN | TCP_RST) == TCP_SYN else "undecided"
 
 
 def first_flags(keys):
-    """Return the TCP flags of a flow's first packet. Kernels before 3.13 have no key for them."""
+    """Return the TCP flags of a flow's first packet, or 0 if the key lacks them, as it does on kernels before 3.13."""
     return struct.unpack(">H", keys.get(KEY_TCP_FLAGS, b"\0\0"))[0]
 
 
 def read_headers(keys):
-    """The Headers of an ARP request, a ping, TCP or UDP, untagged and unfragmented; else None. Keys are those of the first packet."""
+    """Return the Headers of a flow's first packet from the flow's keys, or None for an unsupported kind of packet.
+
+    ARP requests are supported, as are ping, TCP and UDP over IPv4. The packet must be neither VLAN-tagged nor a fragment.
+    """
     if KEY_ETHERNET not in keys or KEY_IN_PORT not in keys:
         return None
-    source_mac, destination_mac = fields(keys, KEY_ETHERNET)
+    source_mac, destination_mac = unpack_key(keys, KEY_ETHERNET)
     if KEY_ARP in keys:
-        sender, target, operation = fields(keys, KEY_ARP)[:3]
+        sender, target, operation = unpack_key(keys, KEY_ARP)[:3]
         return Headers("arp", 0, 0, source_mac, sender, 0, destination_mac, target, 0, True) if operation == ARP_REQUEST else None
     transport = read_transport(keys) if KEY_IPV4 in keys else None
     if transport is None:
         return None
-    source, destination, _protocol, tos, ttl, fragment = fields(keys, KEY_IPV4)
+    source, destination, _protocol, tos, ttl, fragment = unpack_key(keys, KEY_IPV4)
     if fragment:
         return None
     protocol, (source_port, destination_port), is_opening = transport
@@ -194,22 +215,27 @@ def read_headers(keys):
 
 
 def read_transport(keys):
-    """The protocol, its two ports, and whether the packet opens a connection."""
+    """Return (protocol, (source port, destination port), whether the packet opens a connection) from a flow's keys.
+
+    For a ping, the ICMP type and code take the place of the ports. The result is None for anything but TCP, UDP and ping.
+    """
     if KEY_TCP in keys:
-        return "tcp", fields(keys, KEY_TCP), first_flags(keys) & (TCP_SYN | TCP_ACK) == TCP_SYN
+        return "tcp", unpack_key(keys, KEY_TCP), first_flags(keys) & (TCP_SYN | TCP_ACK) == TCP_SYN
     if KEY_UDP in keys:
-        return "udp", fields(keys, KEY_UDP), False
+        return "udp", unpack_key(keys, KEY_UDP), False
     if KEY_ICMP not in keys:
         return None
-    kind, code = fields(keys, KEY_ICMP)
+    kind, code = unpack_key(keys, KEY_ICMP)
     return ("icmp", (kind, code), kind == ECHO_REQUEST) if kind in (ECHO_REQUEST, ECHO_REPLY) else None
 
 
-def fields(keys, kind):
+def unpack_key(keys, kind):
+    """Unpack the flow key of this type into a tuple, with the fields that KEY_FORMS gives for it."""
     return struct.unpack_from(KEY_FORMS[kind][0], keys[kind])
 
 
 def describe_conversation(conversation):
+    """Format a Conversation as one line: its example flow, and the numbers of completed and failed TCP handshakes if it has any."""
     text = describe_decision(conversation.example)
     if conversation.example.handshake is None:
         return text
@@ -217,6 +243,7 @@ def describe_conversation(conversation):
 
 
 def describe_decision(decision):
+    """Format a Decision as the received packet followed by "drop", or by "out PORT" or "tunnel PEER" and the rewritten addresses."""
     received = decision.received
     state = "new" if received.is_opening else "any"
     text = "in %d %s %s tos %d ttl %d " % (decision.in_port, state, received.protocol, received.tos, received.ttl) + describe_ends(received)
@@ -227,6 +254,7 @@ def describe_decision(decision):
 
 
 def describe_ends(headers):
+    """Format the source and destination of a packet as "MAC IP PORT > MAC IP PORT"."""
     source = (describe_address(headers.source_mac), describe_address(headers.source), headers.source_port)
     destination = (describe_address(headers.destination_mac), describe_address(headers.destination), headers.destination_port)
     return "%s %s %d > %s %s %d" % (source + destination)

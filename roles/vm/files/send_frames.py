@@ -18,6 +18,7 @@ LIMIT_S = 60
 
 
 def main():
+    """Send the frames twice a second until SIGALRM ends the process after LIMIT_S."""
     signal.signal(signal.SIGALRM, signal.SIG_DFL)
     signal.alarm(LIMIT_S)
     raw = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
