@@ -234,8 +234,8 @@ class Writer:
             if path in self.places:
                 name, key = self.places[path]
                 kind = self.kinds[name]
-                data = path.rpartition("/")[2].encode() if kind.decode in KINDS["OF_NAMES"] else node.data
-                changes[path] = None if operation == DELETE else format_node(name, KINDS["describe"](kind, key, data))
+                data = path.rpartition("/")[2].encode() if kind.decode in KINDS["NAME_DECODERS"] else node.data
+                changes[path] = None if operation == DELETE else format_node(name, KINDS["decode_node"](kind, key, data))
         self.events.append(Event(zxid, time_ms, changes))
         return True
 

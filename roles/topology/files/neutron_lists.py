@@ -26,11 +26,17 @@ SELECTION = "fields=" + "&fields=".join(FIELDS)
 
 
 class NotListed(Exception):
-    pass  # its text has no secret
+    """The error raised when Neutron's objects cannot be listed. Its message contains no secrets, so it is safe to print."""
+
+    pass  # needed on hosts, where the docstring is stripped
 
 
 def log_in():
-    """A connection to the cloud in OS_CLOUD, or else the one in the environment, or else preferably an administrator's."""
+    """Log in to Keystone, and return the openstacksdk connection. Raise NotListed if the login fails.
+
+    The cloud is the one that OS_CLOUD names, or else the one that the other environment variables define, or else a configured cloud,
+    preferably with "admin" in its name.
+    """
     clouds = config.OpenStackConfig().get_cloud_names()
     clouds = sorted(clouds, key=lambda name: (name != "envvars", "admin" not in name, name))
     connection = connect(cloud=os.environ.get("OS_CLOUD") or clouds[0])
@@ -42,7 +48,7 @@ def log_in():
 
 
 def get(neutron, url):
-    """The decoded response, or None if there is no such resource."""
+    """Return the decoded JSON at a Neutron URL, or None for HTTP 404. Raise NotListed for any other status but 200."""
     response = neutron.get(url, raise_exc=False)
     if response.status_code == 404:
         return None
@@ -52,7 +58,7 @@ def get(neutron, url):
 
 
 def get_all(neutron, kind, query=SELECTION):
-    """The objects on all pages of a list, or None if there is no such list."""
+    """Return the objects on all pages of a collection such as "ports", or None if this Neutron does not have the collection."""
     objects = []
     url = "/" + kind.replace("_", "-") + "?" + query
     while url:
@@ -66,17 +72,17 @@ def get_all(neutron, kind, query=SELECTION):
 
 
 def groups_in_use(neutron, ports):
-    """The security groups of these ports.
+    """Fetch the security groups of these ports, with their rules, without making Neutron create a default group.
 
-    Listing groups or rules creates the default group of the first project in the filter, else of our own. Fetching by ID creates
-    nothing, so do that until a default group turns up, then list the rest with its project first. No fields are selected, because
-    Neutron 13 then lists every group without its rules.
+    Listing groups or rules creates the default group of the first project in the filter, or of our own project if there is no filter.
+    Fetching by ID creates nothing. So groups are fetched by ID until a default group turns up, and the groups of the ports' projects are
+    then listed with that group's project first in the filter. No fields are selected, because Neutron 13 would then omit the rules.
     """
     ports = [port for port in ports if port.get("security_groups")]
     projects = sorted({port["tenant_id"] for port in ports})
-    uses = collections.Counter(group_id for port in ports for group_id in port["security_groups"])
+    port_counts = collections.Counter(group_id for port in ports for group_id in port["security_groups"])
     groups = {}
-    for group_id, _count in uses.most_common():
+    for group_id, _count in port_counts.most_common():
         if group_id in groups:
             continue
         page = get(neutron, "/security-groups/" + group_id)
@@ -86,19 +92,23 @@ def groups_in_use(neutron, ports):
         groups[group_id] = group
         while projects and group["name"] == "default" and group["tenant_id"]:
             filters = "tenant_id=" + "&tenant_id=".join([group["tenant_id"]] + projects[:100])
-            for listed in get_all(neutron, "security_groups", filters) or []:
-                groups[listed["id"]] = listed
+            for listed_group in get_all(neutron, "security_groups", filters) or []:
+                groups[listed_group["id"]] = listed_group
             del projects[:100]
     return list(groups.values())
 
 
 def all_lists(neutron):
-    """By name; None for one that this Neutron does not have."""
+    """Fetch Neutron's objects, and return them by list name, with None for a list that this Neutron does not have.
+
+    Raises:
+        NotListed: Neutron returns an error, or the user lacks the admin role.
+    """
     lists = collections.OrderedDict()
     for name in ("networks", "subnets", "ports", "floating_ips", "routers", "agents"):
         lists[name] = get_all(neutron, name.replace("_", ""))
     ports = lists["ports"] or []
-    # Neutron hides this field from those who see only their own project.
+    # Neutron hides this field from users who can only see their own project.
     if any("binding:host_id" not in port for port in ports):
         raise NotListed("Neutron shows only one project, because the admin role is missing")
     groups = groups_in_use(neutron, ports)
@@ -108,7 +118,11 @@ def all_lists(neutron):
 
 
 def listing(connection):
-    """The text of all lists. Raises NotListed, and the errors of openstacksdk."""
+    """Fetch all lists over an openstacksdk connection, and return them as text: for each, a line "### NAME" and a line of JSON.
+
+    Raises:
+        NotListed: Neutron cannot be reached or does not list everything. Other errors of openstacksdk are passed on.
+    """
     try:
         lists = all_lists(connection.network)
     except (exceptions.ConnectFailure, exceptions.ConnectTimeout, exceptions.DiscoveryFailure):

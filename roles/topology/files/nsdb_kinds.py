@@ -1,8 +1,9 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The kinds of node that are read: where they are, and how they are decoded.
+"""Define the kinds of ZooKeeper node that make up MidoNet's topology: their paths, and how to decode them.
 
-The tree holds keys and passwords, so only the nodes and fields named here are printed.
+V5 lists the kinds of 5.x, and LEGACY those up to 2015.06. The tree also holds keys and passwords, so only the nodes and fields named here
+are printed.
 """
 
 import base64
@@ -20,8 +21,9 @@ FIELD = re.compile(
     r"(\w+)(?:: (.+)| \{\s+msb: (\d+)\s+lsb: (\d+)\s+\}"
     r'| \{\s+version: \w+\s+address: "([^"\\]*)"(?:\s+prefix_length: (\d+))?\s+\}| \{)\n\s*|(\}\n\s*|.+\s*)'
 )
-# Whole lines, each with the newline before it: "^" would be tried at every character.
-IDLE_IN_RULE = re.compile(br"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
+# The lines of a rule that add no information: its ID, its chain's ID and flags that are false. The pattern starts with a newline for
+# speed, because "^" would be tried at every character.
+REDUNDANT_IN_RULE = re.compile(br"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
 BOOLEANS = {"true": True, "false": False}
 REPEATED = frozenset(
     """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids
@@ -29,37 +31,52 @@ REPEATED = frozenset(
     security_group_rules security_groups bgp_network_ids bgp_peer_ids dhcp_ids floating_ip_ids pool_ids pool_member_ids subnets
     vip_ids allocation_pools""".split()
 )
-# Of these only the existence is printed. The same goes for unknown fields of a rule, because they may decide what it matches.
+# These fields are only printed as true. The same goes for unknown fields of a rule, because they may decide what it matches.
 SECRETS = ("password",)
 UNUSED_IN_RULES = frozenset(
     """id fip_port_id metadata jump_chain_name trace_rule_data properties targetsArray floatingIp floatingIpAddr meterName
     jumpToChainName""".split()
 )
 
+# A kind of ZooKeeper node. pattern: its path, as for kind_of(). open_steps: the positions of the "*" components, from the end.
+# decode: a function (data, kind) that returns a dict. fields: the names of the fields that may be printed.
 Kind = collections.namedtuple("Kind", "name pattern open_steps decode fields")
 
 MAX_CACHED_RULES = 2000
 decoded_rules = {}
 
 
-def is_noted(kind, name):
+def is_masked(kind, name):
+    """Return whether a field that is not in `kind.fields` is printed as true, to show that it is set, instead of being omitted.
+
+    This applies to secrets, and to unknown fields of a rule, which may affect what the rule matches.
+    """
     return name in SECRETS or (kind.name == "Rule" and name not in UNUSED_IN_RULES)
 
 
 def rule(data, kind):
-    """Most objects are rules, and half of them differ only in their own ID and that of their chain, which lists them anyway."""
+    """Decode a 5.x rule like protobuf(), but with a cache. The caller must not modify the result.
+
+    Most objects are rules, and half of them differ only in their own ID and their chain's ID. The chain lists its rules anyway, so both IDs
+    are stripped before the cache lookup.
+    """
     if not data:
         raise ValueError("cut")
-    essence = IDLE_IN_RULE.sub(b"", b"\n" + data)[1:]
+    stripped = REDUNDANT_IN_RULE.sub(b"", b"\n" + data)[1:]
     if len(decoded_rules) > MAX_CACHED_RULES:
         decoded_rules.clear()
-    if essence not in decoded_rules:
-        decoded_rules[essence] = protobuf(essence, kind) if essence else {}
-    return decoded_rules[essence]
+    if stripped not in decoded_rules:
+        decoded_rules[stripped] = protobuf(stripped, kind) if stripped else {}
+    return decoded_rules[stripped]
 
 
 def protobuf(data, kind):
-    """The wanted fields of a message in text format. Raises ValueError or IndexError if it is cut or malformed."""
+    """Decode a message in protobuf's text format, as 5.x stores its objects, into a dict of the fields in `kind.fields`.
+
+    Raises:
+        ValueError: The message is truncated or malformed.
+        IndexError: It has too many closing braces.
+    """
     text = data.decode("utf-8")
     message = {}
     parents = []
@@ -70,6 +87,7 @@ def protobuf(data, kind):
             message = parents.pop()
             continue
         is_wanted = name in kind.fields
+        # Save the work of formatting a UUID that is not printed.
         if high and not is_wanted and kind.name != "Rule":
             continue
         field = protobuf_value(value, high, low, address, length)
@@ -77,8 +95,9 @@ def protobuf(data, kind):
             message.setdefault(name, []).append(field)
         elif is_wanted:
             message[name] = field
-        elif field != "" and is_noted(kind, name):
+        elif field != "" and is_masked(kind, name):
             message[name] = True
+        # A field without a value opens a nested message.
         if not (value or high or address):
             parents.append(message)
             message = field
@@ -88,9 +107,10 @@ def protobuf(data, kind):
 
 
 def protobuf_value(value, high, low, address, length):
-    """One field's value, from the groups of FIELD: its text, the halves of a UUID, or an address with its prefix length.
+    """Convert the groups of a FIELD match to the field's value.
 
-    If all are empty, the field opens a nested message, and the result is the empty dict that the caller then fills.
+    The match has either a scalar (`value`), the two halves of a UUID (`high`, `low`), or an address with an optional prefix length. If all
+    are empty, the field opens a nested message, and the result is an empty dict for the caller to fill.
     """
     if high:
         digits = "%016x%016x" % (int(high), int(low))
@@ -107,13 +127,17 @@ def protobuf_value(value, high, low, address, length):
 
 
 def versioned_json(data, kind):
-    """The wanted fields of {"data": ..., "version": ...}."""
-    return dict(reduced(json.loads(data.decode("utf-8"))["data"], kind))
+    """Decode {"data": ..., "version": ...}, as releases up to 2015.06 store their objects, into a dict of the fields in `kind.fields`."""
+    return dict(select_fields(json.loads(data.decode("utf-8"))["data"], kind))
 
 
-def reduced(value, kind):
+def select_fields(value, kind):
+    """Return a copy of a JSON value that has only the fields in `kind.fields`, at any depth, and true for each masked field.
+
+    Null fields and a rule's false flags are dropped. A subnet object becomes "ADDRESS/LENGTH".
+    """
     if isinstance(value, list):
-        return [reduced(element, kind) for element in value]
+        return [select_fields(element, kind) for element in value]
     if not isinstance(value, dict):
         return value
     if "prefixLen" in value:
@@ -122,13 +146,14 @@ def reduced(value, kind):
     for name, field in value.items():
         is_unset = field is None or (field is False and kind.name == "Rule")
         if name in kind.fields and not is_unset:
-            fields[name] = reduced(field, kind)
-        elif field and is_noted(kind, name):
+            fields[name] = select_fields(field, kind)
+        elif field and is_masked(kind, name):
             fields[name] = True
     return fields
 
 
 def interface(data, kind):
+    """Decode a host's interface (up to 2015.06), converting its MAC address from Base64 to the usual notation."""
     fields = versioned_json(data, kind)
     if "mac" in fields:
         fields["mac"] = ":".join("%02x" % byte for byte in bytearray(base64.b64decode(fields["mac"])))
@@ -136,20 +161,23 @@ def interface(data, kind):
 
 
 def bgp_status(data, _kind):
+    """Decode a node that holds a BGP status as plain text."""
     return {"bgpStatus": data.decode("utf-8", "replace")}
 
 
 def member_status(data, _kind):
+    """Decode a node that holds a pool member's status as plain text, keeping at most 16 characters."""
     return {"status": data.decode("utf-8")[:16]}
 
 
 def table_entry(name, _kind):
+    """Decode an entry of a bridge's MAC or ARP table from its node's name, "KEY,VALUE,VERSION"."""
     key, value, version = name.decode("utf-8").split(",")
     return {"entry": [key, value], "version": int(version)}
 
 
 def learned_route(name, _kind):
-    """A route that BGP has learned (RouteUtil and Route.serialize in 5.x)."""
+    """Decode a route learned by BGP from its node's hexadecimal name (RouteUtil and Route.serialize in 5.x)."""
     destination, length, source, source_length, gateway, weight = struct.unpack_from(">4sB4sB4si", binascii.unhexlify(name))
     return {
         "dst_subnet": "%s/%d" % (socket.inet_ntoa(destination), length),
@@ -160,30 +188,38 @@ def learned_route(name, _kind):
 
 
 def presence(_name, _kind):
+    """Return no fields, for a node whose existence is all that matters."""
     return {}
 
 
 def named_route(name, kind):
+    """Decode an entry of a routing table (up to 2015.06), whose node has the route's JSON as its name."""
     return versioned_json(name, kind)
 
 
 # These decode a node's name, so its data is not requested.
-OF_NAMES = (table_entry, learned_route, presence, named_route)
+NAME_DECODERS = (table_entry, learned_route, presence, named_route)
 
 
 def kind_of(name, pattern, fields="", decode=versioned_json):
-    """In a pattern, * is any child, and ?NAME a child that most parents lack."""
+    """Define a Kind of node.
+
+    Args:
+        pattern: The path below MidoNet's root, such as "hosts/*/?alive". "*" is any child, and "?NAME" a child that most parents lack.
+        fields: The names of the fields to print, separated by whitespace.
+    """
     steps = pattern.split("/")
     open_steps = [number - len(steps) for number, step in enumerate(steps) if step == "*"]
     return Kind(name, pattern, open_steps, decode, frozenset(fields.split()))
 
 
 def is_object(kind):
-    """Whether somebody configured it. Everything else is the agents' state."""
+    """Return whether nodes of this kind hold configured objects, as opposed to runtime state that the agents write."""
     return kind.decode in (protobuf, rule, versioned_json) and kind.name not in ("HostState", "ContainerStatus")
 
 
 def model(name, fields, decode=protobuf):
+    """Define the Kind for a class of 5.x objects, which are stored at models/NAME/UUID."""
     return kind_of(name, "models/%s/*" % name, fields, decode)
 
 
@@ -208,7 +244,7 @@ NEUTRON = (
     ("FloatingIp", "floating_ips", "router_id port_id floating_ip_address fixed_ip_address"),
     ("SecurityGroup", "security_groups", "name security_group_rules id " + GROUP_RULE),
 )
-# In the order of reading: if time runs out, the rules are missing first.
+# The kinds are read in this order, so if time runs out, the rules are the first to be missing.
 V5 = [
     model("Host", "name port_ids"),
     kind_of("HostAlive", "state/*/Host/*/?alive", decode=presence),
@@ -326,18 +362,21 @@ LEGACY.append(
 
 
 def place_of(kind, key):
-    """A node's "at": the steps of its key, such as [UUID] for an object, or [bridge, VLAN] for an entry of a MAC table."""
+    """Convert a node's key to the list that identifies the node in the output, in the field "at".
+
+    For example, the list is [UUID] for an object, and [bridge UUID, VLAN] for an entry of a MAC table.
+    """
     steps = key.split("/")
-    # Below its owner, a step may be a VLAN, or a network such as 10.0.0.0_24.
+    # After the first component, a component may be a VLAN, or a network such as 10.0.0.0_24.
     place = steps[:1] + [int(step) if step.isdigit() else step.replace("_", "/") for step in steps[1:]]
-    # For these kinds the last step says nothing that the node's decoded fields do not.
+    # For these kinds the last component only repeats the node's decoded fields.
     if kind.decode in (table_entry, learned_route, named_route, interface):
         place.pop()
     return place
 
 
-def describe(kind, key, data):
-    """A node's fields, or else "malformed", and with its place."""
+def decode_node(kind, key, data):
+    """Decode a node's data into a dict of fields, plus "at" from place_of(). Undecodable data gives the field "malformed" instead."""
     try:
         fields = kind.decode(data, kind)
     except (ValueError, LookupError, TypeError, RuntimeError, struct.error):
@@ -346,11 +385,16 @@ def describe(kind, key, data):
 
 
 def texts_in(value, *names):
-    """The texts of the fields with these names, at any depth of a decoded node or of a list of them."""
+    """Return the string values of all fields with these names, at any depth of a decoded node or a list of nodes.
+
+    List values are flattened. None, for a missing node, gives an empty list.
+    """
     if isinstance(value, list):
         return [text for element in value if isinstance(element, dict) for text in texts_in(element, *names)]
+    if not isinstance(value, dict):
+        return []
     texts = []
-    for name, field in value.items() if isinstance(value, dict) else ():
+    for name, field in value.items():
         if name in names:
             elements = field if isinstance(field, list) else [field]
             texts += [element for element in elements if hasattr(element, "lower")]  # Python 2 has two types of text
@@ -360,26 +404,36 @@ def texts_in(value, *names):
 
 
 def is_uuid(text):
+    """Return whether the whole text looks like a UUID in lower case."""
     return UUID.findall(text) == [text]
 
 
-def varints(data):
-    """Yield the number and value of each field of a binary protobuf message that has only integers and strings."""
+def binary_fields(data):
+    """Yield (field number, integer or bytearray) for a binary protobuf message that has only varints and length-delimited fields."""
     stream = iter(bytearray(data))
 
-    def number(byte):
-        return byte if byte < 128 else byte - 128 + (number(next(stream, 0)) << 7)
+    def varint(byte):
+        """Decode the varint that starts with this byte, taking any further bytes from the stream."""
+        return byte if byte < 128 else byte - 128 + (varint(next(stream, 0)) << 7)
 
     for byte in stream:
-        tag = number(byte)
-        value = number(next(stream, 0))
-        yield tag >> 3, bytearray(next(stream, 0) for _index in range(min(value, len(data)))) if tag & 7 == 2 else value
+        tag = varint(byte)
+        value = varint(next(stream, 0))
+        # With wire type 2, the number is the length of the bytes that follow.
+        if tag & 7 == 2:
+            value = bytearray(next(stream, 0) for _index in range(min(value, len(data))))
+        yield tag >> 3, value
 
 
 def last_writer(data):
-    """The owner (field 3) and kinds of change (4) of the last entry of an object's provenance."""
+    """Return who last wrote a 5.x object, given the binary protobuf data of its provenance node.
+
+    Returns:
+        The last entry's "owner" (field 3) and kinds of "change" (field 4) as integers, or {} if the data is empty or malformed.
+    """
     try:
-        last = dict(varints([entry for number, entry in varints(data) if number == 1][-1]))
+        entries = [entry for number, entry in binary_fields(data) if number == 1]
+        last = dict(binary_fields(entries[-1]))
         return {"owner": int(last[3]), "change": int(last[4])}
     except (LookupError, TypeError, ValueError, RuntimeError):
         return {}

@@ -1,13 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print single objects of 5.x, each with the nodes that the controller expects beside it (docs/internals/topology-code.md)."""
+"""Print individual 5.x objects, each with the related nodes that the controller expects (docs/internals/topology-code.md)."""
 
 import collections
 
-from nsdb_kinds import V5, V5_BY_NAME, describe, is_object, is_uuid, texts_in
+from nsdb_kinds import V5, V5_BY_NAME, decode_node, is_object, is_uuid, texts_in
 
-# By kind, the kinds that are printed with it, and the fields that name them.
-COMES_WITH = {
+# The objects that are printed along with an object: {its kind: {referenced kind: the fields that hold the references}}.
+REQUIRED_REFERENCES = {
     "Port": {"Network": "network_id", "Router": "router_id", "Port": "peer_id", "ServiceContainer": "service_container_id"},
     "Network": {"Dhcp": "dhcp_ids"},
     "Dhcp": {"Network": "network_id"},
@@ -23,7 +23,7 @@ COMES_WITH = {
     },
 }
 # The same for Neutron's copies and their counterparts, which need not exist. "at" has an object's own UUID.
-MAY_COME_WITH = {
+OPTIONAL_REFERENCES = {
     "Port": {"NeutronPort": "at vif_id"},
     "Network": {"NeutronNetwork": "at"},
     "Dhcp": {"NeutronSubnet": "at"},
@@ -40,30 +40,41 @@ MAY_COME_WITH = {
 Batch = collections.namedtuple("Batch", "kind_name uuids is_needed")
 
 
-def batches_named_by(objects, fields_by_kind, is_needed):
-    """A batch for each kind that these objects refer to. fields_by_kind: an entry of COMES_WITH or MAY_COME_WITH."""
+def referenced_batches(objects, fields_by_kind, is_needed):
+    """Yield a Batch of the UUIDs that these decoded objects refer to, for each referenced kind.
+
+    `fields_by_kind` is an entry of REQUIRED_REFERENCES or OPTIONAL_REFERENCES.
+    """
     for kind_name, fields in fields_by_kind.items():
         yield Batch(kind_name, set(filter(is_uuid, texts_in(objects, *fields.split()))), is_needed)
 
 
 class Objects(object):
-    """The nodes that were printed. Each is requested once."""
+    """A cache of decoded nodes that fetches each node from ZooKeeper once, and prints it to the journal when it does."""
 
     def __init__(self, journal, tree):
         self.journal = journal
         self.tree = tree
         self.first_zxid = tree.zookeeper.zxid
-        self.printed = {kind.name: {} for kind in V5}  # their fields, by kind and key
+        self.printed = {kind.name: {} for kind in V5}  # decoded fields, by kind and key
         self.requested = collections.defaultdict(set)  # keys, by kind
         self.needed = set()  # the kind and UUID of each object that ought to exist
-        self.changing = set()
+        self.changing = set()  # UUIDs of objects written during the read
         self.tables = collections.defaultdict(list)  # by bridge and address: the MAC addresses of an IP address, the ports of a MAC address
 
     def absent(self):
+        """Return the UUIDs of the objects that ought to exist but were not found."""
         return {uuid for kind_name, uuid in self.needed if uuid not in self.printed[kind_name]}
 
     def get(self, kind_name, uuids, is_needed=True):
-        """Print these objects and what comes with them. Returns the fields of those that exist."""
+        """Fetch and print these objects and, recursively, the related objects that they refer to.
+
+        Args:
+            is_needed: Whether an object that does not exist should be reported as absent.
+
+        Returns:
+            The decoded fields of the requested objects that exist, sorted by UUID, including any that were printed earlier.
+        """
         uuids = set(filter(is_uuid, uuids))
         pending = collections.deque([Batch(kind_name, uuids, is_needed)])
         while pending:
@@ -71,40 +82,41 @@ class Objects(object):
         return [self.printed[kind_name][uuid] for uuid in sorted(uuids) if uuid in self.printed[kind_name]]
 
     def print_batch(self, batch):
-        """Print its objects. Returns the batches to print next: those that the newly printed objects refer to."""
+        """Print a Batch of objects, with the tables of any bridges, and return the batches that the newly printed objects refer to."""
         kind_name, uuids, is_needed = batch
         if is_needed:
             self.needed.update((kind_name, uuid) for uuid in uuids)
-        new = self.print_nodes(kind_name, uuids)
-        if not new:
+        new_nodes = self.print_nodes(kind_name, uuids)
+        if not new_nodes:
             return []
         if kind_name == "Network":
-            self.print_tables(texts_in(new, "at"))
-        needed = batches_named_by(new, COMES_WITH.get(kind_name, {}), is_needed=True)
-        optional = batches_named_by(new, MAY_COME_WITH.get(kind_name, {}), is_needed=False)
+            self.print_tables(texts_in(new_nodes, "at"))
+        needed = referenced_batches(new_nodes, REQUIRED_REFERENCES.get(kind_name, {}), is_needed=True)
+        optional = referenced_batches(new_nodes, OPTIONAL_REFERENCES.get(kind_name, {}), is_needed=False)
         return list(needed) + list(optional)
 
     def print_nodes(self, kind_name, keys):
-        """Returns the fields of those that exist, and were not printed before."""
+        """Fetch and print the nodes with these keys, skipping those requested before, and return the new nodes' decoded fields."""
         kind = V5_BY_NAME[kind_name]
         keys = set(keys) - self.requested[kind_name]
         self.requested[kind_name].update(keys)
-        new = {}
+        new_nodes = {}
         for key, node in self.tree.nodes(kind, sorted(keys)):
             if node is None:
                 continue
-            new[key] = describe(kind, key, node.data)
-            self.journal.add(kind, key, node, new[key])
+            new_nodes[key] = decode_node(kind, key, node.data)
+            self.journal.add(kind, key, node, new_nodes[key])
             if is_object(kind) and node.zxid > self.first_zxid:
                 self.changing.add(key)
-        self.printed[kind_name].update(new)
-        return list(new.values())
+        self.printed[kind_name].update(new_nodes)
+        return list(new_nodes.values())
 
     def print_listed(self, kind_name, owners=((),), listings=None):
-        """Like print_nodes(), for the keys that Tree.keys() lists."""
+        """List the nodes of a kind, print the new ones and return their fields. Tree.keys() describes `owners` and `listings`."""
         return self.print_nodes(kind_name, self.tree.keys(V5_BY_NAME[kind_name], owners, listings))
 
     def print_tables(self, bridges):
+        """Print the MAC and ARP tables of the bridges with these UUIDs, and index their entries for look_up()."""
         owners = [(bridge,) for bridge in bridges]
         for row in self.print_listed("MacEntry", owners) + self.print_listed("ArpEntry", owners):
             if "entry" in row:
@@ -112,12 +124,12 @@ class Objects(object):
                 self.tables[row["at"][0], address].append(value)
 
     def print_states(self, ports):
-        """What their hosts have written about these ports."""
+        """Print the state that each port's host has written for it: whether it is active, its BGP status and its learned routes."""
         owners = [(host, port["at"][0]) for port in ports for host in filter(is_uuid, texts_in(port, "host_id"))]
         listings = {}
         for kind_name in ("PortActive", "BgpStatus", "LearnedRoute"):
             self.print_listed(kind_name, owners, listings)
 
     def look_up(self, bridge, addresses):
-        """The values that a bridge's tables have for these IP or MAC addresses."""
+        """Look up addresses in the tables of the bridge with this UUID: IP addresses give MAC addresses, and those give port UUIDs."""
         return [value for address in addresses for value in self.tables.get((bridge, address), ())]

@@ -11,6 +11,7 @@ import zlib
 
 from nsdb_kinds import is_object, place_of
 
+# Exit codes.
 INCOMPLETE = 75
 NEEDS_MORE_TIME = 76
 
@@ -25,7 +26,11 @@ as_json = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 class Journal(object):
-    """Standard output. It holds one block of entries, and the times of the newest objects."""
+    """The reader's output: entries that are written to standard output in compressed blocks.
+
+    A later entry replaces an earlier one with the same section and key. Only the current block and the write times of the newest objects
+    are kept in memory.
+    """
 
     def __init__(self):
         self.block = []
@@ -34,7 +39,10 @@ class Journal(object):
         self.least_zxid = 0  # an older object is not among the newest
 
     def add(self, kind, key, node, fields):
-        """Print a node, which replaces an earlier version. Returns its JSON."""
+        """Print a node's decoded fields, replacing any earlier version, and return them as JSON.
+
+        An object's write time is also kept for add_changes(). To bound memory, those times are regularly trimmed to the newest MAX_DATED.
+        """
         if node.zxid >= self.least_zxid and is_object(kind):
             self.written[kind.name, key] = Written(node.zxid, kind.pattern, key, node.mtime_ms, node.version, kind)
         if len(self.written) > 2 * MAX_DATED:
@@ -45,15 +53,16 @@ class Journal(object):
         return text
 
     def withdraw(self, kind, key):
-        """Take back a node that was deleted during the reading."""
+        """Print an empty entry that cancels a node printed earlier, for example because the node has since been deleted."""
         self.written.pop((kind.name, key), None)
         self.append(kind.name, key, "")
 
     def newest(self):
+        """Return the Written records of the MAX_DATED most recently written objects, newest first."""
         return sorted(self.written.values(), reverse=True)[:MAX_DATED]
 
     def add_changes(self, tree):
-        """Print the newest objects with their age, and in 5.x with their writer."""
+        """Print when each of the newest objects was last written and, in 5.x, by whom. `tree` is a Tree or a Replay."""
         newest = self.newest()
         writers = tree.writers((write.kind, write.key) for write in newest)
         for rank, (write, change) in enumerate(zip(newest, writers)):
@@ -62,25 +71,28 @@ class Journal(object):
             self.append("changes", "%09d" % rank, as_json(change))
 
     def add_history(self, entry):
+        """Print the next entry of the history, a dict that describes one change to a node."""
         self.history_size += 1
         self.append("history", "%09d" % self.history_size, as_json(entry))
 
     def add_header(self, server, tree, summary):
-        """Print where and when the nodes were read, which replaces an earlier header, and all that is pending."""
+        """Print a header that shows where and when the nodes were read, with the further fields in `summary`, and flush the output."""
         header = {"host": server.address, "state": server.mode, "type": tree.generation, "time": int(time.time())}
         self.add_notice(dict(header, **summary))
 
     def add_notice(self, header):
-        """Print any header."""
+        """Print a dict as the header, replacing any earlier header, and flush the output."""
         self.append("reading", "", json.dumps(header))
         self.flush()
 
     def append(self, section, key, text):
+        """Add an entry to the current block, after flushing the block if it is full."""
         if len(self.block) >= ENTRIES_PER_BLOCK:
             self.flush()
         self.block.append("%s\t%s\t%s" % (section, key, text))
 
     def flush(self):
+        """Write the current block as one line of Base64-encoded zlib data, and start a new block."""
         packed = zlib.compress("\n".join(self.block).encode("utf-8"), ZLIB_LEVEL)
         sys.stdout.write(base64.b64encode(packed).decode("ascii") + "\n")
         sys.stdout.flush()
@@ -88,5 +100,6 @@ class Journal(object):
 
 
 def give_up(reason, exit_code):
+    """Print the reason for a failure on standard error, and return `exit_code`."""
     sys.stderr.write("%s\n" % reason)
     return exit_code

@@ -1,9 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the part of a topology of 5.x that packets between the ends of a question can meet.
+"""Read only the part of a 5.x topology that packets between the endpoints of a user's query can pass through.
 
-It follows routes and tables for the ends' addresses, and ignores filters, so it reads more than a packet needs. Where it reads too little,
-the controller's simulation notices, and the whole is read. The UUID of a host adds the ports of its bindings and taps, without their paths.
+The reader follows routes and bridge tables for the endpoints' addresses and ignores filters, so it reads more than a packet needs. If it
+reads too little, the controller's simulation notices, and the full topology is read. A host's UUID in the query adds the ports of its
+bindings and taps, but not their paths.
 """
 
 from nsdb_kinds import NEUTRON, V5_BY_NAME, is_uuid, texts_in
@@ -11,18 +12,21 @@ from nsdb_objects import Objects
 from nsdb_search import IPV4, Search, covers, names_in
 
 WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone", "TraceRequest")
-# By kind, the kinds that are read whole if the part has one of it.
+# If the snapshot has an object of the kind in the key, all nodes of the kinds in the value are read.
 SERVICES = {"LoadBalancer": ("LoadBalancer", "Pool", "Vip", "PoolMember", "MemberStatus"), "ServiceContainer": ("ContainerStatus",)}
-# Of a bridge with more ports, only the next hops are read.
+# If a bridge has more ports than this, only the ports of next hops are read.
 MAX_OPENED_PORTS = 100
-# A name that fits more ports is ambiguous, and their paths are of no use.
+# A name that matches more ports than this is ambiguous, so their paths are not followed.
 MAX_PORTS_PER_NAME = 4
 FILTERS = ("inbound_filter_id", "outbound_filter_id", "local_redirect_chain_id", "forward_chain_id")
 METADATA_ADDRESS = "169.254.169.254"
 
 
 def name_to_search(name):
-    """Of ADDRESS@PLACE it is the place, unless that is "any"."""
+    """Return the text to search NSDB for, given an endpoint as the user named it.
+
+    "ADDRESS@PLACE" gives PLACE, and "ADDRESS@any" gives ADDRESS. Any other name is returned unchanged.
+    """
     address, _at, place = name.partition("@")
     if not place or not IPV4.match(address):
         return name
@@ -30,7 +34,14 @@ def name_to_search(name):
 
 
 class PartialSnapshot(object):
-    """It has the methods of FullSnapshot, but another server must begin again."""
+    """A read of the part of the topology that matters for some endpoints.
+
+    It has the same interface as FullSnapshot, but cannot be resumed on another ZooKeeper server.
+
+    Args:
+        names: The endpoints as the user named them, such as addresses, names or UUIDs.
+        with_copies: Whether to read all of MidoNet's copies of Neutron objects as well.
+    """
 
     def __init__(self, journal, tree, names, with_copies):
         self.with_copies = with_copies
@@ -39,14 +50,18 @@ class PartialSnapshot(object):
         self.names = set(map(name_to_search, self.question))
         targets = (name.partition("@")[0] for name in self.question)
         self.addresses = set(filter(IPV4.match, targets)) | {METADATA_ADDRESS}  # where packets may be going
-        self.bridges = {}  # that packets may enter, by UUID
+        self.bridges = {}  # the bridges that packets may enter, by UUID
         self.routers = {}
+        # The UUIDs of the devices whose ports were all read, and the names of the kinds whose nodes were all read.
         self.opened = set()
         self.whole = []
         self.is_finished = False
 
     def summary(self):
-        """Its part of the header. An unfinished part lists nothing, because its objects may lack what comes with them."""
+        """Return the snapshot's fields for the output header: "listed" (node counts by kind), "changing" (UUIDs) and "part" (its scope).
+
+        An unfinished snapshot lists nothing, because the objects printed so far may lack their related nodes.
+        """
         part = {"whole": [], "absent": [], "opened": [], "question": [{"name": name} for name in sorted(self.question)]}
         if not self.is_finished:
             return {"listed": {}, "changing": [], "part": part}
@@ -55,29 +70,29 @@ class PartialSnapshot(object):
         return {"listed": listed, "changing": sorted(self.objects.changing), "part": part}
 
     def withdraw(self):
-        """Take back all that was printed."""
+        """Cancel every node that was printed, so that the read can start again on another server."""
         for kind_name, keys in self.objects.requested.items():
             for key in keys:
                 self.objects.journal.withdraw(V5_BY_NAME[kind_name], key)
 
     def read(self, tree):
-        """Print the part. Raises the errors of the session."""
+        """Find the endpoints' ports, and print them with the objects on their paths. Errors of the ZooKeeper session are passed on."""
         objects = self.objects
         search = Search(tree)
         self.print_whole(WHOLE_KINDS)
         named_hosts = self.names.intersection(objects.printed["Host"])
         search.run(self.names - named_hosts)
-        ends = self.print_candidates(search.found)
-        self.print_interfaces(ends)
-        if len(ends) <= MAX_PORTS_PER_NAME * len(self.names):
+        endpoints = self.print_candidates(search.found)
+        self.print_interfaces(endpoints)
+        if len(endpoints) <= MAX_PORTS_PER_NAME * len(self.names):
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
             uplinks = objects.get("Port", search.uplinks(bound_ports))
-            self.follow_paths(ends, uplinks)
+            self.follow_paths(endpoints, uplinks)
             self.print_interfaces(uplinks)
             if len(uplinks) > 1:  # a reply may need the flow state of another gateway
                 self.print_whole(["PortGroup"])
             # The checks of these hosts compare their taps with their bindings.
-            hosts = objects.get("Host", named_hosts.union(texts_in(ends + uplinks, "host_id")))
+            hosts = objects.get("Host", named_hosts.union(texts_in(endpoints + uplinks, "host_id")))
             objects.get("Port", texts_in(hosts, "port_ids"))
         self.print_ports_of_taps(named_hosts)
         objects.print_states(objects.printed["Port"].values())
@@ -89,13 +104,14 @@ class PartialSnapshot(object):
         self.is_finished = True
 
     def print_whole(self, kind_names):
+        """Print every node of these kinds, and record that the kinds are complete."""
         listings = {}
         for kind_name in kind_names:
             self.objects.print_listed(kind_name, listings=listings)
         self.whole += kind_names
 
     def print_interfaces(self, ports):
-        """Of the hosts of these ports. Those of all hosts would include every tap of the cloud."""
+        """Print the interfaces of the hosts that these ports are bound to. Reading them for all hosts would list every tap in the cloud."""
         self.objects.print_nodes("HostState", [host + "/" + host for host in texts_in(ports, "host_id") if is_uuid(host)])
 
     def print_ports_of_taps(self, hosts):
@@ -107,51 +123,58 @@ class PartialSnapshot(object):
         self.objects.get("Port", [uuid for uuid in uuids if "tap" + uuid[:11] in names], is_needed=False)
 
     def print_candidates(self, found):
-        """Print what the search has found. Returns the ports that the names may mean."""
-        fitting = {kind_name: self.objects.get(kind_name, uuids, is_needed=False) for kind_name, uuids in found.items()}
-        uuids = found["Port"].union(found["NeutronPort"], texts_in(fitting.get("FloatingIp"), "port_id"))
-        for subnet in fitting.get("Dhcp", ()):
+        """Print the objects that the search found ({kind: UUIDs}), and return the decoded ports that the user's names may refer to."""
+        matches = {kind_name: self.objects.get(kind_name, uuids, is_needed=False) for kind_name, uuids in found.items()}
+        uuids = found["Port"].union(found["NeutronPort"], texts_in(matches.get("FloatingIp"), "port_id"))
+        for subnet in matches.get("Dhcp", ()):
             leases = [lease for lease in subnet.get("hosts", ()) if self.names & names_in("Dhcp", lease)]
             for bridge in self.objects.get("Network", texts_in(subnet, "network_id")):
                 uuids.update(self.ports_with_leases(bridge, leases))
         return self.objects.get("Port", uuids, is_needed=False)
 
     def ports_with_leases(self, bridge, leases):
-        """Their UUIDs. A MAC table forgets a silent VM, which may then be on any port that the table lacks."""
+        """Return the UUIDs of the bridge's ports that may hold these DHCP leases.
+
+        The MAC table forgets a silent VM. If a lease's MAC address is not in the table, every port without a known lease is a candidate.
+        """
         uuid = bridge["at"][0]
-        listed = [self.objects.look_up(uuid, [mac]) for mac in texts_in(leases, "mac")]
-        ports = set().union(*listed)
-        return ports if all(listed) else ports | self.ports_without_lease(bridge)
+        ports_per_mac = [self.objects.look_up(uuid, [mac]) for mac in texts_in(leases, "mac")]
+        ports = set().union(*ports_per_mac)
+        return ports if all(ports_per_mac) else ports | self.ports_without_lease(bridge)
 
     def ports_without_lease(self, bridge):
-        """The UUIDs of a bridge's ports, without those that DHCP and the MAC table show to be a VM's."""
+        """Return the UUIDs of a bridge's ports, except the VM ports: those on which the MAC table has the address of a DHCP lease."""
         subnets = self.objects.get("Dhcp", texts_in(bridge, "dhcp_ids"))
         return set(texts_in(bridge, "port_ids")).difference(self.objects.look_up(bridge["at"][0], texts_in(subnets, "mac")))
 
-    def follow_paths(self, ends, uplinks):
-        """Enter the devices of the ends, then each next hop, until neither a device nor an address is new."""
-        self.pass_through(ends + uplinks)
-        self.add_addresses_of(ends)
-        for bridge in self.objects.get("Network", texts_in(ends, "network_id")):
-            maybe_links = self.ports_without_lease(bridge)
-            if len(maybe_links) <= MAX_OPENED_PORTS:
-                self.pass_through(self.objects.get("Port", maybe_links))
-        extent = None
-        while extent != (len(self.addresses), len(self.bridges), len(self.routers)):
-            extent = (len(self.addresses), len(self.bridges), len(self.routers))
+    def follow_paths(self, endpoints, uplinks):
+        """Print the devices that packets from these endpoint and uplink ports can reach.
+
+        Routes, bridge tables and NAT rules are followed repeatedly, until they turn up no new device or address.
+        """
+        self.pass_through(endpoints + uplinks)
+        self.add_addresses_of(endpoints)
+        for bridge in self.objects.get("Network", texts_in(endpoints, "network_id")):
+            possible_router_links = self.ports_without_lease(bridge)
+            if len(possible_router_links) <= MAX_OPENED_PORTS:
+                self.pass_through(self.objects.get("Port", possible_router_links))
+        previous_counts = None
+        while previous_counts != (len(self.addresses), len(self.bridges), len(self.routers)):
+            previous_counts = (len(self.addresses), len(self.bridges), len(self.routers))
             for router in list(self.routers.values()):
                 self.follow_routes(router)
             for bridge in list(self.bridges.values()):
                 self.follow_tables(bridge)
             self.follow_translations()
 
-    def add_addresses_of(self, ends):
-        copies = self.objects.get("NeutronPort", texts_in(ends, "at", "vif_id"), is_needed=False)
-        floating = self.objects.get("FloatingIp", texts_in(copies, "floating_ip_ids"), is_needed=False)
-        self.addresses.update(texts_in(copies + floating, "ip_address", "floating_ip_address"))
+    def add_addresses_of(self, endpoints):
+        """Add the fixed and floating IPs of these ports to the addresses whose paths are followed."""
+        neutron_ports = self.objects.get("NeutronPort", texts_in(endpoints, "at", "vif_id"), is_needed=False)
+        floating_ips = self.objects.get("FloatingIp", texts_in(neutron_ports, "floating_ip_ids"), is_needed=False)
+        self.addresses.update(texts_in(neutron_ports + floating_ips, "ip_address", "floating_ip_address"))
 
     def pass_through(self, ports):
-        """Print what a packet needs to pass these ports and their peers, and enter their devices."""
+        """Print the peers, filters and devices of these ports, and add the devices to those that packets may enter."""
         ports = ports + self.objects.get("Port", texts_in(ports, "peer_id"))
         self.print_filters(ports)
         for bridge in self.objects.get("Network", set(texts_in(ports, "network_id")).difference(self.bridges)):
@@ -165,34 +188,35 @@ class PartialSnapshot(object):
             self.open_device(router)
 
     def open_device(self, device):
-        """Print all its ports. An agent cannot load a device if a chain of any of them is missing."""
+        """Print all ports of a bridge or router with their chains. An agent cannot load a device if any of those chains is missing."""
         self.print_filters(self.objects.get("Port", texts_in(device, "port_ids")))
         if "malformed" not in device:
             self.opened.add(device["at"][0])
 
     def print_filters(self, owners):
-        """The chains of these ports or devices, and the security groups that they should enforce."""
+        """Print the chains of these ports or devices, and the security groups that the chains should enforce."""
         self.objects.get("Chain", texts_in(owners, *FILTERS))
-        copies = [self.objects.printed["NeutronPort"].get(uuid) for uuid in texts_in(owners, "at")]
-        self.objects.get("SecurityGroup", texts_in(copies, "security_groups"), is_needed=False)
+        neutron_ports = [self.objects.printed["NeutronPort"].get(uuid) for uuid in texts_in(owners, "at")]
+        self.objects.get("SecurityGroup", texts_in(neutron_ports, "security_groups"), is_needed=False)
 
     def follow_routes(self, router):
+        """Follow each of a router's routes that may match an address of interest, adding its gateway and its next-hop port."""
         ports = self.objects.get("Port", texts_in(router, "port_ids"))
         routes = self.objects.get("Route", texts_in([router] + ports, "route_ids"))
-        taken = [route for route in routes if self.may_match(texts_in(route, "dst_subnet"))]
-        self.addresses.update(texts_in(taken, "next_hop_gateway"))
-        self.pass_through(self.objects.get("Port", texts_in(taken, "next_hop_port_id")))
+        matching_routes = [route for route in routes if self.may_match(texts_in(route, "dst_subnet"))]
+        self.addresses.update(texts_in(matching_routes, "next_hop_gateway"))
+        self.pass_through(self.objects.get("Port", texts_in(matching_routes, "next_hop_port_id")))
 
     def follow_tables(self, bridge):
-        """Pass through the ports that have one of the addresses, or a gateway's."""
+        """Follow a bridge's ARP and MAC tables to the ports that have an address of interest, or the address of a gateway from DHCP."""
         uuid = bridge["at"][0]
         subnets = self.objects.get("Dhcp", texts_in(bridge, "dhcp_ids"))
         next_hops = self.addresses.union(texts_in(subnets, "default_gateway", "gateway"))
         macs = self.objects.look_up(uuid, next_hops)
         self.pass_through(self.objects.get("Port", self.objects.look_up(uuid, macs)))
-        # A bridge knows its routers without a table.
-        own_ports = set(texts_in(bridge, "port_ids"))
-        links = [port for port in self.objects.printed["Port"].values() if own_ports.intersection(texts_in(port, "peer_id"))]
+        # A bridge reaches the router ports that are linked to it without any table entry.
+        bridge_ports = set(texts_in(bridge, "port_ids"))
+        links = [port for port in self.objects.printed["Port"].values() if bridge_ports.intersection(texts_in(port, "peer_id"))]
         self.pass_through([port for port in links if next_hops.intersection(texts_in(port, "port_address"))])
 
     def follow_translations(self):
@@ -203,5 +227,5 @@ class PartialSnapshot(object):
                 self.addresses.update(texts_in(fields, "nw_start"))
 
     def may_match(self, prefixes):
-        """Whether one of them holds one of the addresses. No prefix stands for any."""
+        """Return whether any of these prefixes contains an address whose path is being followed. An empty list matches everything."""
         return not prefixes or any(covers(prefix, address) for prefix in prefixes for address in self.addresses)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Which ZooKeeper server to ask."""
+"""Choose which ZooKeeper server to query, based on each server's mode and latency."""
 
 import collections
 import random
@@ -11,7 +11,7 @@ import time
 
 from zookeeper_client import ZooKeeper, connect
 
-# The default limits of zookeeper.latency.
+# The same as the default thresholds of the check on ZooKeeper's latency.
 SLOW_MS = 100
 OVERLOADED_MS = 500
 TIMED_SESSIONS = 3
@@ -26,9 +26,10 @@ Server = collections.namedtuple("Server", "address mode latency_ms")
 
 
 def time_session(address, is_local):
-    """Return the milliseconds that opening a session takes, up to the timeout. Like any write, it needs a quorum and its disks.
+    """Return the milliseconds that it takes to open a session, or to time out.
 
-    A local session needs neither, so a sync is timed with it. That waits for the leader, and for the writes under way.
+    Like any write, opening a session needs a quorum of servers and their disks. A local session (`is_local`, for localSessionsEnabled)
+    needs neither, so the time then includes a sync, which waits for the leader and for the writes in progress.
     """
     began = time.time()
     try:
@@ -44,7 +45,10 @@ def time_session(address, is_local):
 
 
 def measure_latency(address, is_local=False):
-    """Return the median time of a few sessions in milliseconds, so that one pause does not count; None if the server refuses them."""
+    """Return the median time to open a session in milliseconds, or None if the server refuses sessions.
+
+    Several sessions are timed, so that a single pause does not count. `is_local` means that the server has localSessionsEnabled.
+    """
     deadline = time.time() + TIMING_S
     times_ms = []
     try:
@@ -56,7 +60,10 @@ def measure_latency(address, is_local=False):
 
 
 def status_of(address):
-    """Return the server's status. A high average may date from its start, so the latency is then measured."""
+    """Return a Server with the mode and latency of the server at this address.
+
+    A high reported average may date from the server's start, so it is replaced by a measurement, or by 0 if measuring fails.
+    """
     server = reported_status(address)
     if server.latency_ms < SLOW_MS:
         return server
@@ -64,9 +71,10 @@ def status_of(address):
 
 
 def reported_status(address):
-    """Return the mode and the average latency from srvr.
+    """Return a Server with the mode and the average latency that the `srvr` command reports.
 
-    The mode is "unreachable" without a connection, "silent" without an answer, and "unknown" if the answer has none.
+    The mode is "unreachable" if connecting fails, "silent" if there is no response, and "unknown" if the response has no mode. A missing
+    latency is 0.
     """
     connection = None
     try:
@@ -81,7 +89,11 @@ def reported_status(address):
 
 
 def by_preference(addresses):
-    """Yield quick followers as soon as they are found. The leader, which does all writing, comes after them, and slow servers last."""
+    """Yield a Server for each address, starting with the best one to read from.
+
+    Fast followers and observers are yielded as soon as they are found. The leader, which handles all writes, comes after them, and slow
+    servers come last.
+    """
     others = []
     for address in sorted(addresses, key=lambda _address: random.random()):
         server = status_of(address)
@@ -95,7 +107,7 @@ def by_preference(addresses):
 
 
 def why_unfit(server):
-    """Empty if the server may be asked."""
+    """Return the reason not to query a Server, as a phrase such as "is unreachable", or "" if it may be queried."""
     if server.latency_ms >= OVERLOADED_MS:
         return "was not queried, because its requests take %d ms" % server.latency_ms
     return UNFIT_MODES.get(server.mode, "")

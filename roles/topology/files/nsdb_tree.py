@@ -1,52 +1,68 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""MidoNet's tree in ZooKeeper, by kind of node. A node's key is the steps of its path that its kind's pattern leaves open."""
+"""List and fetch the nodes of MidoNet's tree in ZooKeeper by kind.
+
+A node's key consists of the path components (steps) that match the wildcards in its kind's pattern, joined by "/". For most objects, the
+key is just the UUID.
+"""
 
 import collections
 import struct
 
-from nsdb_kinds import LEGACY, OF_NAMES, V5, last_writer
+from nsdb_kinds import LEGACY, NAME_DECODERS, V5, last_writer
 from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, each_child, setting, take_bytes
 
-# zxid: the transaction that last wrote it
+# zxid: the transaction that last wrote the node. children: the number of its children.
 Node = collections.namedtuple("Node", "data zxid mtime_ms version children")
 
 
 class Tree(object):
-    """Raises ValueError if ZooKeeper has no topology of this generation ("-": any). All methods raise the errors of the session."""
+    """MidoNet's topology in a live ZooKeeper. All methods pass on the errors of the session.
+
+    Args:
+        generation: "v5", "legacy", or "-" for whichever exists.
+
+    Raises:
+        ValueError: ZooKeeper has no topology of that generation.
+    """
 
     def __init__(self, zookeeper, generation):
         self.zookeeper = zookeeper
         self.generation, self.root, self.kinds = find_layout(zookeeper, generation)
 
     def count(self):
-        """By kind, how many nodes there are. Only for the kinds that lie in one folder, which takes one request each."""
+        """Return {kind name: number of nodes} for the kinds whose nodes are all in one folder, which takes only one request each."""
         names = {self.root + "/" + kind.pattern[: -len("/*")]: kind.name for kind in self.kinds if kind.open_steps == [-1]}
-        return {names[path]: node_in(body).children if body else 0 for path, body in self.zookeeper.each(GET_DATA, names)}
+        return {names[path]: parse_node(body).children if body else 0 for path, body in self.zookeeper.each(GET_DATA, names)}
 
     def keys(self, kind, owners=((),), listings=None):
-        """Yield the keys of a kind, in no order.
+        """Yield the keys of the nodes of a kind, in no particular order.
 
-        owners    only these nodes: tuples of one length, with the first steps of their keys
-        listings  a dict in which folders with optional children are kept, because several kinds share them
+        Args:
+            owners: Restricts the result to keys that start with one of these tuples of components, such as [(bridge UUID,)]. The tuples
+                must have the same length. The default matches every key.
+            listings: A dict in which to cache the listings of folders with optional children, which several kinds share.
         """
         if not owners:
             return
         steps = kind.pattern.split("/")
-        given = len(owners[0])
-        fixed = len(steps) + kind.open_steps[given - 1] + 1 if given else 0
-        start = "/".join([""] + steps[:fixed]).replace("*", "%s")
+        # The owners fill in the first wildcards, so only the rest of the pattern has to be listed.
+        owner_length = len(owners[0])
+        fixed_steps = len(steps) + kind.open_steps[owner_length - 1] + 1 if owner_length else 0
+        start = "/".join([""] + steps[:fixed_steps]).replace("*", "%s")
         paths = [self.root + start % owner for owner in owners]
-        for step in steps[fixed:]:
+        for step in steps[fixed_steps:]:
             paths = self.descend(paths, step, {} if listings is None else listings)
         for path in paths:
             yield key_of(kind, path)
 
     def descend(self, folders, step, listings):
-        """The paths below these folders that match one step of a pattern.
+        """Return an iterator over the paths directly below these folders that match one component of a pattern.
 
-        step      "*" is every child, "NAME" a child that is taken to exist, and "?NAME" a child that most folders lack
-        listings  replies by folder. Several kinds look for a "?NAME" in the same small folders; the replies for "*" are too large to keep
+        Args:
+            step: "*" for every child, "NAME" for a child that is assumed to exist, or "?NAME" for a child that most folders lack.
+            listings: A cache of replies by folder, which is updated. Several kinds look for a "?NAME" in the same small folders. The
+                replies for "*" are too large to keep.
         """
         if step == "*":
             return (folder + "/" + child for folder, body in self.zookeeper.each(GET_CHILDREN, folders) for child in each_child(body))
@@ -57,40 +73,54 @@ class Tree(object):
         return (folder + "/" + step[1:] for folder in folders if step[1:] in each_child(listings[folder]))
 
     def nodes(self, kind, keys):
-        """Each key with its Node, or with None if that does not exist. Where the name says all, it stands for the data."""
-        if kind.decode in OF_NAMES:
+        """Return an iterator of (key, Node) for these keys, with None for a node that does not exist.
+
+        For kinds that are decoded from the node's name, nothing is fetched, and the name serves as the data.
+        """
+        if kind.decode in NAME_DECODERS:
             return ((key, Node(key.rpartition("/")[2].encode("utf-8"), 0, 0, 0, 0)) for key in keys)
         template = "/" + kind.pattern.replace("*", "%s").replace("?", "")
         paths = (self.root + template % tuple(key.split("/")) for key in keys)
-        return ((key_of(kind, path), body and node_in(body)) for path, body in self.zookeeper.each(GET_DATA, paths))
+        return ((key_of(kind, path), body and parse_node(body)) for path, body in self.zookeeper.each(GET_DATA, paths))
 
     def writers(self, objects):
-        """For each pair of a kind and a key, who wrote that object last. Only 5.x notes it."""
+        """Return the last writer of each (Kind, key) in the form of last_writer(), or {} where unknown. Only 5.x records writers."""
         paths = ["%s/objects/%s/%s" % (self.root, kind.name, key) for kind, key in objects]
         bodies = dict(self.zookeeper.each(GET_DATA, paths)) if self.generation == "v5" else {}
-        return [last_writer(node_in(bodies[path]).data) if bodies.get(path) else {} for path in paths]
+        return [last_writer(parse_node(bodies[path]).data) if bodies.get(path) else {} for path in paths]
 
 
 def layouts(wanted, root=None):
-    """The places where a tree of this generation may be: the generation, its path, its kinds, and a folder that it always has."""
+    """List the places in ZooKeeper where MidoNet's topology may be.
+
+    Args:
+        wanted: The generation: "v5", "legacy", or "-" for both.
+        root: MidoNet's root_key. By default it is taken from this host's configuration.
+
+    Returns:
+        Tuples of (generation, root path, Kinds, landmark). The landmark is a folder that such a tree always has.
+    """
     root = root or setting("root_key") or OLD_ROOT
-    both = [("v5", ("/midonet" if root == OLD_ROOT else root) + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
-    return [layout for layout in both if wanted in ("-", layout[0])]
+    v5_root = "/midonet" if root == OLD_ROOT else root
+    candidates = [("v5", v5_root + "/zoom/0", V5, "/models/Port"), ("legacy", root, LEGACY, "/ports")]
+    return [layout for layout in candidates if wanted in ("-", layout[0])]
 
 
 def find_layout(zookeeper, wanted):
-    """The generation, the path of its tree, and its kinds."""
-    for generation, top, kinds, landmark in layouts(wanted):
-        if zookeeper.one(GET_DATA, top + landmark):
-            return generation, top, kinds
+    """Return (generation, root path, Kinds) for the first of layouts(wanted) that exists. Raise ValueError if none does."""
+    for generation, root, kinds, landmark in layouts(wanted):
+        if zookeeper.one(GET_DATA, root + landmark):
+            return generation, root, kinds
     raise ValueError("ZooKeeper has no MidoNet topology under " + (setting("root_key") or OLD_ROOT))
 
 
 def key_of(kind, path):
+    """Return a node's key: the components of its path that match the wildcards in its kind's pattern, joined by "/"."""
     steps = path.split("/")
     return "/".join([steps[position] for position in kind.open_steps])
 
 
-def node_in(body):
+def parse_node(body):
+    """Parse the body of a GET_DATA reply into a Node."""
     data, offset = take_bytes(body, 0)
     return Node(data, *struct.unpack_from(">8xq8xqi20xi", body, offset))

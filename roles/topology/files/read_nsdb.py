@@ -5,15 +5,15 @@
 It only reads, and sets no watch. Exit code 0 means finished. docs/internals/topology-code.md has the output. Its argument has these words:
 
 SECONDS     the time allowed
-SERVER      the server to ask if the host's configuration names none
+SERVER      the server to query if the host's configuration names none
 GENERATION  legacy, v5 or - (unknown)
-NAME...     the ends of a question, as UTF-8 in hexadecimal. With them, only their part of a topology of 5.x is read
-+copies     with such a part, read all copies of Neutron's objects too
+NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are given, only their part of a 5.x topology is read
++copies     in a partial read, read all copies of Neutron's objects too
 +root       read nothing, and print only the generation and the root that this host uses
 
 $ZOO_CFG names the configuration of this host's own server, if it has one.
 
-The collector puts the modules that this one imports into one text with it, so their names must not clash.
+The collector inlines the imported modules into this program, so their top-level names must not clash.
 """
 
 from __future__ import absolute_import, division, print_function
@@ -38,7 +38,14 @@ WITH_COPIES = "+copies"
 
 
 class Reader(object):
-    """One reading, from as many servers as it takes."""
+    """One read of the topology, which can move on to another ZooKeeper server if one fails.
+
+    Args:
+        deadline: The Unix time by which the read must end.
+        generation: "v5", "legacy", or "-" if unknown.
+        names: The endpoints for a partial read. If empty, the full topology is read.
+        with_copies: Whether a partial read includes all copies of Neutron's objects.
+    """
 
     def __init__(self, deadline, generation, names, with_copies=False):
         self.deadline = deadline
@@ -49,7 +56,12 @@ class Reader(object):
         self.snapshot = None
 
     def read_from(self, server):
-        """Raises EnvironmentError or struct.error if the server fails, and ValueError if another would not help."""
+        """Read the topology from one Server and print it, with a header before and after.
+
+        Raises:
+            EnvironmentError: This server failed, so another may be tried. The same goes for struct.error.
+            ValueError: Trying another server would not help.
+        """
         with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
             tree = Tree(zookeeper, self.generation)
             self.generation = tree.generation
@@ -63,7 +75,10 @@ class Reader(object):
                 self.journal.add_header(server, tree, self.snapshot.summary())
 
     def snapshot_for(self, tree):
-        """The reading that this server begins or goes on with."""
+        """Return the snapshot to read from a newly connected server.
+
+        A full snapshot is resumed where the previous server left off. A partial one, which needs 5.x, is withdrawn and started again.
+        """
         if not self.names or tree.generation != "v5":
             return self.snapshot or FullSnapshot(self.journal, tree)
         if self.snapshot:
@@ -71,13 +86,16 @@ class Reader(object):
         return PartialSnapshot(self.journal, tree, self.names, self.with_copies)
 
 
-def main(seconds, own_server="", generation="-", *question):
-    """Print what was read, and if that is not all, one line on standard error. Returns the exit code."""
-    if ONLY_ROOT in question:
+def main(seconds, own_server="", generation="-", *query):
+    """Try the ZooKeeper servers in order of preference until the topology is printed, and return the exit code.
+
+    If the output is incomplete, one line on standard error gives the reason. The module's docstring describes the arguments.
+    """
+    if ONLY_ROOT in query:
         Journal().add_notice({"type": generation, "name": setting("root_key")})
         return 0
-    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in question if name != WITH_COPIES]
-    reader = Reader(time.time() + float(seconds), generation, names, WITH_COPIES in question)
+    names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in query if name != WITH_COPIES]
+    reader = Reader(time.time() + float(seconds), generation, names, WITH_COPIES in query)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):
@@ -99,5 +117,5 @@ def main(seconds, own_server="", generation="-", *question):
 
 
 if __name__ == "__main__":
-    gc.disable()  # nothing here forms cycles, and each search for some would look like a slow server
+    gc.disable()  # nothing here forms cycles, and a collection pause would look like a slow server
     raise SystemExit(main(*sys.argv[1].split()))

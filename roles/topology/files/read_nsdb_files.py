@@ -1,15 +1,15 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print the virtual topology and its past from the files of this host's ZooKeeper. The host may only have Python 2.7.
+"""Print the virtual topology and its history from the files of this host's ZooKeeper. The host may only have Python 2.7.
 
-The output counts only with exit code 0. Otherwise its header tells what these files hold, so that the controller can choose another
+The output is only valid with exit code 0. Otherwise its header shows what these files hold, so that the controller can choose another
 member (docs/internals/topology-code.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and $NSDB_REQUEST has a JSON object with:
 
-generation, root  of MidoNet, as one of its clients has them
+generation, root  MidoNet's generation and root path, as configured on a MidoNet host
 ago_s, since_s    where the history should begin: that long ago, or at that time
 is_asked          the operator has named that time, so all logs are searched, and the history may be longer
 members           how many ZooKeeper hosts the run has
-crossings         the changes of epoch, each once for every other voter that has logged it
+crossings         the changes of epoch as [last zxid, next zxid], repeated for every other voter that has logged them
 accepts           "whole" history only, a "shorter" one, or the "unconfirmed" last state of a server that does not serve
 """
 
@@ -44,7 +44,13 @@ ERRORS = (EnvironmentError, EOFError, ValueError, struct.error, zlib.error)
 
 
 class FileReader(object):
-    """One reading. All methods raise the ERRORS."""
+    """One read of the topology from a ZooKeeper server's files. Its methods may raise any of ERRORS.
+
+    Attributes:
+        request: The decoded $NSDB_REQUEST (see the module's docstring).
+        serves: Whether the server has granted a session.
+        is_confirmed: Whether the files are known to reach a zxid that the running server has committed.
+    """
 
     def __init__(self, config, directory, server, request):
         self.config = config
@@ -58,11 +64,14 @@ class FileReader(object):
 
     @property
     def since_ms(self):
+        """The Unix time in milliseconds at which the history should begin."""
         if self.request["accepts"] == "unconfirmed":
-            return self.now_ms  # from the newest snapshot, which trusts least in the log
+            # Start from the newest snapshot file, to rely on the unconfirmed log as little as possible.
+            return self.now_ms
         return int(self.request["since_s"] * 1000 or self.now_ms - self.request["ago_s"] * 1000)
 
     def read(self):
+        """Print the topology as of a committed zxid, or as of the last zxid in the files if the request accepts an unconfirmed state."""
         if self.request["accepts"] == "unconfirmed":
             self.read_up_to(self.directory.last_zxid(), self.directory.crossings())
         else:
@@ -71,17 +80,21 @@ class FileReader(object):
             self.read_up_to(target, self.confirmed_crossings())
 
     def confirmed_crossings(self):
-        """Return the changes of epoch that a majority of voters has logged, if this server has too. Only voters' logs make a commit."""
+        """Return the changes of epoch, as (last zxid, next zxid), that a majority of the voters has logged.
+
+        This server's vote is assumed, because a change is only looked up when its own log has it. Observers do not count, since only the
+        voters' logs make a commit.
+        """
         majority = (self.config.count_voters() or self.request["members"]) // 2 + 1
         own_vote = 0 if self.config.is_observer() else 1
         votes = collections.Counter(map(tuple, self.request["crossings"]))
         return {crossing for crossing, count in votes.items() if count + own_vote >= majority}
 
     def committed_zxid(self):
-        """Open a session, and find that transaction in the log.
+        """Return a current zxid that is known to be committed, by opening a session and finding that transaction in the log.
 
-        It took a quorum, so it is committed. It proves that the running server writes these files. And it has the time by the leader's
-        clock, as all others have.
+        Opening a session takes a quorum, so the transaction is committed. Finding it proves that the running server writes these files.
+        Like every transaction, it has the time of the leader's clock, so the local times are adjusted to it.
         """
         self.check_server()
         zookeeper = ZooKeeper(self.server.address, 0)
@@ -95,6 +108,7 @@ class FileReader(object):
         return opening.zxid
 
     def check_server(self):
+        """Raise Unusable if the server cannot be queried, or if its files cannot hold the ensemble's current data."""
         if self.server.mode in ("unreachable", "silent", "unknown") and self.config.is_tls_only():
             raise Unusable(ONLY_TLS)
         if why_unfit(self.server):
@@ -105,19 +119,24 @@ class FileReader(object):
             raise Unusable("this observer writes no transaction log (syncEnabled=false)")
 
     def synced_zxid(self):
-        """Ask for the last committed zxid, because a local session (localSessionsEnabled) is not logged.
+        """Return the last committed zxid according to a sync request, for when our session is not in the log.
 
-        The server's own files are not beyond that zxid before the question, and reach it afterwards.
+        Local sessions (localSessionsEnabled) are not logged. If the files belong to this server, they are not beyond that zxid before the
+        request, and reach it afterwards.
+
+        Raises:
+            Unusable: The server refuses the request, or the files do not match its zxid.
         """
-        before = self.directory.last_zxid()
+        logged_zxid = self.directory.last_zxid()
         zxid = self.sync()
         if zxid is None and self.config.has("localSessionsEnabled", "true"):
             raise Unusable("ZooKeeper refuses anonymous clients, and with localSessionsEnabled it does not log their sessions")
         if zxid is None:
             raise Unusable("the log lacks the reader's own session, so it is " + SUSPECT_LOG)
-        if zxid == before or (zxid > before and self.directory.wait_for(lambda transaction: transaction.zxid == zxid)):
+        if zxid == logged_zxid or (zxid > logged_zxid and self.directory.wait_for(lambda transaction: transaction.zxid == zxid)):
             return zxid
-        if zxid > before and not zxid & 0xFFFFFFFF:
+        # The lower half of a zxid is 0 until the first write of a new epoch.
+        if zxid > logged_zxid and not zxid & 0xFFFFFFFF:
             raise Unusable("with localSessionsEnabled, the files cannot be confirmed until the first write after an election")
         raise Unusable("the log does not end at the server's zxid 0x%x, so it is %s" % (zxid, SUSPECT_LOG))
 
@@ -130,15 +149,27 @@ class FileReader(object):
                 return None
 
     def starts(self, target, crossings):
-        """The usable snapshots, newest first: all of them if the operator has asked, and else as many as the history needs."""
-        found = []
+        """Return the snapshot files from which the logs lead to the zxid `target`, newest first.
+
+        The search stops at the first file that is old enough for the history, unless the operator has named the history's start.
+        `crossings` has the changes of epoch that do not count as gaps.
+        """
+        snapshots = []
         for snapshot in self.directory.starts(target, crossings):
-            found.append(snapshot)
+            snapshots.append(snapshot)
             if snapshot.mtime_ms <= self.since_ms and not self.request["is_asked"]:
                 break
-        return found
+        return snapshots
 
     def read_up_to(self, target, crossings):
+        """Print the topology as of the zxid `target`, with its history and the header.
+
+        The replay starts from the newest snapshot file that is old enough for the history, or else from the oldest usable one. `crossings`
+        has the changes of epoch that do not count as gaps.
+
+        Raises:
+            Unusable: No snapshot file is usable, or the request requires the whole history and another member may have more of it.
+        """
         starts = self.starts(target, crossings)
         if not starts:
             raise Unusable(self.directory.gap or "no snapshot fits the log")
@@ -155,7 +186,15 @@ class FileReader(object):
         self.journal.add_header(self.server, replay, {"listed": replay.listed, "history": history, "time": until_ms // 1000})
 
     def replay(self, snapshot, target, crossings):
-        since_ms = min(self.since_ms, self.now_ms - 3600 * 1000)  # causes tell of the last hour, whatever was asked
+        """Replay the log from a snapshot file up to the zxid `target`, printing the nodes and history, and return the Replay.
+
+        Each possible layout of MidoNet's tree is tried in turn, but only as long as nothing has been printed.
+
+        Raises:
+            Unusable: The files are damaged, or have no MidoNet topology.
+        """
+        # Root causes mention the changes of the last hour, so include that hour even if less was requested.
+        since_ms = min(self.since_ms, self.now_ms - 3600 * 1000)
         for layout in layouts(self.request["generation"], self.request["root"]):
             replay = Replay(self.journal, layout, snapshot)
             log = self.directory.replayed(snapshot, target, crossings)
@@ -169,7 +208,14 @@ class FileReader(object):
         raise Unusable("the files have no MidoNet topology")
 
     def survey(self):
-        zxid, crossings = self.directory.last_zxid(), self.directory.crossings()
+        """Summarise the files after a failed read, so that the controller can choose which member to try next.
+
+        Returns:
+            A dict with "serves" (whether the server granted a session), "zxid" (the last in the files), "crossings" (the logged changes of
+            epoch, empty for an observer) and "reach" (the earliest start found for a history, in Unix milliseconds).
+        """
+        zxid = self.directory.last_zxid()
+        crossings = self.directory.crossings()
         starts = self.starts(zxid, crossings) if self.is_confirmed else []
         reach_ms = min([self.now_ms] + [start.mtime_ms for start in starts])
         votes = [] if self.config.is_observer() else sorted(crossings)
@@ -177,14 +223,20 @@ class FileReader(object):
 
 
 def seconds_to_read(data_file):
+    """Estimate how many seconds a slow host needs to read a log or snapshot file."""
     used_bytes = os.stat(data_file.path).st_blocks * 512  # a log ends in a hole of up to 64 MB
     return used_bytes * COMPRESSION_COSTS.get(os.path.splitext(data_file.path)[1], 1) / SLOWEST_BYTES_PER_S
 
 
 def main(seconds, address, port, zoo_cfg):
-    """Returns the exit code."""
+    """Print the topology from the server's files, and return the exit code.
+
+    If that may take longer than `seconds`, only the time needed is printed. If the read fails, a summary of the files is printed before the
+    error is raised again.
+    """
     config = ServerConfig(zoo_cfg)
-    directory = DataDirectory(config)  # before the zxid is taken, which no snapshot may be newer than
+    # List the snapshot files before the target zxid is chosen, so that none of them is newer than that zxid.
+    directory = DataDirectory(config)
     reader = FileReader(config, directory, status_of("%s:%s" % (address, port)), json.loads(os.environ["NSDB_REQUEST"]))
     needed_s = sum(map(seconds_to_read, directory.logs + directory.snapshots[-1:]))
     if needed_s > float(seconds):

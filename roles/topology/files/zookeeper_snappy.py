@@ -9,13 +9,13 @@ import io
 import struct
 
 SNAPPY_HEADER_BYTES = 16
-MAX_SNAPPY_BLOCK = 1 << 20  # ZooKeeper's hold 32 KiB
+MAX_SNAPPY_BLOCK = 1 << 20  # ZooKeeper's blocks hold 32 KiB
 LITERAL, NEAR_COPY = 0, 1  # the other two kinds of element are copies with a distance of 2 and 4 bytes
 MAX_SHORT_LITERAL = 60
 
 
 class SnappyReader(io.RawIOBase):
-    """The uncompressed bytes of a stream. Raises ValueError, IndexError or struct.error if that is damaged."""
+    """A file-like object that decompresses a snappy-java stream. Damaged data raises ValueError, IndexError or struct.error."""
 
     def __init__(self, stream):
         io.RawIOBase.__init__(self)
@@ -24,9 +24,11 @@ class SnappyReader(io.RawIOBase):
         self.block = io.BytesIO()
 
     def readable(self):
+        """Return True, as io.BufferedReader requires."""
         return True
 
     def readinto(self, target):
+        """Read into the buffer `target`, decompressing the next block if necessary. Return the number of bytes, or 0 at the end."""
         size = self.block.readinto(target)
         if size:
             return size
@@ -38,7 +40,11 @@ class SnappyReader(io.RawIOBase):
 
 
 def uncompress(block):
-    """Expand one block. It begins with its uncompressed length, as a varint, which is skipped."""
+    """Decompress one Snappy block, given and returned as a bytearray.
+
+    The block begins with its uncompressed length as a varint, which is skipped. Each element after that is either literal bytes or a copy
+    of earlier output, depending on the lowest two bits of its tag byte.
+    """
     position = 1
     while block[position - 1] & 0x80:
         position += 1
@@ -65,7 +71,11 @@ def uncompress(block):
 
 
 def copy_from(output, distance, length):
-    """Return the bytes that begin so far from the end. They repeat if the length exceeds the distance."""
+    """Return `length` bytes that start `distance` bytes before the end of `output`, repeating them if the length exceeds the distance.
+
+    Raises:
+        ValueError: The distance points outside the output.
+    """
     if not 0 < distance <= len(output):
         raise ValueError("a copy begins outside its block")
     if length < distance:
@@ -74,4 +84,5 @@ def copy_from(output, distance, length):
 
 
 def little_endian(data):
+    """Decode an unsigned little-endian integer of up to 4 bytes."""
     return struct.unpack("<I", bytes(data).ljust(4, b"\0"))[0]

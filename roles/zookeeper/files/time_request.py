@@ -9,6 +9,7 @@ from zookeeper_config import own_config
 
 
 def main():
+    """Measure and print the server's latency, provided that the server reports a mode in which it serves clients."""
     address = "[%s]:%s" % tuple(sys.argv[1].split())
     if reported_status(address).mode in ("leader", "follower", "observer", "standalone"):
         latency_ms = measure_latency(address, is_local=own_config().has("localSessionsEnabled", "true"))

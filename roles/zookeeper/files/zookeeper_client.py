@@ -1,8 +1,8 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A ZooKeeper client that only reads, and MidoNet's settings for it. It runs on hosts, which may only have Python 2.7 and no libraries.
+"""Provide a read-only ZooKeeper client, and look up MidoNet's ZooKeeper settings on this host.
 
-The collector puts this text in the place of the line with which a program imports it.
+The collector inlines this module into the programs that import it. They run on hosts, which may only have Python 2.7 and no libraries.
 """
 
 import collections
@@ -25,7 +25,7 @@ NO_NODE = -101
 NOT_PERMITTED = -102
 AUTHENTICATION_REQUIRED = -124
 THROTTLED = -127
-# Half of what our own check of outstanding requests warns about.
+# The limit on outstanding requests: half the number at which our own check warns.
 WINDOW = 10
 SLOW_S = 0.1
 TIMEOUT_S = 2
@@ -35,21 +35,29 @@ MAX_WAIT_S = 15
 # After each burst the server is left alone for longer than the burst took, so most requests of other clients find it idle.
 BURST = 200
 REST_PER_BURST = 1.25
-# A burst that would need more has mostly waited for the network.
+# A burst that would call for a longer pause has mostly been waiting for the network.
 MAX_REST_S = 0.1
-# This many take a fraction of a second.
+# A session's first requests are sent without pauses, because this many only take a fraction of a second.
 UNPACED_REQUESTS = 5000
 
 
 class AuthenticationRequired(EnvironmentError):
+    """The error raised when the server refuses requests from anonymous clients."""
+
     def __str__(self):
         return "it requires clients to authenticate"
 
 
 class ZooKeeper(object):
-    """A session that only reads. Raises EnvironmentError if the server does not answer, and ValueError if asking another would not help.
+    """A ZooKeeper session that only reads.
 
-    It does not accept a server in read-only mode, whose ephemeral nodes prove nothing.
+    It does not accept a server in read-only mode, whose ephemeral nodes prove nothing. Its methods raise EnvironmentError if this server
+    fails, and ValueError if trying another server would not help.
+
+    Attributes:
+        deadline: The Unix time after which reading nodes raises ValueError.
+        zxid: The server's last transaction ID as of the latest read, or 0 before the first.
+        session: The session ID.
     """
 
     def __init__(self, server, deadline):
@@ -65,19 +73,24 @@ class ZooKeeper(object):
         self.session = struct.unpack_from(">q", self.receive(), 8)[0]
 
     def receive(self):
+        """Read one length-prefixed message from the server, and return it without the prefix."""
         size = struct.unpack(">i", self.take(4))[0]
         if not 0 < size < 1 << 28:
             raise EnvironmentError("it does not speak ZooKeeper's protocol")
         return self.take(size)
 
     def take(self, size):
+        """Read exactly `size` bytes, or raise EnvironmentError if the server closes the connection first."""
         data = self.replies.read(size)
         if len(data) < size:
             raise EnvironmentError("it closed the connection, as servers without a quorum do")
         return data
 
     def each(self, operation, paths):
-        """Yield each path with the body of its reply; None if there is no such node. The paths may come from another call."""
+        """Send GET_DATA or GET_CHILDREN for each path, and yield (path, reply body). The body is None if the node does not exist.
+
+        Each burst is read completely before it is yielded, so `paths` may be a generator that itself uses this session.
+        """
         paths = iter(paths)
         while True:
             burst = list(itertools.islice(paths, BURST))
@@ -88,7 +101,10 @@ class ZooKeeper(object):
                 yield reply
 
     def paced(self, operation, paths):
-        """The replies to one burst, which waits until the server has had its rest."""
+        """Send one burst of requests, and return a list of (path, reply body).
+
+        Once the session has exceeded UNPACED_REQUESTS, it pauses between bursts to leave the server time for other clients.
+        """
         self.requests += len(paths)
         if self.requests > UNPACED_REQUESTS:
             time.sleep(max(0, min(MAX_REST_S, self.rest_until - time.time())))
@@ -99,7 +115,14 @@ class ZooKeeper(object):
         return replies
 
     def pipelined(self, operation, paths):
-        """Yield the replies, with at most WINDOW requests under way."""
+        """Yield (path, reply body) for each path, keeping at most WINDOW requests outstanding.
+
+        The body is None if the node does not exist. A request that the server throttles is retried after the others.
+
+        Raises:
+            EnvironmentError: The server fails or requires authentication.
+            ValueError: The deadline has passed, an ACL denies access, or ZooKeeper returns another error.
+        """
         waiting = collections.deque(paths)
         sent = collections.deque()
         while waiting or sent:
@@ -115,7 +138,7 @@ class ZooKeeper(object):
             path = sent.popleft()
             self.zxid, error = struct.unpack_from(">qi", reply, 4)
             waited_s = time.time() - sent_at
-            # The agents need a slow server more than we do.
+            # Back off from a slow server, because the agents' requests matter more than ours.
             if waited_s > SLOW_S or error == THROTTLED:
                 time.sleep(min(1, max(SLOW_S, waited_s)))
             if error == THROTTLED:
@@ -130,6 +153,7 @@ class ZooKeeper(object):
                 raise ValueError("ZooKeeper returns error %d for %s" % (error, path))
 
     def one(self, operation, path):
+        """Send GET_DATA or GET_CHILDREN for one path, and return the reply body, or None if the node does not exist."""
         return dict(self.each(operation, [path]))[path]
 
     def sync(self):
@@ -143,7 +167,7 @@ class ZooKeeper(object):
         return zxid
 
     def close(self):
-        """Wait for the server to hang up, or it logs a warning."""
+        """Close the session, ignoring errors, and wait for the server to hang up. It logs a warning if the client hangs up first."""
         try:
             self.connection.settimeout(TIMEOUT_S)
             self.connection.sendall(framed(struct.pack(">ii", 1, CLOSE_SESSION)))
@@ -153,27 +177,30 @@ class ZooKeeper(object):
 
 
 def connect(server, timeout_s):
+    """Open a TCP connection to "HOST", "HOST:PORT" or "[ADDRESS]:PORT". The default port is 2181."""
     host, port = re.match(r"\[?(.*?)\]?(?::(\d+))?\Z", server).groups()
     return socket.create_connection((host, int(port or 2181)), timeout_s)
 
 
 def framed(message):
+    """Prefix bytes with their length, as ZooKeeper's protocol does for messages and strings."""
     return struct.pack(">i", len(message)) + message
 
 
 def request(operation, path):
+    """Encode a GET_DATA or GET_CHILDREN request that sets no watch."""
     name = path.encode("utf-8")
     return framed(struct.pack(">iii", 1, operation, len(name)) + name + b"\0")
 
 
 def take_bytes(body, offset):
-    """The bytes at an offset, and the offset after them."""
+    """Return (the length-prefixed bytes at an offset, the offset after them). A negative length, which means null, gives empty bytes."""
     end = offset + 4 + max(0, struct.unpack_from(">i", body, offset)[0])
     return body[offset + 4 : end], end
 
 
 def each_child(body):
-    """Yield the names in a reply to GET_CHILDREN; none if there is no such node."""
+    """Yield the names in the body of a GET_CHILDREN reply, or nothing if the body is None because the node does not exist."""
     offset = 4
     for _index in range(struct.unpack_from(">i", body)[0] if body else 0):
         name, offset = take_bytes(body, offset)
@@ -181,14 +208,21 @@ def each_child(body):
 
 
 def service_path(path):
-    """Where the host sees a file of MidoNet, which may run in a container. The home directory is the host's."""
+    """Return the path at which the host sees one of MidoNet's files.
+
+    If MidoNet runs in a container, $service_root is the container's root directory. A path that starts with "~" is always on the host.
+    """
     if path.startswith("~"):
         return os.path.expanduser(path)
     return os.environ.get("service_root", "") + path  # noqa: SIM112
 
 
 def setting(name, files=CONFIG_FILES):
-    """A setting from the environment, or from the first file that has it, as "name = value" or as a parameter of web.xml."""
+    """Return a MidoNet setting such as "zookeeper_hosts", or None if it is not set.
+
+    An environment variable such as MIDO_ZOOKEEPER_HOSTS takes precedence. Otherwise the value comes from the first file that has it, either
+    as "name = value" or as a parameter in web.xml.
+    """
     variable = os.environ.get("MIDO_ZOOKEEPER_" + name.split("zookeeper_")[-1].upper())
     if variable:
         return variable

@@ -10,34 +10,50 @@ ONLY_TLS = "ZooKeeper has only a TLS port (secureClientPort), and the reader nee
 
 
 class ServerConfig(object):
-    """A zoo.cfg with its dynamic part. Raises EnvironmentError."""
+    """The settings in a zoo.cfg and its dynamic configuration file.
+
+    Attributes:
+        container: The prefix "/proc/PID/root" for the server's paths if it runs in a container, otherwise "".
+        own_line: The value of this server's own "server.N" setting, or "" if it is not known.
+
+    Raises:
+        EnvironmentError: zoo.cfg cannot be read.
+    """
 
     def __init__(self, path):
         self.path = path
         self.container = re.match(r"(/proc/\d+/root)?", path).group()
-        self.settings = settings_in(text_of(path))
-        self.settings.update(settings_in(self.optional_text(self.settings.get("dynamicConfigFile", ""))))
+        self.settings = parse_settings(read_text(path))
+        self.settings.update(parse_settings(self.optional_text(self.settings.get("dynamicConfigFile", ""))))
         my_id = self.optional_text(self.settings.get("dataDir", "") + "/myid").strip()
         self.own_line = self.settings.get("server." + my_id, "")
 
     def optional_text(self, path):
+        """Return the text of a file, given its path as the server sees it, or "" if it is missing or unreadable."""
         path = self.container + path
-        return text_of(path) if os.path.isfile(path) and os.access(path, os.R_OK) else ""
+        return read_text(path) if os.path.isfile(path) and os.access(path, os.R_OK) else ""
 
     def has(self, name, value):
+        """Return whether a setting has this value, ignoring the case in the file. `value` must be in lower case."""
         return self.settings.get(name, "").lower() == value
 
     def count_voters(self):
+        """Count the configured ensemble members that are not observers."""
         return sum(name.startswith("server.") and not names_observer(line) for name, line in self.settings.items())
 
     def is_observer(self):
-        """Go by the server's line, which overrides peerType."""
+        """Return whether this server is an observer according to its "server.N" line, which overrides peerType."""
         return names_observer(self.own_line)
 
     def is_tls_only(self):
-        """Check the settings and the server's line, which may end in ";PLAIN PORT;TLS PORT"."""
+        """Return whether the server has a TLS client port but no plain one.
+
+        The ports can be separate settings, or follow at the end of the "server.N" line as ";PLAIN PORT;TLS PORT".
+        """
         _peer_ports, plain, secure = (self.own_line + ";;").split(";")[:3]
-        return bool(secure or "secureClientPort" in self.settings) and not plain and "clientPort" not in self.settings
+        has_tls = bool(secure) or "secureClientPort" in self.settings
+        has_plain = bool(plain) or "clientPort" in self.settings
+        return has_tls and not has_plain
 
 
 def own_config():
@@ -49,13 +65,16 @@ def own_config():
 
 
 def names_observer(server_line):
+    """Return whether the value of a "server.N" setting declares an observer."""
     return ":observer" in server_line.lower()
 
 
-def text_of(path):
+def read_text(path):
+    """Read a UTF-8 file, replacing invalid bytes."""
     with io.open(path, encoding="utf-8", errors="replace") as stream:
         return stream.read()
 
 
-def settings_in(text):
+def parse_settings(text):
+    """Parse "name=value" and "name: value" lines into a dict, skipping comments and empty values."""
     return dict(re.findall(r"(?m)^[ \t]*([\w.]+)[ \t]*[=:][ \t]*(.*\S)", text))

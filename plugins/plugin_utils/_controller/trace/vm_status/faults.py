@@ -171,11 +171,11 @@ class Faults:
     def _causes_on_providers(self, function: Function) -> list[NumberedCause]:
         """Return the root causes that have a failure on a host that provides this cloud function to the port."""
         hosts = self._providers(function)
-        causes = []
-        for cause in self._diagnosis["causes"]:
-            if any(self._concerns_hosts(hosts, function, finding) for finding in _failures(cause)):
-                causes.append(cause)
-        return causes
+
+        def fails_on_provider(cause: NumberedCause) -> bool:
+            return any(self._concerns_hosts(hosts, function, finding) for finding in _failures(cause))
+
+        return [cause for cause in self._diagnosis["causes"] if fails_on_provider(cause)]
 
     def _providers(self, function: Function) -> set[str]:
         """Return the hosts that provide a cloud function to this port: its own host, plus its gateways for "outside" and "tunnels"."""

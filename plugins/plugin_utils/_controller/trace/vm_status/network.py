@@ -143,10 +143,8 @@ class Network(Struct, frozen=True):
             address: For ingress, the public address that was simulated.
         """
         passing_services = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
-        failures = []
-        for answer in answers.values():
-            if failure := self._failure_stage(name, answer, is_partial=bool(passing_services)):
-                failures.append(failure)
+        stages = [self._failure_stage(name, answer, is_partial=bool(passing_services)) for answer in answers.values()]
+        failures = [stage for stage in stages if stage is not None]
         if not failures:
             return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing_services)))
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))
