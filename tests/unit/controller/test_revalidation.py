@@ -126,10 +126,10 @@ VERDICTS = {
 def test_the_verdict_on_one_flow(name, tmp_path):
     line, *edits, verdict = VERDICTS[name]
     (replay,) = replays_of(record_with(tmp_path, [sampled(line), *edits], name=STALE))
+    assert replay.verdict == verdict
+
+
 # The edits for the first collection and for each confirmation round, then the outcome.
-
-
-# The edits of the first answers and of each look, then the outcome.
 CONFIRMATION_CASES = {
     "it is gone within a minute of the change": ([DENIED], [sampled()], "healthy"),
     "it expires": ([DENIED], [DENIED], [sampled()], "healthy"),
