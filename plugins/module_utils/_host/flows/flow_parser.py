@@ -220,7 +220,8 @@ def key(text):
         return {"key": "Encap", "keys": [key(element) for element in _split_list(key_list)]}
     if name == "ICMPError":
         type_and_code, _separator, data = body.partition(", data=")
-        return dict(_parse_fields(type_and_code, _ICMP_ERROR_FORMAT), key=name, data=[v.unsigned8(element) for element in _split_list(data)])
+        fields = _parse_fields(type_and_code, _ICMP_ERROR_FORMAT)
+        return dict(fields, key=name, data=[v.unsigned8(element) for element in _split_list(data)])
     if name == "TCPFlags":
         if len(body) < 2 or body[0] != "'" or body[-1] != "'":
             raise ValueError("TCP flags are not quoted")

@@ -139,7 +139,10 @@ class FlowFilter:
 
     def accepts(self, endpoints):
         """Return whether a flow, given as FlowEndpoints, meets every criterion by showing its value or, if enabled, by a wildcard."""
-        return all(endpoints.shown.intersection(alternatives) or self._matches_by_wildcard(endpoints.mask, alternatives) for alternatives in self.criteria)
+        return all(
+            endpoints.shown.intersection(alternatives) or self._matches_by_wildcard(endpoints.mask, alternatives)
+            for alternatives in self.criteria
+        )
 
     def _matches_by_wildcard(self, mask, alternatives):
         """Return whether a flow's mask lets any of a criterion's (kind, side, value) alternatives through; False if wildcards are off."""

@@ -204,7 +204,8 @@ def default_next_hop(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Pr
             continue
         next_hop_port = topology.bridges.resolve(port.peer.device_id).router_port_with(route.gateway)
         if next_hop_port and next_hop_port.device_id not in topology.uplinks:
-            text = f"{names.device(topology, neutron_router.id)} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
+            router_name = names.device(topology, neutron_router.id)
+            text = f"{router_name} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
             fix = replace_route(route, port, upstream)
             vms = cloud.affected_by(neutron_router.id)
             yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, neutron_router.id, [_ANYWHERE], [route.id])
