@@ -10,4 +10,4 @@ bugfixes:
   - ZooKeeper's latency is measured. Its average since the start made a restarted server look slow.
   - Cassandra is needed for new connections only if agents write flow state to it, and a stopped ring is one cause.
   - Proofs for ZooKeeper no longer need ``nc``, and printed commands keep the ``become`` of a play.
-  - A snapshot of NSDB in a busy cloud could end one pass early, and lack the newest rules.
+  - A read of NSDB in a busy cloud could end one pass early, and lack the newest rules.

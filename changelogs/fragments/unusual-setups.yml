@@ -5,4 +5,4 @@ bugfixes:
   - "``compare`` no longer takes a new subnet in 100.64.0.0/10 for a lost part of the outside."
   - ZooKeeper sessions are found on a port that only ``MIDO_ZOOKEEPER_HOSTS`` names.
   - A password that looks like an address is also masked in long responses of the APIs.
-  - A BGP namespace that another namespace's daemon responded for no longer gets that daemon's ``filters_out``.
+  - A BGP namespace no longer gets the ``filters_out`` of another namespace's daemon that responded in its place.

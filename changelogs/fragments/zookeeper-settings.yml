@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - The topology and its past are also read from ZooKeeper snapshots that are compressed with snappy.
+  - The topology and its history are also read from ZooKeeper snapshot files that are compressed with snappy.
   - The check ``zookeeper.config.purge`` warns of a purge interval with which ZooKeeper 3.10 purges nothing.
   - If an ACL or a TLS-only port prevents reading the topology, the reason says so.
 bugfixes:

@@ -48,12 +48,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-host_id: {description: The host's ID in NSDB. Null if unavailable; RV(about) says why., returned: when the host answered,
+host_id: {description: The host's ID in NSDB. Null if unavailable; RV(about) says why., returned: when the host responded,
   type: str, sample: null}
 bindings:
   description: The bindings of this host, or of all hosts when RV(host_id) is null. Null if unavailable; RV(about) says
     why.
-  returned: when the host answered
+  returned: when the host responded
   type: list
   elements: dict
   contains:
@@ -68,7 +68,7 @@ bindings:
   sample:
     - {host_id: ce4cf993-fd6d-5378-b9f7-560b8225e504, interface: tap0151559b-dd, port: 0151559b-dd29-5dba-9146-7b2ee7d316de,
       link_exists: null, link_up: null, in_datapath: null}
-ports: {description: Datapath port names. Null if unavailable; RV(about) says why., returned: when the host answered,
+ports: {description: Datapath port names. Null if unavailable; RV(about) says why., returned: when the host responded,
   type: list, elements: str, sample: null}
 about:
   description:

@@ -96,7 +96,7 @@ EXAMPLES = r"""
 RETURN = r"""
 questions:
   description: One entry for each of O(questions), in the same order.
-  returned: when the host answered, and there are questions
+  returned: when the host responded, and there are questions
   type: list
   elements: dict
   contains:
@@ -143,7 +143,7 @@ questions:
         reply: *steps
 matrix:
   description: Who can reach whom.
-  returned: when the host answered, and there are no questions
+  returned: when the host responded, and there are no questions
   type: dict
   contains:
     vms:
@@ -170,7 +170,7 @@ matrix:
         name: {description: The receiver's name., type: str}
         kind: {description: 'V(vm), V(router), V(outside), or V(service) for a port of DHCP or of a service container.', type: str}
         id: {description: 'UUID of the port or router, or V(outside).', type: str}
-        addresses: &dialled {description: 'What is sent to: addresses, networks in CIDR notation, or V(all).', type: list, elements: str}
+        addresses: &targets {description: 'What is sent to: addresses, networks in CIDR notation, or V(all).', type: list, elements: str}
         excepted: &excepted {description: The parts of those networks for which it does not hold., type: list, elements: str}
         routers: *routers
         server: *server
@@ -228,7 +228,7 @@ matrix:
           contains:
             vms: *senders
             seen_as: {description: 'The address that each of them has there, after any NAT.', type: list, elements: str}
-            addresses: *dialled
+            addresses: *targets
             excepted: *excepted
             result: *result
             services: *services
@@ -261,7 +261,7 @@ matrix:
       elements: str
 about:
   description: What limits the result.
-  returned: when the host answered
+  returned: when the host responded
   type: dict
   contains:
     state: {description: 'V(known), or V(partial) if something is down or left out.', type: str}

@@ -44,7 +44,7 @@ EXAMPLES = r"""
 RETURN = r"""
 tunnel_zones:
   description: The tunnel zones. Null if unavailable; RV(about) says why.
-  returned: when the host answered
+  returned: when the host responded
   type: list
   elements: dict
   contains:

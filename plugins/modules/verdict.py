@@ -47,7 +47,7 @@ summary:
   type: str
   sample: "faults: 2 causes"
 verdict:
-  description: "C(healthy): every host answered, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
+  description: "C(healthy): every host responded, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
     C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.
     C(unexplained): nothing measured has failed, but log messages of unknown effect keep coming."
   returned: for a record that was diagnosed

@@ -1594,13 +1594,13 @@ checks:
           - {cause: programs, contains_any: [api]}
       - checks: [vm.tap.up]
         join: same
-        because: A virtual machine was killed for lack of memory.
+        because: A VM was killed for lack of memory.
         when:
           - {cause: log_read, in: [true]}
           - {cause: programs, contains_any: [vm]}
       - checks: [vm.guest.state]
         join: same
-        because: A virtual machine was killed for lack of memory.
+        because: A VM was killed for lack of memory.
         when:
           - {cause: log_read, in: [true]}
           - {cause: programs, contains_any: [vm]}

@@ -65,7 +65,7 @@ class Outside(TypedDict):
     error: Annotated[str | None, "Why the endpoint could not be set up."]
     answered: Annotated[list[int], "The connections that were answered, by source port or ping identifier."]
     lost: Annotated[list[int], "The connections that were not answered."]
-    is_erratic: Annotated[bool, "When the connections were repeated after a loss, many of them had the opposite result."]
+    is_erratic: Annotated[bool, "Many connections had the opposite result when they were repeated after a loss."]
 
 
 class ObservedUplink(TypedDict):

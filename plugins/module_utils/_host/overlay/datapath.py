@@ -25,7 +25,7 @@ class Delta(TypedDict):
     lost: Annotated[int | None, "Packets lost before they reached the agent in that time (count)."]
     misses: Annotated[int | None, "Packets that matched no flow in that time (count)."]
     lost_ratio: Annotated[float | None, "Lost upcalls as a share of flow misses (0 to 1); 0 without misses."]
-    flows: Annotated[int | None, "Change in the number of installed flows (count)."]
+    flows: Annotated[int | None, "The change in the number of installed flows (count)."]
     sent_packets: Annotated[int | None, "Packets that all ports sent in that time (count); null if ports came or went."]
 
 

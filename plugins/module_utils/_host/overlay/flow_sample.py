@@ -49,7 +49,7 @@ class SampledFlow(TypedDict):
 class FlowSample(TypedDict):
     """A sample of the flows that enter at local ports."""
 
-    installed: Annotated[int, "All flows of the datapath (count)."]
+    installed: Annotated[int, "Total number of flows in the datapath (count)."]
     flows: Annotated[list[SampledFlow], "One flow for each sampled conversation."]
 
 

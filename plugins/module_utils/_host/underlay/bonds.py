@@ -37,7 +37,7 @@ class BondStatus(TypedDict):
     active: Annotated[str | None, "The active member, in modes that have one."]
     aggregator: Annotated[int | None, "802.3ad: the aggregator in use (id)."]
     partner_mac: Annotated[str | None, "802.3ad: the switch's MAC address; zeros if there is no partner."]
-    min_links: Annotated[int | None, "802.3ad: the bond is down while fewer members than this have a link (count)."]
+    min_links: Annotated[int | None, "Members that must have a link for an 802.3ad bond to be up (count)."]
     members: Annotated[list[Member], "Its members."]
 
 

@@ -63,7 +63,7 @@ class Discard(TypedDict):
     """A kernel counter of discarded packets that increased between the two samples."""
 
     counter: Annotated[str, "The kernel's name of the counter, as nstat prints it."]
-    dropped: Annotated[int, "Its increase between the samples (count)."]
+    dropped: Annotated[int, "The counter's increase between the samples (count)."]
     passed: Annotated[int, "Packets of the same protocol and direction that were not discarded in that time (count)."]
 
 

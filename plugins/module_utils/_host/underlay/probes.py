@@ -28,7 +28,7 @@ class ArpingRun(TypedDict):
 
     link: Annotated[str | None, "The interface."]
     sent: Annotated[int | None, "Requests sent (count)."]
-    received: Annotated[int | None, "Answers (count)."]
+    received: Annotated[int | None, "ARP replies (count)."]
     macs: Annotated[list[str], "MAC addresses that replied. More than one indicates a duplicate address."]
 
 

@@ -866,7 +866,7 @@ trace_fix:
   tap_mtu: 'Give {other_tap} on {y} the MTU of its network: ip link set {other_tap} mtu BYTES.'
   wrong_mac: Remove the stale ARP entry or wrong route in {a} (ip neigh, ip route), and check that no other VM uses the address of {b}.
 
-# Why a hop could not be looked at.
+# Why a hop could not be observed.
 unseen:
   shared: '{host} counts them together with other traffic; -e midonet_capture=true tells them apart'
   sparse: too few packets were sent to tell; send at least one a second
@@ -1140,7 +1140,7 @@ stage:
   output: output
   flow: flow
 
-# Whose a port is, after the word "port".
+# A port's VM, after the word "port".
 owner:
   vm: of {name}
   network: of network {name}

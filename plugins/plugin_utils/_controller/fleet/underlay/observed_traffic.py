@@ -143,7 +143,7 @@ class Traffic:
             return _works(f"{address} answers pings")
         for server, result in self._outgoing.get(host, {}).items():
             if result in ("open", "refused") and host_of(server) == address:
-                return _works(f"{address} answers on port {_port_of(server)}")
+                return _works(f"{address} responds on port {_port_of(server)}")
         return UNMEASURED
 
     def tunnelled(self, host: str, peer: str) -> Measured:
