@@ -146,7 +146,9 @@ class Benchmark:
         has_fault_file = bool(fault_name) and fault_name not in injected_faults.FAULTS
         wanted = (fault_name,) if has_fault_file else ()
         deleted = options.ports // PORTS_PER_DELETED if interval_s and options.leftovers else 0
-        fleet_state, expected = generate.fleet(options.hosts, "v5", options.seed, wanted, laid=(), ports=options.ports, nameless=True, deleted=deleted)
+        fleet_state, expected = generate.fleet(
+            options.hosts, "v5", options.seed, wanted, laid=(), ports=options.ports, nameless=True, deleted=deleted
+        )
         cloud = Cloud(fleet_state, keeps_addresses=options.leftovers)
         cloud.rng.seed(f"{options.seed} {interval_s} {fault_name}")
         if fault_name in injected_faults.FAULTS:
@@ -199,7 +201,12 @@ def parse_arguments() -> argparse.Namespace:
     add("--hosts", type=int, default=6, help="of 6, three are compute hosts; of 12 or more, all but nine")
     add("--runs", type=int, default=20, help="for each rate")
     add("--rates", type=split_numbers, default="60,10,1", help="mean seconds between two changes; 0 is none")
-    add("--faults", type=split_words, default=[*injected_faults.FAULTS, *HOST_FAULTS], help=f"IDs of testbed/faults, or {', '.join(injected_faults.FAULTS)}")
+    add(
+        "--faults",
+        type=split_words,
+        default=[*injected_faults.FAULTS, *HOST_FAULTS],
+        help=f"IDs of testbed/faults, or {', '.join(injected_faults.FAULTS)}",
+    )
     add("--seed", type=int, default=1)
     add("--lag", type=float, default=1, help="seconds from a host's list of links to its datapath and its VMs")
     add("--no-leftovers", dest="leftovers", action="store_false", help="unlike in MidoNet, groups forget a deleted port's address")

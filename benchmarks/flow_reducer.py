@@ -224,7 +224,9 @@ def compare(source: Path, scratch: Path, count: int, part: int, rounds: int) -> 
         if found.split()[:3] != [b"%d" % sums[name] for name in ("flows", "packets", "bytes")]:
             raise SystemExit(f"{source}: TextFSM's template and the reducer do not agree; nothing is timed")
     times = measure_in_turn({**fast, **slow}, rounds)
-    few = measure_in_turn({"ours": [python, "-c", SUMMARY_SCRIPT, str(small)], "query": [python, "-c", SUMMARY_SCRIPT, str(small), flow_dumps.RARE]}, rounds)
+    few = measure_in_turn(
+        {"ours": [python, "-c", SUMMARY_SCRIPT, str(small)], "query": [python, "-c", SUMMARY_SCRIPT, str(small), flow_dumps.RARE]}, rounds
+    )
     size = dump.stat().st_size
     print(f"\n{source.name}: {count:,} flows, {size / 1e6:,.0f} MB, Python {sys.version.split()[0]}, medians of {rounds}")
     print(f"{'':24} {'CPU s':>8} {'x wc -l':>8} {'us/flow':>8} {'MB':>6}")

@@ -177,7 +177,9 @@ def peak_bytes(parse: Callable[[str], Any], text: str) -> int:
     return highest
 
 
-def growth_factor(cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[str], Any], make: InputFactory, small: int, turns: int) -> float:
+def growth_factor(
+    cost: Callable[[Callable[[str], Any], str], float], parse: Callable[[str], Any], make: InputFactory, small: int, turns: int
+) -> float:
     """Return how many times more a fourfold input costs, or 0 if the cost is too small to compare.
 
     The cheapest repetition counts, because other load can only add to a cost.

@@ -70,7 +70,9 @@ def read(members: Mapping[str, Member], since_s: float | None = None, python: st
     return _attempts(members, since_s, partial(_run, read_program(READER), python))
 
 
-def read_copy(config: Path, committed_zxid: int | None, since_s: float | None = None, crossings: Iterable[tuple[int, int]] = ()) -> NsdbSnapshot:
+def read_copy(
+    config: Path, committed_zxid: int | None, since_s: float | None = None, crossings: Iterable[tuple[int, int]] = ()
+) -> NsdbSnapshot:
     """Read files without a server, as if one served at that zxid, and others had confirmed these changes of epoch."""
     program = read_program(READER)
     if committed_zxid is not None:

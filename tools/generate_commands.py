@@ -55,7 +55,9 @@ def render_module() -> str:
         for path in sorted(ROOT.glob("roles/*/files/*.py"))
     }
     repeated = {name: program for name, program in programs.items() if text.count(program) > 1}
-    constants = "".join(f"# Several commands run this program.\n{name} = (\n{_render_literals(repeated[name], {})})\n\n" for name in repeated)
+    constants = "".join(
+        f"# Several commands run this program.\n{name} = (\n{_render_literals(repeated[name], {})})\n\n" for name in repeated
+    )
     return (
         f"{HEAD}# The fields that decoding needs for each command, in the order of their numbers in the output.\n"
         f"COMMANDS: list[dict[str, Any]] = [\n{entries}\n]\n\n"

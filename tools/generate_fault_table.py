@@ -63,7 +63,9 @@ def record_run(results: Path, date: str, commit: str, words: str) -> None:
         if one["id"] in known_ids:
             faults.setdefault(one["id"], {})[kind] = [one["verdict"], len(runs) - 1]
         if one["advice"]:
-            advice[f"{one['id']} {kind}"] = [{key: result[key] for key in ("check", "remedy", "proved", "fixed")} for result in one["advice"]]
+            advice[f"{one['id']} {kind}"] = [
+                {key: result[key] for key in ("check", "remedy", "proved", "fixed")} for result in one["advice"]
+            ]
     kept = sorted({number for kinds in faults.values() for _verdict, number in kinds.values()})
     for kinds in faults.values():
         kinds.update({kind: [verdict, kept.index(number)] for kind, (verdict, number) in kinds.items()})

@@ -99,7 +99,12 @@ def as_list(value: Any) -> list[Any]:
 def render_signatures(content: dict[str, Any]) -> list[str]:
     """Return the source of each Signature in a file, the harmless ones first."""
     rows = [*content.get("harmless", ()), *content["messages"]]
-    return [render_signature(row, as_list(phrases)) for row in rows if row.keys() & SIGNATURE_KEYS for phrases in as_list(row.get("pattern", [[]]))]
+    return [
+        render_signature(row, as_list(phrases))
+        for row in rows
+        if row.keys() & SIGNATURE_KEYS
+        for phrases in as_list(row.get("pattern", [[]]))
+    ]
 
 
 def render_signature(row: dict[str, Any], phrases: list[str]) -> str:

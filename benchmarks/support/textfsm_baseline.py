@@ -48,6 +48,8 @@ TEMPLATES = {
   ^    Last used time: ${Used}
 """,
 }
+
+
 def parse_flows(text: str, layout: str) -> Iterator[dict]:
     """Yield each flow of a dump as a dictionary. `layout` is OLD or NEW."""
     template = textfsm.TextFSM(io.StringIO(TEMPLATES[layout]))

@@ -26,7 +26,9 @@ class CommandError(Exception):
 
 def row(*attributes):
     """Format (label, value) pairs as a row, omitting nulls and empty lists."""
-    return " ".join(f"{word} {','.join(value) if isinstance(value, list) else value}" for word, value in attributes if value is not None and value != [])
+    return " ".join(
+        f"{word} {','.join(value) if isinstance(value, list) else value}" for word, value in attributes if value is not None and value != []
+    )
 
 
 def _flag(value):
@@ -68,7 +70,13 @@ def _interface(item):
 
 
 def _port(item):
-    start = (("port", item["id"]), ("device", item["deviceId"]), _state(item), ("plugged", "yes" if item["active"] else "no"), *_filters(item))
+    start = (
+        ("port", item["id"]),
+        ("device", item["deviceId"]),
+        _state(item),
+        ("plugged", "yes" if item["active"] else "no"),
+        *_filters(item),
+    )
     if "Bridge" in item["type"]:
         return row(*start, ("vlan", item.get("vlanId")), ("peer", item.get("peerId")))
     return row(
@@ -174,7 +182,9 @@ def lines(command, generation, fetch, ascii_only=False):
             if ascii_only and not line.isascii():
                 place = next(number for number, letter in enumerate(line) if not letter.isascii())
                 code = f"u'\\x{ord(line[place]):02x}'" if ord(line[place]) < 256 else f"u'\\u{ord(line[place]):04x}'"
-                raise CommandError(f"Internal error: 'ascii' codec can't encode character {code} in position {place}: ordinal not in range(128)")
+                raise CommandError(
+                    f"Internal error: 'ascii' codec can't encode character {code} in position {place}: ordinal not in range(128)"
+                )
             yield line, False
     except CommandError as error:
         yield str(error), True

@@ -35,15 +35,19 @@ def _address6(text):
 KEYS = {
     "Priority": lambda k, s: f"Priority{{{k['priority']}}}",
     "InPort": lambda k, s: f"InPort{{{k['port']}}}",
-    "Tunnel": lambda k, s: f"Tunnel{{tun_id={k['tun_id']}, ipv4_src={k['ipv4_src']}, ipv4_dst={k['ipv4_dst']}, tun_flag={k['tun_flag']}, "
-    f"ipv4_tos={s['ipv4_tos']}, ipv4_ttl={s['ipv4_ttl']}}}",
+    "Tunnel": lambda k, s: (
+        f"Tunnel{{tun_id={k['tun_id']}, ipv4_src={k['ipv4_src']}, ipv4_dst={k['ipv4_dst']}, tun_flag={k['tun_flag']}, "
+        f"ipv4_tos={s['ipv4_tos']}, ipv4_ttl={s['ipv4_ttl']}}}"
+    ),
     "Ethernet": lambda k, s: f"Ethernet{{src={k['src']}, dst={k['dst']}}}",
     "EtherType": lambda k, s: f"EtherType{{0x{_hexed(k['type'], 16)}}}",
     "VLAN": lambda k, s: f"VLAN{{{signed(k['tci'], 16)}}}",
     "Encap": lambda k, s: f"Encap{{keys=[{', '.join(key(inner) for inner in k['keys'])}]}}",
     "IPv4": lambda k, s: f"KeyIPv4{{src={k['src']}, dst={k['dst']}, proto={s['proto']}, tos={s['tos']}, ttl={s['ttl']}, frag={s['frag']}}}",
-    "IPv6": lambda k, s: f"IPv6{{src={_address6(k['src'])}, dst={_address6(k['dst'])}, label={k['label']}, proto={s['proto']}, "
-    f"tclass={s['tclass']}, hlimit={s['hlimit']}, frag={s['frag']}}}",
+    "IPv6": lambda k, s: (
+        f"IPv6{{src={_address6(k['src'])}, dst={_address6(k['dst'])}, label={k['label']}, proto={s['proto']}, "
+        f"tclass={s['tclass']}, hlimit={s['hlimit']}, frag={s['frag']}}}"
+    ),
     "ARP": lambda k, s: f"KeyARP{{sip={k['sip']}, tip={k['tip']}, op={signed(k['op'], 16)}, sha={k['sha']}, tha={k['tha']}}}",
     "TCP": lambda k, s: f"TCP{{src={k['src']}, dst={k['dst']}}}",
     "UDP": lambda k, s: f"UDP{{src={k['src']}, dst={k['dst']}}}",
@@ -205,7 +209,9 @@ def dump_b(flows):
 
 def as_parsed(datapath):
     """Return what the collection must parse from a printed datapath. A port counter that Java prints as negative is unknown."""
-    counters = {f"{direction}_{what}": direction + what.title() for direction in ("rx", "tx") for what in ("packets", "bytes", "errors", "dropped")}
+    counters = {
+        f"{direction}_{what}": direction + what.title() for direction in ("rx", "tx") for what in ("packets", "bytes", "errors", "dropped")
+    }
     ports = []
     for port in datapath["ports"]:
         known = {name: count for name, count in (port["stats"] or {}).items() if count >= 0}

@@ -45,7 +45,11 @@ def meter(packets, size):
 
 def rendered(value):
     """Render a value or a key as HOCON, quoting a string only where necessary."""
-    bare = isinstance(value, str) and re.fullmatch(r"[A-Za-z][A-Za-z0-9-]*", value) and not value.startswith(("include", "true", "false", "null"))
+    bare = (
+        isinstance(value, str)
+        and re.fullmatch(r"[A-Za-z][A-Za-z0-9-]*", value)
+        and not value.startswith(("include", "true", "false", "null"))
+    )
     return value if bare else json.dumps(value)
 
 

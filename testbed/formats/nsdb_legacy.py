@@ -122,7 +122,9 @@ def _rule(row):
     stored |= {"action": (row.get("flowAction") or row["action"]).upper(), "dnat": kind.endswith("dnat")}
     if kind.startswith("rev_"):
         return {"type": "ReverseNat", **stored}
-    targets = [_fields(target, "nwStart=addressFrom nwEnd=addressTo tpStart=portFrom tpEnd=portTo") for target in row.get("natTargets") or ()]
+    targets = [
+        _fields(target, "nwStart=addressFrom nwEnd=addressTo tpStart=portFrom tpEnd=portTo") for target in row.get("natTargets") or ()
+    ]
     return {"type": "ForwardNat", **stored, "natTargets": targets}
 
 
@@ -137,7 +139,10 @@ class _Cloud(ObjectIndex):
             for row in self.having("interfaces", "hostId", host["id"]):
                 yield f"{own}/interfaces/{row['name']}", _object(_interface(row), is_ephemeral=True)
             for row in self.having("bindings", "hostId", host["id"]):
-                yield f"{own}/vrnMappings/ports/{row['portId']}", _object(_fields(row, "virtualPortId=portId localDeviceName=interfaceName"))
+                yield (
+                    f"{own}/vrnMappings/ports/{row['portId']}",
+                    _object(_fields(row, "virtualPortId=portId localDeviceName=interfaceName")),
+                )
         for zone in self.all("tunnel_zones"):
             own = f"tunnel_zones/{zone['id']}"
             yield own, _object({"name": zone["name"], "@type": zone["type"]})

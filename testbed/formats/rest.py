@@ -59,8 +59,14 @@ REFUSALS = {
         "v5": (401, "Invalid Keystone credentials: {{error={{message=Could not find token: {token}, code=404, title=Not Found}}}}"),
     },
     "wrong_password": {
-        "legacy": (401, "KeystoneClient: keystone login creds not found auth: {{ tenantName: {tenant}, passwordCredentials: {{ username: {user} }} }}"),
-        "v5": (401, "Invalid Keystone credentials: {{error={{message=The request you have made requires authentication., code=401, title=Unauthorized}}}}"),
+        "legacy": (
+            401,
+            "KeystoneClient: keystone login creds not found auth: {{ tenantName: {tenant}, passwordCredentials: {{ username: {user} }} }}",
+        ),
+        "v5": (
+            401,
+            "Invalid Keystone credentials: {{error={{message=The request you have made requires authentication., code=401, title=Unauthorized}}}}",
+        ),
     },
     "no_keystone": {"legacy": (401, "Could not connect to Keystone server. Uri={uri}"), "v5": (401, "Connection to Keystone failed")},
     "no_database": {"legacy": (503, "Can not access topology information"), "v5": (503, "Resource read timeout")},
@@ -141,7 +147,11 @@ def _parse(text, common):
             found = _FIELD.fullmatch(common[found["name"]] + word[len(found["name"]) :])
         path = found["path"]
         value = None if path is not None else json.loads(found["value"] or "null")
-        places = None if path is None else [(part, name, dashed) for part, name, dashed in re.findall(r"([^{]*)(?:\{(\w+)(-?)\})?", path) if part or name]
+        places = (
+            None
+            if path is None
+            else [(part, name, dashed) for part, name, dashed in re.findall(r"([^{]*)(?:\{(\w+)(-?)\})?", path) if part or name]
+        )
         first, last = int(found["first"] or 0), int(found["last"] or 99)
         fields.append((found["name"], _write(found["name"]) + ":", _write(value), places, bool(found["optional"]), first, last))
     return fields
@@ -204,7 +214,11 @@ class Api:
         if own is None or len(parts) == 2:
             return None if own is None else (KINDS[kind], own[0])
         if parts[::2] == ["bridges", "dhcp", "hosts"]:
-            return "DhcpHost", [row for row in self._by("dhcp_hosts", "bridgeId").get(parts[1], []) if f"{row['subnetPrefix']}_{row['subnetLength']}" == parts[3]]
+            return "DhcpHost", [
+                row
+                for row in self._by("dhcp_hosts", "bridgeId").get(parts[1], [])
+                if f"{row['subnetPrefix']}_{row['subnetLength']}" == parts[3]
+            ]
         child, field = BELOW.get((kind, parts[2]), ("", ""))
         if len(parts) != 3 or (child != "ports" and KINDS.get(child) not in FORMS[self.generation]):
             return None

@@ -55,7 +55,9 @@ def _cached_build(name: str, recipe: str, needs: tuple[str, ...], megabytes: int
             need(*needs, "setpriv", "unshare")
             free = shutil.disk_usage(CACHE).free // 1_000_000
             if free < megabytes:
-                raise LabError(f"{CACHE} has {free} MB free, and {megabytes} MB are needed to make {name}; MIDONET_LAB_CACHE names another place")
+                raise LabError(
+                    f"{CACHE} has {free} MB free, and {megabytes} MB are needed to make {name}; MIDONET_LAB_CACHE names another place"
+                )
             print(f"lab: making {finished}, once; this takes some minutes", file=sys.stderr, flush=True)
             shutil.rmtree(making, ignore_errors=True)
             (making / "tmp").mkdir(parents=True)

@@ -17,9 +17,9 @@ from faults import FaultError
 from lab import faults, lifecycle, run_faults
 from lab.commands import LabError
 from lab.fleet import KINDS, Fleet, known, load
+from lab.leftovers import leftovers
 from lab.names import CONTROLLER, LAB
 from lab.processes import enter
-from lab.leftovers import leftovers
 
 DESCRIPTION = """\
 A small MidoNet cloud on one Linux machine: every host a set of namespaces with its own root, SSH and services.
@@ -58,7 +58,9 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--fleet", default="default", help=f"a fleet file, or one that comes along: {', '.join(known())} (%(default)s)")
     one.add_argument("--generation", choices=["legacy", "v5"], default="", help="another generation of MidoNet than the file says")
     one.add_argument("--only", default="", metavar="HOST,…", help="only these hosts, without waiting for what they serve")
-    one.add_argument("--without", default="", metavar="KIND,…", help="leave out all hosts of a kind, such as cassandra, which starts slowly")
+    one.add_argument(
+        "--without", default="", metavar="KIND,…", help="leave out all hosts of a kind, such as cassandra, which starts slowly"
+    )
     one.add_argument("--wait", type=float, default=180, metavar="SECONDS", help="until it serves; then it is an error (%(default)s)")
     one = add("prepare", "make what is made once, unless it is there; up does it, too")
     one.add_argument("--fleet", default="default", help="for this fleet (%(default)s)")
@@ -77,7 +79,9 @@ def parser() -> argparse.ArgumentParser:
     add("faults", "the faults that can be injected, those of the directory FAULTS_DIR too")
     fault = {"metavar": "FAULT", "help": "the id of a fault, or the path of a file"}
     add("inject", "make something break; shows the evidence of it, and tells how to undo it").add_argument("faults", nargs="+", **fault)
-    add("undo", "undo these faults, or all that were injected, and wait until the lab is healthy").add_argument("faults", nargs="*", **fault)
+    add("undo", "undo these faults, or all that were injected, and wait until the lab is healthy").add_argument(
+        "faults", nargs="*", **fault
+    )
     one = add("try", "inject, diagnose and compare, one fault after the other; all when none is named")
     one.add_argument("faults", nargs="*", **fault)
     one.add_argument("--json", type=Path, metavar="FILE", help="write all results there")

@@ -14,7 +14,7 @@ from faults import OURS, FaultError
 
 from lab.collection import did_you_mean
 from lab.commands import LabError, run
-from lab.fault_file import Fault, Indicator, Step, every, collection_commands, load
+from lab.fault_file import Fault, Indicator, Step, collection_commands, every, load
 from lab.fleet import AGENT_KINDS, GROUPS, Fleet
 from lab.lifecycle import running
 from lab.names import STATE
@@ -160,7 +160,11 @@ def forget(fleet: Fleet) -> None:
         clean = "ip neigh flush all; ip route flush cache; "
         if host.role in AGENT_KINDS:
             clean += ": >/var/log/midolman/upstart-stderr.log; cat /etc/lab-old.log >/var/log/midolman/midolman.log; "
-            clean += "while read -r short namespace rest; do ip -n $namespace neigh flush all; done </etc/lab-bgp; " if host.role == "gateway" else ""
+            clean += (
+                "while read -r short namespace rest; do ip -n $namespace neigh flush all; done </etc/lab-bgp; "
+                if host.role == "gateway"
+                else ""
+            )
         run(*enter(host), "/bin/bash", "-c", clean + "true")
 
 

@@ -312,9 +312,16 @@ def _api(host: Host, layer: Layer) -> None:
     fleet = host.fleet
     port = 8080 if fleet.generation == "legacy" else 8181
     layer.write("/etc/midonet/midonet.conf", f"[zookeeper]\nzookeeper_hosts = {fleet.zookeeper_hosts}\nroot_key = {fleet.root_key}\n")
-    layer.write("/root/.midonetrc", f"[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\nusername = admin\npassword = lab-password\nproject_id = admin\n", 0o600)
+    layer.write(
+        "/root/.midonetrc",
+        f"[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\nusername = admin\npassword = lab-password\nproject_id = admin\n",
+        0o600,
+    )
     for server in fleet.of_role("neutron")[:1]:
-        layer.write("/etc/openstack/clouds.yaml", f"clouds:\n  lab:\n    auth_type: none\n    auth: {{endpoint: 'http://{server.underlay_address}:9696'}}\n")
+        layer.write(
+            "/etc/openstack/clouds.yaml",
+            f"clouds:\n  lab:\n    auth_type: none\n    auth: {{endpoint: 'http://{server.underlay_address}:9696'}}\n",
+        )
 
 
 def _neutron(_host: Host, layer: Layer) -> None:
@@ -322,4 +329,12 @@ def _neutron(_host: Host, layer: Layer) -> None:
     layer.write("/etc/neutron/plugins/ml2/ml2_conf.ini", ML2_CONF)
 
 
-CONFIGURE = {"neutron": _neutron, "zookeeper": _zookeeper, "cassandra": _cassandra, "gateway": _gateway, "compute": _agent, "api": _api, "upstream": _upstream}
+CONFIGURE = {
+    "neutron": _neutron,
+    "zookeeper": _zookeeper,
+    "cassandra": _cassandra,
+    "gateway": _gateway,
+    "compute": _agent,
+    "api": _api,
+    "upstream": _upstream,
+}

@@ -261,8 +261,7 @@ class Fleet:
             "zookeeper": self.zookeeper_hosts.split(","),
             "cassandra": [host.underlay_address for host in self.of_role("cassandra")],
             "hosts": [
-                {"id": host.host_id, "name": host.name, "addresses": [host.address("management"), host.underlay_address]}
-                for host in agents
+                {"id": host.host_id, "name": host.name, "addresses": [host.address("management"), host.underlay_address]} for host in agents
             ],
             "zone": {"id": self.zone_id, **self.zone},
             "members": [{"host_id": host.host_id, "address": host.underlay_address} for host in agents],
@@ -274,7 +273,10 @@ class Fleet:
             "uplinks": uplinks,
             "uplink_prefix": str(self.networks["uplink"]),
             "networks": [{"id": self.uuid(prefix), "prefix": prefix} for prefix in self.provider["advertise"]],
-            "upstream": [{"id": self.uuid(host.name), "address": host.address("uplink"), "asn": self.upstream["asn"]} for host in self.of_role("upstream")],
+            "upstream": [
+                {"id": self.uuid(host.name), "address": host.address("uplink"), "asn": self.upstream["asn"]}
+                for host in self.of_role("upstream")
+            ],
         }
 
 

@@ -87,7 +87,9 @@ def _of_command_id(fleet: Fleet, indicator: Indicator) -> str:
     command = [*into(fleet, indicator.on), "/bin/sh", "-s"]
     script = compile_script([definition], nonce, definition.timeout_s + 5, parameters(fleet, indicator.on))
     try:
-        ran = subprocess.run(command, input=script.encode(), capture_output=True, timeout=definition.timeout_s + COMMAND_SECONDS, check=False)
+        ran = subprocess.run(
+            command, input=script.encode(), capture_output=True, timeout=definition.timeout_s + COMMAND_SECONDS, check=False
+        )
     except subprocess.TimeoutExpired:
         return f"no end within {definition.timeout_s + COMMAND_SECONDS:g} s\n"
     (output,) = decode(ran.stdout, nonce, [definition]).outputs

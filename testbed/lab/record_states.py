@@ -82,7 +82,12 @@ class Recorder:
         asn, networks = self.fleet.provider["asn"], self.fleet.provider["advertise"]
 
         def set_networks(no: str) -> None:
-            words = ["configure terminal", f"router bgp {asn}", "address-family ipv4 unicast", *(f"{no}network {network}" for network in networks)]
+            words = [
+                "configure terminal",
+                f"router bgp {asn}",
+                "address-family ipv4 unicast",
+                *(f"{no}network {network}" for network in networks),
+            ]
             self.on("gw1", "vtysh", "-N", short, *(part for word in words for part in ("-c", word)))
 
         set_networks("no ")

@@ -29,10 +29,10 @@ from xml.etree import ElementTree
 
 from faults import FaultError
 
-from lab.advice import AdviceResult, confirm_cures, firewalls_restored, check_proof, printed_for, run_proof, try_fixes
+from lab.advice import AdviceResult, check_proof, confirm_cures, firewalls_restored, printed_for, run_proof, try_fixes
 from lab.commands import LabError
 from lab.controller import on_controller
-from lab.fault_file import Fault, ExpectedFinding, checks, every, load
+from lab.fault_file import ExpectedFinding, Fault, checks, every, load
 from lab.faults import EvidenceMismatch, fits, fleet_up, inject, injected, recover, undo
 from lab.fleet import Fleet
 from lab.names import INVENTORY

@@ -22,9 +22,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path[0] = str(HERE.parent)
 
+from lab.leftovers import leftovers  # noqa: E402
 from lab.names import CACHE, LAB  # noqa: E402
 from lab.processes import namespaces  # noqa: E402
-from lab.leftovers import leftovers  # noqa: E402
 
 # When the killing comes, in seconds after the beginning.
 KILL_UP = (0.1, 0.3, 0.6, 1.0, 1.5, 2.5, 5.0)
@@ -121,7 +121,11 @@ class Trial:
             process.communicate()
             problem = self.must("down", MIDONET_LAB_CACHE=str(place))
             stays = [path.name for path in place.iterdir() if path.suffix != ".lock"]
-            runs = [line for line in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout.splitlines() if str(place) in line]
+            runs = [
+                line
+                for line in subprocess.run(["ps", "-eo", "args"], capture_output=True, text=True, check=True).stdout.splitlines()
+                if str(place) in line
+            ]
             return problem or ", ".join(stays + runs)
         finally:
             shutil.rmtree(place, ignore_errors=True)

@@ -198,7 +198,13 @@ def firewalls(fleet: Fleet, rng: random.Random) -> None:
             host.firewall.rules = [_ESTABLISHED, Rule("-A INPUT -s 198.51.100.0/24 -j DROP", rng.randint(0, 900)), _SSH]
         else:
             host.firewall.policy = "DROP"
-            host.firewall.rules = [_ESTABLISHED, _LOOPBACK, _ICMP, _SSH, *(Rule(text, rng.randint(1, 9000)) for text in _required_rules(host))]
+            host.firewall.rules = [
+                _ESTABLISHED,
+                _LOOPBACK,
+                _ICMP,
+                _SSH,
+                *(Rule(text, rng.randint(1, 9000)) for text in _required_rules(host)),
+            ]
         host.firewall.extra_chains = ["DOCKER"] if "docker0" in host.links else []
 
 
@@ -302,9 +308,7 @@ def security_at_work(fleet: Fleet, rng: random.Random) -> None:
             host.security.selinux = "permissive"
     for host in _sample_hosts([host for host in fleet.hosts.values() if host.security.apparmor], rng, 0.4):
         host.security.profiles.append(("/usr/sbin/dnsmasq", "complain"))
-        host.security.denials = [
-            Denial(rng.randint(20, 3000), "apparmor", False, "dnsmasq", "open", "/usr/sbin/dnsmasq", "/etc/localtime")
-        ]
+        host.security.denials = [Denial(rng.randint(20, 3000), "apparmor", False, "dnsmasq", "open", "/usr/sbin/dnsmasq", "/etc/localtime")]
 
 
 def other_namespaces(fleet: Fleet, rng: random.Random) -> None:

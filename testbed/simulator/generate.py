@@ -19,7 +19,7 @@ if __name__ == "__main__":
     # When run as a script, import from testbed/ and from the symlink tree that `make setup` builds.
     sys.path[:0] = [str(_HERE.parent), str(_HERE.parents[1] / ".build")]
 
-from simulator import inject, layout, healthy_variants, tenants, decoys  # noqa: E402
+from simulator import decoys, healthy_variants, inject, layout, tenants  # noqa: E402
 from simulator.model import Fleet, Generation  # noqa: E402
 from simulator.simulate import FleetState, fleet_state  # noqa: E402
 from simulator.write import write, write_flows  # noqa: E402
@@ -63,7 +63,9 @@ def main(arguments: list[str] | None = None) -> int:
     )
     parser.add_argument("--ports", type=int, default=0, help="so many of Neutron's ports, in a public cloud, instead of one network (v5)")
     parser.add_argument("--nameless", action="store_true", help="with --ports: the VMs' ports have no names, as Nova leaves them")
-    parser.add_argument("--deleted", type=int, default=0, help="with --ports: so many VMs were deleted, and their groups keep the addresses")
+    parser.add_argument(
+        "--deleted", type=int, default=0, help="with --ports: so many VMs were deleted, and their groups keep the addresses"
+    )
     parser.add_argument("--seed", type=int, default=1, help="the same seed makes the same fleet")
     parser.add_argument("--fault", action="append", default=[], metavar="ID", help="a fault of testbed/faults; may be repeated")
     parser.add_argument("--decoys", default="all", help="all, none, or names with commas between them")

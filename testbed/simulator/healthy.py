@@ -117,8 +117,17 @@ def _set_agent(one: model.Host, number: int) -> None:
     else:
         peer = model.Peer("203.0.113.1", 64512, 64512, "02:cc:cc:00:00:01", uptime_s=6933)
         name = f"bgp-{port[:7]}"
-        one.speakers = [model.Speaker(name, f"{name}_m", f"203.0.113.{number}/24", 64513, port, "eth2", ["198.51.100.0/24"], [peer], vty=2606)]
+        one.speakers = [
+            model.Speaker(name, f"{name}_m", f"203.0.113.{number}/24", 64513, port, "eth2", ["198.51.100.0/24"], [peer], vty=2606)
+        ]
 
 
 if __name__ == "__main__":
-    print(*(f"--- round {number}\n{output.stdout}" for (command_id, number), output in evidence(sys.argv[1]).items() if command_id == sys.argv[2]), sep="")
+    print(
+        *(
+            f"--- round {number}\n{output.stdout}"
+            for (command_id, number), output in evidence(sys.argv[1]).items()
+            if command_id == sys.argv[2]
+        ),
+        sep="",
+    )

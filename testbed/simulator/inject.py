@@ -134,7 +134,9 @@ def _choose(fleet: Fleet, wanted: str, letters: Mapping[str, Host], taken: set[s
     hosts = fleet.agents if group == "agent" else fleet.of(group)
     free = [host for host in hosts if host.name not in taken and (not near or host.rack == letters[near].rack)]
     if group == "zookeeper":
-        free = [host for host in free if host.zookeeper and not any(one[0] == host.zookeeper.my_id and one[2] for one in host.zookeeper.servers)]
+        free = [
+            host for host in free if host.zookeeper and not any(one[0] == host.zookeeper.my_id and one[2] for one in host.zookeeper.servers)
+        ]
     if not free:
         raise TooSmall(f"no host is left for {wanted}")
     return rng.choice(free)

@@ -92,7 +92,15 @@ class FleetState:
         if not (rack.uplink and far.uplink):
             return PacketPath("lost", route.link, hop)
         smallest = min(rack.path_mtu, far.path_mtu)
-        return PacketPath("arrives", route.link, hop, min(smallest, on.mtu), link.mtu, rack.gateway if smallest < min(on.mtu, link.mtu) else "", owner.name)
+        return PacketPath(
+            "arrives",
+            route.link,
+            hop,
+            min(smallest, on.mtu),
+            link.mtu,
+            rack.gateway if smallest < min(on.mtu, link.mtu) else "",
+            owner.name,
+        )
 
     def pings(self, host: Host, source: str, address: str, size: int) -> PacketPath:
         """Return the path of an echo request of `size` bytes, which also counts as "lost" if the reply does not arrive."""
@@ -111,7 +119,9 @@ class FleetState:
         if size > there.own_mtu:
             return PacketPath("too_long", there.link, there.next_hop, there.own_mtu)
         if size > there.mtu:
-            return PacketPath("frag_needed" if there.limited_by else "lost", there.link, there.next_hop, there.mtu, limited_by=there.limited_by)
+            return PacketPath(
+                "frag_needed" if there.limited_by else "lost", there.link, there.next_hop, there.mtu, limited_by=there.limited_by
+            )
         if size > back.mtu or size > back.own_mtu:
             return PacketPath("lost", there.link, there.next_hop)
         return there
@@ -275,7 +285,12 @@ def _send_traffic(found: FleetState, host: Host, other: Host) -> None:
     for size in (90, packet_path.own_mtu - _HEADERS_OF_TUNNEL):
         packets, more = (drawn_between(low, high, "talk", host.name, other.name, size) for low, high in ((20, 9000), (5, 400)))
         host.conversations.append(Conversation(target, True, packets, more, size))
-        if packet_path.disposition == "arrives" and to is not None and _accepts(found, host, to, size) and size + _HEADERS_OF_TUNNEL <= packet_path.mtu:
+        if (
+            packet_path.disposition == "arrives"
+            and to is not None
+            and _accepts(found, host, to, size)
+            and size + _HEADERS_OF_TUNNEL <= packet_path.mtu
+        ):
             to.conversations.append(Conversation(source, False, packets, more, size, dropped=to is not other))
 
 
@@ -309,7 +324,9 @@ def _elect_leader(found: FleetState) -> None:
     An ensemble serves only if a majority of its configured voters reach each other.
     """
     fleet = found.fleet
-    servers = [host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write]
+    servers = [
+        host for host in fleet.of("zookeeper") if host.zookeeper and host.powered and host.zookeeper.running and host.zookeeper.can_write
+    ]
     for host in servers:
         if host.zookeeper and not host.zookeeper.servers:
             found.serving.add(host.name)
@@ -321,14 +338,18 @@ def _elect_leader(found: FleetState) -> None:
     # If two servers have the same ID, it belongs to the one whose address zoo.cfg lists for that ID.
     members = []
     for number, mine in in_lists.items():
-        right = [host for host in mine if host.zookeeper and any(one[0] == number and one[1] == host.address for one in host.zookeeper.servers)]
+        right = [
+            host for host in mine if host.zookeeper and any(one[0] == number and one[1] == host.address for one in host.zookeeper.servers)
+        ]
         members += right[:1]
     if not members:
         return
     assert members[0].zookeeper
     listed = max((host.zookeeper.servers for host in members if host.zookeeper), key=len)
     voters = [host for host in members if host.zookeeper and (host.zookeeper.my_id, host.address, False) in listed]
-    linked = [host for host in voters if sum(_elects(found, host, other) for other in voters) > len([one for one in listed if not one[2]]) // 2]
+    linked = [
+        host for host in voters if sum(_elects(found, host, other) for other in voters) > len([one for one in listed if not one[2]]) // 2
+    ]
     needed = len([one for one in listed if not one[2]]) // 2 + 1
     if len(linked) < needed:
         return
@@ -405,7 +426,9 @@ def _apply_session_loss(found: FleetState, host: Host) -> None:
         found.sessions.pop(host.name, None)
     elif agent.running and host.name not in found.sessions and not _is_starting(agent):
         message = "have been disconnected for 30000 milliseconds, so exiting"
-        agent.log.insert(0, (age, "WARN", "ZookeeperConnectionWatcher", "KeeperState is Disconnected, will shutdown in 30000 milliseconds."))
+        agent.log.insert(
+            0, (age, "WARN", "ZookeeperConnectionWatcher", "KeeperState is Disconnected, will shutdown in 30000 milliseconds.")
+        )
         agent.events.append((age, "WARN", "Nsdb", "DISCONNECT Disconnected from the NSDB cluster."))
         _restart_loop(host, _EXIT_WITHOUT_ZOOKEEPER, "ZookeeperConnectionWatcher", message, age)
     down = not agent.running or host.name not in found.sessions
@@ -423,7 +446,10 @@ def _add_peer_logs(found: FleetState, host: Host) -> None:
     if server and server.running and server.can_write and host.powered:
         for number, address, _observer in server.servers:
             if number != server.my_id and not _reaches_election_port(found, host, address):
-                where, message = "WorkerSender[myid={0}]:QuorumCnxManager@382", f"Cannot open channel to {number} at election address /{address}:3888"
+                where, message = (
+                    "WorkerSender[myid={0}]:QuorumCnxManager@382",
+                    f"Cannot open channel to {number} at election address /{address}:3888",
+                )
                 server.log += [(ago, "WARN", where.format(server.my_id), message) for ago in range(age, 0, -60)]
     if node and node.running and host.powered:
         away = [one.cassandra.address for one in found.fleet.of("cassandra") if one.cassandra and not found.gossips(host, one)]

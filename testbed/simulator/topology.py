@@ -215,7 +215,15 @@ def _source_nat(fleet: Fleet) -> dict[str, list[Row]]:
         "chains": [{"id": inbound, "name": f"OS_PRE_ROUTING_{router}"}, {"id": outbound, "name": f"OS_POST_ROUTING_{router}"}],
         "rules": [
             {"id": snat, "chainId": outbound, "type": "snat", "outPorts": [gateway], "natTargets": [target], **first},
-            {"id": reverse, "chainId": inbound, "type": "rev_snat", "inPorts": [gateway], "nwDstAddress": public, "nwDstLength": 32, **first},
+            {
+                "id": reverse,
+                "chainId": inbound,
+                "type": "rev_snat",
+                "inPorts": [gateway],
+                "nwDstAddress": public,
+                "nwDstLength": 32,
+                **first,
+            },
         ],
     }
 
@@ -228,7 +236,14 @@ def _taps(fleet_state: FleetState) -> Iterator[Row]:
     for host, vm in _vms(fleet_state.fleet):
         key = drawn_between(100_000, 999_999, "tunnel key", vm.port)
         filters = {"inboundFilterId": _chain_id(vm, "1"), "outboundFilterId": _chain_id(vm, "2")}
-        yield {**_tap(fleet_state, host, vm), "type": "Bridge", "deviceId": fleet_state.fleet.bridge_id, **filters, "vifId": vm.port, "tunnelKey": key}
+        yield {
+            **_tap(fleet_state, host, vm),
+            "type": "Bridge",
+            "deviceId": fleet_state.fleet.bridge_id,
+            **filters,
+            "vifId": vm.port,
+            "tunnelKey": key,
+        }
 
 
 def _tap(fleet_state: FleetState, host: Host, vm: Vm) -> Row:
@@ -282,7 +297,14 @@ def _rules(fleet: Fleet) -> Iterator[Row]:
     """Yield the security group's accept rules, then each VM's rules: accept replies, jump to the group, drop the rest."""
     group = _group_chain(fleet)
     for place, number in enumerate((_PROTOCOLS[one] for one in fleet.group_admits), start=1):
-        yield {"id": f"{group[:9]}{number:04x}{group[13:]}", "chainId": group, "type": "accept", "position": place, "dlType": 2048, "nwProto": number}
+        yield {
+            "id": f"{group[:9]}{number:04x}{group[13:]}",
+            "chainId": group,
+            "type": "accept",
+            "position": place,
+            "dlType": 2048,
+            "nwProto": number,
+        }
     for chain in (_chain_id(vm, place) for _host, vm in _vms(fleet) for place in ("1", "2")):
         for place, rule in enumerate((
             {"type": "accept", "matchReturnFlow": True},

@@ -178,8 +178,15 @@ class _RouterChains:
         self.rules["POST_ROUTING"].append({**_masquerade(interface), **turns_back, "matchForwardFlow": True})
 
     def add_firewall(self, firewall: Row, interface_group: str) -> None:
-        passes_no_interface = {"inPortGroup": interface_group, "invInPortGroup": True, "outPortGroup": interface_group, "invOutPortGroup": True}
-        self.rules["FORWARD"].append({**_jump(f"OS_FW_FORWARD_{firewall['id']}"), **passes_no_interface, "condInvert": True, **_ALL_FRAGMENTS})
+        passes_no_interface = {
+            "inPortGroup": interface_group,
+            "invInPortGroup": True,
+            "outPortGroup": interface_group,
+            "invOutPortGroup": True,
+        }
+        self.rules["FORWARD"].append(
+            {**_jump(f"OS_FW_FORWARD_{firewall['id']}"), **passes_no_interface, "condInvert": True, **_ALL_FRAGMENTS}
+        )
 
 
 # ---- objects
@@ -207,14 +214,18 @@ class _Translator:
         chain = _derived_id(name)
         self.objects["chains"].append({"id": chain, "name": name, **fields})
         for position, rule in enumerate(rules, start=1):
-            self.objects["rules"].append({"id": _derived_id(name, revision, rule), "chainId": chain, "position": position, "fragmentPolicy": None, **rule})
+            self.objects["rules"].append(
+                {"id": _derived_id(name, revision, rule), "chainId": chain, "position": position, "fragmentPolicy": None, **rule}
+            )
         return chain
 
     def add_network(self, network: Row) -> None:
         self.objects["bridges"].append({"id": network["id"], "name": network["name"], "tenantId": network["tenant_id"]})
         for subnet in self._neutron.having("subnets", "network_id", network["id"]):
             gateway = subnet["gateway_ip"]
-            self.objects["subnets"].append({**_dhcp_key(subnet), "defaultGateway": gateway, "serverAddr": gateway, "enabled": subnet["enable_dhcp"]})
+            self.objects["subnets"].append(
+                {**_dhcp_key(subnet), "defaultGateway": gateway, "serverAddr": gateway, "enabled": subnet["enable_dhcp"]}
+            )
 
     def _add_bridge_port(self, port: Row, **fields: object) -> None:
         bridge, mac = port["network_id"], port["mac_address"]
@@ -287,7 +298,9 @@ class _Translator:
         chains.add_snat(gateway)
         for floating in self._neutron.having("floating_ips", "router_id", port["device_id"]):
             chains.add_floating_ip(gateway, floating)
-            self.objects["ip_macs"].append({"bridgeId": port["network_id"], "ip": floating["floating_ip_address"], "mac": port["mac_address"]})
+            self.objects["ip_macs"].append(
+                {"bridgeId": port["network_id"], "ip": floating["floating_ip_address"], "mac": port["mac_address"]}
+            )
 
     def _add_interface(self, port: Row, chains: _RouterChains, group: str) -> None:
         interface = self._link_router(port, dhcp_id=self._subnet_of(port)["id"])

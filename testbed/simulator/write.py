@@ -22,8 +22,8 @@ from formats import mm_tools
 from formats.rest import Api
 
 from simulator import devices, topology
-from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Speaker, drawn, drawn_between
 from simulator.healthy_variants import edited
+from simulator.model import BETWEEN_ROUNDS, STARTED, Agent, Datapath, Fleet, Host, Speaker, drawn, drawn_between
 from simulator.printers import (
     bgp,
     ethtool,
@@ -44,7 +44,7 @@ from simulator.printers import (
     sockets,
     system,
 )
-from simulator.simulate import PacketPath, FleetState, client_servers, probe_peers
+from simulator.simulate import FleetState, PacketPath, client_servers, probe_peers
 from simulator.topology import carried
 
 CommandResult = tuple[str, str, int]
@@ -139,7 +139,8 @@ def host_outputs(
         second += [one for one in _zookeeper(fleet_state, host, clients.get(name, []), 2) if one[0] == "zookeeper.srvr"]
         first, second = first + _examples(host, 1, heavy), second + _examples(host, 2, heavy)
         first, second = (
-            [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in one] for round, one in enumerate((first, second), 1)
+            [(command_id, edited(command_id, result, host.edits, round)) for command_id, result in one]
+            for round, one in enumerate((first, second), 1)
         )
         yield name, (_outputs(first, 1, fleet, name, lose), _outputs(second, 2, fleet, name, lose))
 
@@ -179,7 +180,9 @@ def _extra_connections(fleet: Fleet) -> dict[str, list[str]]:
     return extra_connections
 
 
-def _round_one(fleet_state: FleetState, host: Host, clients: list[Host], extra_connections: list[str], of_topology: CommandOutputs) -> CommandOutputs:
+def _round_one(
+    fleet_state: FleetState, host: Host, clients: list[Host], extra_connections: list[str], of_topology: CommandOutputs
+) -> CommandOutputs:
     pids: dict[str, int] = {}
     return [
         *_agent(fleet_state, host, pids),
@@ -305,7 +308,11 @@ def _namespaces(host: Host) -> list[Speaker]:
 
 def _agent(fleet_state: FleetState, host: Host, pids: dict[str, int]) -> CommandOutputs:
     found = servers.processes(host, pids)
-    result: CommandOutputs = [("agent.processes", _ok(found)), ("agent.packages", midonet.packages(host)), ("agent.files", _ok(files.files(host)))]
+    result: CommandOutputs = [
+        ("agent.processes", _ok(found)),
+        ("agent.packages", midonet.packages(host)),
+        ("agent.files", _ok(files.files(host))),
+    ]
     agent = host.agent
     if agent:
         result += [
@@ -346,7 +353,9 @@ def _sessions(fleet_state: FleetState, host: Host, pids: dict[str, int], extra_c
     result: CommandOutputs = []
     if host.agent is None:
         root_key = "/midonet/v1" if host.generation == "legacy" else "/midonet"
-        result.append(("agent.config", _ok(midonet.config(client_servers(fleet_state.fleet, host), [], root_key, "/etc/midonet/midonet.conf"))))
+        result.append(
+            ("agent.config", _ok(midonet.config(client_servers(fleet_state.fleet, host), [], root_key, "/etc/midonet/midonet.conf")))
+        )
         result.append(("agent.settings", _settings(fleet_state, host)))
     mine = []
     server = fleet_state.sessions.get(host.name)
@@ -552,7 +561,10 @@ def _round_two(
         found += [("zookeeper.peers", _ok("".join(_connect(fleet_state, host, server) for server in voters)))] if voters else []
     if host.agent or host.api:
         found.append(
-            ("nsdb.zookeeper_connect", _ok("".join(_connect(fleet_state, host, server) for server in client_servers(fleet_state.fleet, host))))
+            (
+                "nsdb.zookeeper_connect",
+                _ok("".join(_connect(fleet_state, host, server) for server in client_servers(fleet_state.fleet, host))),
+            )
         )
     if host.agent:
         wanted = [f"{address}:9042" for address in host.agent.cassandra]
@@ -622,10 +634,14 @@ def _ping_full_size(fleet_state: FleetState, host: Host, source: str, peers: lis
     """Render full-size pings to all peers, then a tracepath to each peer that did not reply."""
     paths = {peer: fleet_state.pings(host, source, peer, usual) for peer in peers}
     text = "".join(
-        ping.ping(source, peer, usual - 28, 2, 2 if packet_path.disposition == "arrives" else 0, packet_path, rng.uniform(0.1, 0.9), quiet=False)
+        ping.ping(
+            source, peer, usual - 28, 2, 2 if packet_path.disposition == "arrives" else 0, packet_path, rng.uniform(0.1, 0.9), quiet=False
+        )
         for peer, packet_path in paths.items()
     )
-    return text + "".join(ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in paths.items() if packet_path.disposition != "arrives")
+    return text + "".join(
+        ping.tracepath(source, peer, usual, packet_path) for peer, packet_path in paths.items() if packet_path.disposition != "arrives"
+    )
 
 
 def _connect(fleet_state: FleetState, host: Host, server: str) -> str:

@@ -12,7 +12,7 @@ from concurrent.futures import ProcessPoolExecutor
 
 import yaml
 from accuracy_harness import GRADES, ROOT, Case, Verdict, examine, grade, reported
-from simulator import inject, healthy_variants
+from simulator import healthy_variants, inject
 from simulator.generate import fleet
 from simulator.model import Generation
 

@@ -37,7 +37,9 @@ def merged(fleet_state: FleetState, whole: Record, way: str, count: int, with_pl
             host_params, outputs = params.get(name, {}), whole.outputs(name).values()
             second = [one for one in outputs if one.round == 2 and one.command_id not in ("underlay.ping", "underlay.ping_full_size")]
             if second and "tunnel_payload" in host_params:
-                second += pings(fleet_state, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28)
+                second += pings(
+                    fleet_state, name, host_params["tunnel_address"], host_params["tunnel_peers"], int(host_params["tunnel_payload"]) + 28
+                )
             if second:
                 record.write_host_output(name, hosts[name].groups, 2, "complete", "", second)
     record, notes = merge(slices, directory / "merged")

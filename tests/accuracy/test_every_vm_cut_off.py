@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import vm_outages
 import pytest
+import vm_outages
 
 
 @pytest.mark.slow

@@ -18,8 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability, RoundTrip
 from recorded_cloud import Listings
 
@@ -166,7 +166,9 @@ def _topology_of(bodies: Listings) -> Topology:
     copy = {path: body for path, body in bodies.items() if path.startswith("/neutron/")}
     rest = {path: body for path, body in bodies.items() if path not in copy}
     parts = {"topology.rest": rest, "topology.neutron_copy": copy}
-    return recorded_cloud.from_outputs([Output(command_id, exit_code=0, stdout=recorded_cloud.as_output(part)) for command_id, part in parts.items()])
+    return recorded_cloud.from_outputs(
+        [Output(command_id, exit_code=0, stdout=recorded_cloud.as_output(part)) for command_id, part in parts.items()]
+    )
 
 
 def _shifted(address: str, by: int) -> str:

@@ -16,8 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import PROTOCOL_NUMBERS
-from msgspec.structs import astuple
 from compare_cases import CASES, cloud, has_address, has_service
+from msgspec.structs import astuple
 from real_records import real_records
 from recorded_cloud import Listings, rules, uuid
 
@@ -30,7 +30,9 @@ def has_witness(change: diff.Change, witness: str) -> bool:
     service = Service(PROTOCOL_NUMBERS[protocol], int(port), int(client_port), fragment="first" if "fragment" in flags else None)
     if protocol == "icmp":
         service = Service(1, icmp=(int(client_port), int(port)))
-    is_source = any(end.name == source if end.id else source[0].isdigit() and has_address(*astuple(end.addresses), source) for end in change.sources)
+    is_source = any(
+        end.name == source if end.id else source[0].isdigit() and has_address(*astuple(end.addresses), source) for end in change.sources
+    )
     ends = (end for end in change.destinations if (end.name if end.id else "") == name and has_address(*astuple(end.addresses), address))
     return is_source and any(has_service(end.services, service) for end in ends)
 

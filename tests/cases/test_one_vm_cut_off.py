@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import vm_outages
 import pytest
+import vm_outages
 
 
 def test_the_untouched_cloud_is_green(tmp_path: Path) -> None:

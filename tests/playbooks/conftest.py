@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from .in_process import InProcess
-from .runner import ForkServers, AnsibleRunner
+from .runner import AnsibleRunner, ForkServers
 
 
 @pytest.fixture(scope="session")

@@ -35,7 +35,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
 
-from .runner import RunResult, AnsibleRunner
+from .runner import AnsibleRunner, RunResult
 
 _SMALL_INVENTORY = "[compute]\nc1\n[zookeeper]\nz1\n[empty]\n"
 

@@ -14,7 +14,7 @@ import zookeeper_server
 from changing_cloud import calls, changes, hosts, injected_faults
 from changing_cloud.changes import advance
 from changing_cloud.cloud import Cloud
-from changing_cloud.triggers import AFTER_SNAPSHOT, AFTER_ROUND_2, BEFORE_SNAPSHOT, BEFORE_ROUND_2, WHILE_LISTING, DURING_SNAPSHOT, Triggers
+from changing_cloud.triggers import AFTER_ROUND_2, AFTER_SNAPSHOT, BEFORE_ROUND_2, BEFORE_SNAPSHOT, DURING_SNAPSHOT, WHILE_LISTING, Triggers
 from simulator import generate, tenants
 
 from .runner import AnsibleRunner

@@ -12,18 +12,18 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import DropExplainer
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import VmProbe
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_vm_probes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.faults import Faults
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.network import Network
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.replies import reply_stage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.stage import Stage, Status
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_status.verdict import (
     PortEvidence,
-    evaluate_vm_status,
     decide,
+    evaluate_vm_status,
 )
 from real_records import real_records
 from simulator import generate, simulate
@@ -44,7 +44,13 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     ("name", "vm", "code", "action", "stage"),
     [
         ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress no egress rule"),
-        ("cloud-guest-without-address", "db1", 2, f"probably {INSIDE_VM}", "! address 19 frames went to the VM in 23 s, and none came back"),
+        (
+            "cloud-guest-without-address",
+            "db1",
+            2,
+            f"probably {INSIDE_VM}",
+            "! address 19 frames went to the VM in 23 s, and none came back",
+        ),
         ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the VM runs on gw1"),
         ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
         ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),

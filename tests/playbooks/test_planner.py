@@ -146,7 +146,9 @@ def test_each_batch_of_a_role_has_a_run_of_its_own(ansible):
     }
     (ansible.path / "cloud").symlink_to(ROOT / "tests/inventories/demo-healthy")
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud")
+    ended = ansible.run(
+        "ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), "-e", f"midonet_replay={ansible.path}/cloud"
+    )
     assert ended.code == 2 and "zookeeper.disk" in ended.output, ended.output
     assert [len(list(record.glob("hosts/zk*"))) for record in ansible.records()] == [3, 3]
 

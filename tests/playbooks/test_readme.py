@@ -11,7 +11,7 @@ import shutil
 import pytest
 from real_records import unpack_demo
 
-from .runner import ROOT, RunResult, AnsibleRunner
+from .runner import ROOT, AnsibleRunner, RunResult
 
 EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", (ROOT / "README.md").read_text())
 # Playbook or module → the expected exit code, and a part of the output.

@@ -11,7 +11,7 @@ import pytest
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
-from .runner import ROOT, RunResult, AnsibleRunner
+from .runner import ROOT, AnsibleRunner, RunResult
 
 pytestmark = pytest.mark.newest_only
 

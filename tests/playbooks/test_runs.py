@@ -125,7 +125,9 @@ def test_the_printed_command_confirms_a_fix(in_process):
     cloud = in_process.path / "cloud"
     shutil.copytree(ROOT / "tests/inventories/demo-record", cloud)
     options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
-    ended = in_process.run("ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options)
+    ended = in_process.run(
+        "ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options
+    )
     (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
     assert "-e underlay_time_offset_fail_s=0.9" in again
     shutil.rmtree(cloud)

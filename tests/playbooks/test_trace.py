@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
-import dataclasses
 from pathlib import Path
 from typing import Any
 
@@ -27,7 +27,7 @@ from msgspec.structs import replace
 from recorded_cloud import uuid
 
 from .in_process import InProcess
-from .runner import RunResult, AnsibleRunner
+from .runner import AnsibleRunner, RunResult
 
 # The variant, the question, and the words that name the deciding object.
 FAULTS = [

@@ -17,9 +17,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_endpoint,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import PathSimulator, Traffic
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.partial_read import UserQuery
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.vm_prerequisites import simulate_prerequisites
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import find_attachments
 from simulator.printers import nsdb
 
 
@@ -37,8 +37,14 @@ def answer(topology: Topology, user_query: UserQuery) -> object:
     except EndpointNotFound as error:
         return str(error)
     if len(ends) == 1:
-        answers = simulate_prerequisites(topology, ends[0], user_query.service, DropExplainer(topology)).answers if ends[0]["kind"] == "vm" else []
-        simulated: list[object] = [(answer.summary, answer.round_trip.explanation and answer.round_trip.explanation.fix) for answer in answers]
+        answers = (
+            simulate_prerequisites(topology, ends[0], user_query.service, DropExplainer(topology)).answers
+            if ends[0]["kind"] == "vm"
+            else []
+        )
+        simulated: list[object] = [
+            (answer.summary, answer.round_trip.explanation and answer.round_trip.explanation.fix) for answer in answers
+        ]
     else:
         simulated = [render_expectation(PathSimulator(topology, *ends).simulate(Traffic(user_query.service)))]
     attachments = [found for end in ends for found in find_attachments(topology, {}, end, None)]

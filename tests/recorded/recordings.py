@@ -25,7 +25,30 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb imp
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl, switches
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, programs
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import bonds, clock, filesystems, firewall, ip_addr, ip_link, ip_neigh, iptables, kernel, kernel_log, link_settings, listening, memory, name_resolution, nft, ping, probes, routes, routing_rules, security, network_stack, time_daemons
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import (
+    bonds,
+    clock,
+    filesystems,
+    firewall,
+    ip_addr,
+    ip_link,
+    ip_neigh,
+    iptables,
+    kernel,
+    kernel_log,
+    link_settings,
+    listening,
+    memory,
+    name_resolution,
+    network_stack,
+    nft,
+    ping,
+    probes,
+    routes,
+    routing_rules,
+    security,
+    time_daemons,
+)
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import four_letter_words, zoo_cfg
 
 Parse = Callable[[str], Parsed[Any]]

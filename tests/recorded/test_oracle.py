@@ -12,12 +12,12 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, ICMP, IPV4, IPV6, TCP, UDP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Assumptions,
     Disposition,
     DropReason,
     Outcome,
     State,
     StepKind,
-    Assumptions,
     simulate,
 )
 from msgspec.structs import replace

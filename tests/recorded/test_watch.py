@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import previous_causes, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, previous_causes
 
 RECORDS = Path(__file__).parent / "watch"
 

@@ -125,7 +125,9 @@ def main() -> int:
     parser.add_argument("base", help="the commit to compare with")
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="the kinds of cases to compare")
     parser.add_argument("--match", default="", metavar="REGEX", help="only the records with such a name")
-    parser.add_argument("--ignore", default=_MATCH_NOTHING, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts")
+    parser.add_argument(
+        "--ignore", default=_MATCH_NOTHING, metavar="REGEX", help=r"places that may differ; '^\.(hosts|fleet)' for all facts"
+    )
     arguments = parser.parse_args()
 
     base = checkout(arguments.base)

@@ -67,7 +67,16 @@ def fault(host, inject, undo):
 def play(records):
     """Run the playbook, and return its exit code and its output."""
     program = Path(sys.executable).with_name("ansible-playbook")
-    command = [program, "midonet.diagnostics.connectivity", "-i", INVENTORY, "-e", f"midonet_record_dir={records}", "-e", "midonet_host_deadline=120"]
+    command = [
+        program,
+        "midonet.diagnostics.connectivity",
+        "-i",
+        INVENTORY,
+        "-e",
+        f"midonet_record_dir={records}",
+        "-e",
+        "midonet_host_deadline=120",
+    ]
     ended = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     return ended.returncode, ended.stdout
 

@@ -13,7 +13,9 @@ import yaml
 
 INVENTORY = f"/run/midonet-lab/{os.environ.get('MIDONET_LAB') or 'default'}/inventory.yml"
 # One connection for each host, which goes with the lab.
-os.environ["ANSIBLE_SSH_EXTRA_ARGS"] = f"-o ControlMaster=auto -o ControlPersist=120s -o ControlPath={os.path.dirname(INVENTORY)}/ssh/cp/tests-%h"  # noqa: PTH120
+os.environ["ANSIBLE_SSH_EXTRA_ARGS"] = (
+    f"-o ControlMaster=auto -o ControlPersist=120s -o ControlPath={os.path.dirname(INVENTORY)}/ssh/cp/tests-%h"  # noqa: PTH120
+)
 FLEET = yaml.safe_load(open(os.path.join(os.path.dirname(INVENTORY), "fleet.yml")))  # noqa: PTH118, PTH120, PTH123, SIM115
 VARIABLES = yaml.safe_load(open(INVENTORY))["all"]["vars"]  # noqa: PTH123, SIM115
 GROUPS = yaml.safe_load(open(INVENTORY))["all"]["children"]  # noqa: PTH123, SIM115
@@ -56,7 +58,9 @@ def host_outside_inventory(address):
 
 
 def named(group):
-    return pytest.mark.parametrize("one", hosts(group) if GROUPS.get(group, {}).get("hosts", True) else [], ids=lambda one: one.backend.get_hostname())
+    return pytest.mark.parametrize(
+        "one", hosts(group) if GROUPS.get(group, {}).get("hosts", True) else [], ids=lambda one: one.backend.get_hostname()
+    )
 
 
 @functools.cache
@@ -231,7 +235,9 @@ def test_the_stand_ins_show_what_is_plugged_bound_moved_and_deleted():
 
 def bindings(api, one):
     """Return midonet-cli's list of a host's bindings."""
-    (line,) = [line for line in api.check_output("midonet-cli -e 'list host'").splitlines() if f" name {one.backend.get_hostname()} " in line]
+    (line,) = [
+        line for line in api.check_output("midonet-cli -e 'list host'").splitlines() if f" name {one.backend.get_hostname()} " in line
+    ]
     return api.run(f"midonet-cli -e 'host {line.split()[1]} list binding'").stdout
 
 

@@ -208,6 +208,7 @@ def tcp(seconds, address, size=TAG_BYTES):
 
     The result is None if the peer confirms another number. A timeout or a failed connection raises socket.error.
     """
+
     def exchange(connection):
         connection.connect((address, ECHO_PORT))
         connection.sendall(b" " * size)
@@ -379,7 +380,9 @@ def connect_outside(delay_s, seconds, address, port, source_port):
 def connect_all_outside(seconds, address, port, source_ports):
     """Start one connection from each source port, in order, and return {source port: milliseconds} for those that were answered."""
     delays = {source_port: number * OUTSIDE_GAP_S for number, source_port in enumerate(source_ports)}
-    times = run_in_parallel({source_port: (connect_outside, delay_s, seconds, address, port, source_port) for source_port, delay_s in delays.items()})
+    times = run_in_parallel(
+        {source_port: (connect_outside, delay_s, seconds, address, port, source_port) for source_port, delay_s in delays.items()}
+    )
     return {source_port: elapsed_ms for source_port, elapsed_ms in times.items() if elapsed_ms is not None}
 
 

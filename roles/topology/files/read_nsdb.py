@@ -29,7 +29,7 @@ from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_part import PartialSnapshot
 from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
-from nsdb_whole import NeedsMoreTime, FullSnapshot
+from nsdb_whole import FullSnapshot, NeedsMoreTime
 from zookeeper_client import ZooKeeper, setting
 from zookeeper_config import ONLY_TLS, own_config
 

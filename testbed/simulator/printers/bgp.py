@@ -99,7 +99,9 @@ def summary(speaker: Speaker, carried: bool) -> str:
         last = word or str(peer.advertises)
         if frr:
             sent = "0" if word else str(peer.advertises + len(speaker.networks))
-            rows.append(f"{peer.address:<15} 4 {peer.remote_as:>10} {count:>9} {count:>9} {0:>8} {0:>4} {0:>4} {since:>8} {last:>12} {sent:>8} N/A")
+            rows.append(
+                f"{peer.address:<15} 4 {peer.remote_as:>10} {count:>9} {count:>9} {0:>8} {0:>4} {0:>4} {since:>8} {last:>12} {sent:>8} N/A"
+            )
         else:
             rows.append(f"{peer.address:<15} 4 {peer.remote_as} {count:>7} {count:>7} {0:>8} {0:>4} {0:>4} {since:<8} {last:>8}")
     if frr:
@@ -146,16 +148,29 @@ def _session(speaker: Speaker, peer: Peer, word: str) -> str:
     lines.append(f"  BGP version 4, remote router ID {router}{f', local router ID {own}' if frr else ''}")
     lines.append(f"  BGP state = {word.partition(' ')[0]}" if word else f"  BGP state = Established, up for {_since(peer.uptime_s)}")
     if frr:
-        lines += ["  Last read 00:00:01, Last write 00:00:01", "  Hold time is 180 seconds, keepalive interval is 60 seconds", "  Configured hold time is 180 seconds, keepalive interval is 60 seconds"]
+        lines += [
+            "  Last read 00:00:01, Last write 00:00:01",
+            "  Hold time is 180 seconds, keepalive interval is 60 seconds",
+            "  Configured hold time is 180 seconds, keepalive interval is 60 seconds",
+        ]
     else:
         lines.append("  Last read 00:00:04, hold time is 180, keepalive interval is 60 seconds")
     text = "\n".join(lines) + "\n" + ("" if word else _FRR_CAPABILITIES if frr else _QUAGGA_CAPABILITIES)
-    rows = {"Opens": int(not peer.shutdown), "Notifications": int(word == "Idle"), "Updates": 0 if peer.shutdown else 2, "Keepalives": count, "Route Refresh": 0, "Capability": 0}
+    rows = {
+        "Opens": int(not peer.shutdown),
+        "Notifications": int(word == "Idle"),
+        "Updates": 0 if peer.shutdown else 2,
+        "Keepalives": count,
+        "Route Refresh": 0,
+        "Capability": 0,
+    }
     rows["Total"] = sum(rows.values())
     text += f"  Message statistics:\n    Inq depth is 0\n    Outq depth is 0\n{'Sent       Rcvd':>40}\n"
     text += "".join(f"    {name + ':':<15} {value:>10} {value:>10}\n" for name, value in rows.items())
     text += f"  Minimum time between advertisement runs is {0 if frr else 30} seconds\n\n For address family: IPv4 Unicast\n"
-    text += f"  Community attribute sent to this neighbor({'all' if frr else 'both'})\n  {0 if word else peer.advertises} accepted prefixes\n\n"
+    text += (
+        f"  Community attribute sent to this neighbor({'all' if frr else 'both'})\n  {0 if word else peer.advertises} accepted prefixes\n\n"
+    )
     # The session was established once before the fault.
     there = int(not peer.shutdown)
     text += f"  Connections established {there}; dropped {there if word else 0}\n  Last reset {_reset(frr, peer, word)}\n"
@@ -182,7 +197,9 @@ def routes(speaker: Speaker, carried: bool) -> str:
     rows: list[str] = []
     for peer in speaker.peers:
         if not state(speaker, peer, carried):
-            learned = ["0.0.0.0/0" if frr else "0.0.0.0", *(f"192.0.2.{32 * number}/27" for number in range(peer.advertises - 1))][: peer.advertises]
+            learned = ["0.0.0.0/0" if frr else "0.0.0.0", *(f"192.0.2.{32 * number}/27" for number in range(peer.advertises - 1))][
+                : peer.advertises
+            ]
             rows += [f"*> {network:<16} {peer.address:<20}     0             0 {peer.remote_as} i" for network in learned]
     # Quagga omits the prefix length of a classful network.
     for own_network in speaker.networks:

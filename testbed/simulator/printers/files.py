@@ -36,9 +36,14 @@ def _all(host: Host) -> Iterator[File]:
     if "gateway" in host.groups:
         software = {speaker.software for speaker in host.speakers} or {"quagga"}
         if "quagga" in software or host.host_daemon:
-            yield from ((f"/etc/quagga/{name}", size, "640", "quagga") for name, size in (("bgpd.conf", 57), ("debian.conf", 702), ("daemons", 1012)))
+            yield from (
+                (f"/etc/quagga/{name}", size, "640", "quagga")
+                for name, size in (("bgpd.conf", 57), ("debian.conf", 702), ("daemons", 1012))
+            )
         if "frr" in software:
-            yield from ((f"/etc/frr/{name}", size, "640", "frr") for name, size in (("frr.conf", 489), ("vtysh.conf", 32), ("daemons", 3840)))
+            yield from (
+                (f"/etc/frr/{name}", size, "640", "frr") for name, size in (("frr.conf", 489), ("vtysh.conf", 32), ("daemons", 3840))
+            )
     if host.zookeeper:
         yield "/etc/zookeeper/conf/zoo.cfg", 1183, "644", "root"
         yield from ((f"/var/log/zookeeper/{name}", size, "644", "zookeeper") for name, size in (("zookeeper.log", 1), ("zookeeper.out", 0)))
@@ -47,7 +52,10 @@ def _all(host: Host) -> Iterator[File]:
         yield from ((f"/etc/cassandra/{name}", size, "644", "root") for name, size in sizes)
         yield "/var/log/cassandra/system.log", 1, "644", "cassandra"
     if host.api and old:
-        yield from ((f"/usr/share/midonet-api/WEB-INF/{name}", size, "644", "root") for name, size in (("web.xml", 8312), ("classes/logback.xml", 1530)))
+        yield from (
+            (f"/usr/share/midonet-api/WEB-INF/{name}", size, "644", "root")
+            for name, size in (("web.xml", 8312), ("classes/logback.xml", 1530))
+        )
         yield from ((f"/var/log/tomcat7/{name}", 1, "644", "tomcat7") for name in ("catalina.out", "midonet-api.log"))
     if host.api:
         if not old:
@@ -61,7 +69,11 @@ def _agent_files(host: Host, traced: bool) -> Iterator[File]:
     Legacy agents keep their host ID elsewhere and have an Akka file. mm-trace.log is empty unless a trace runs.
     """
     old = host.generation == "legacy"
-    names = ("host_uuid.properties", "logback.xml", "midolman-akka.conf", "midolman-env.sh", "midolman.conf") if old else ("logback.xml", "midolman-env.sh", "midolman.conf")
+    names = (
+        ("host_uuid.properties", "logback.xml", "midolman-akka.conf", "midolman-env.sh", "midolman.conf")
+        if old
+        else ("logback.xml", "midolman-env.sh", "midolman.conf")
+    )
     if not old:
         yield "/etc/midonet_host_id.properties", 79, "644", "root"
     yield from ((f"/etc/midolman/{name}", 60 + 97 * len(name), "644", "root") for name in names)

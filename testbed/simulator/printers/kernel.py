@@ -25,7 +25,13 @@ def resources(host: Host, links: Iterable[Link], pids: Mapping[str, int]) -> str
     rows = {"MemTotal": machine.memory_kb, "MemFree": available // 4}
     # Kernels before 3.14 do not report MemAvailable.
     rows |= {} if host.generation == "legacy" else {"MemAvailable": available}
-    rows |= {"Buffers": available // 20, "Cached": cached, "SwapCached": swapped // 9, "Active": machine.memory_kb // 5, "Inactive": cached // 2}
+    rows |= {
+        "Buffers": available // 20,
+        "Cached": cached,
+        "SwapCached": swapped // 9,
+        "Active": machine.memory_kb // 5,
+        "Inactive": cached // 2,
+    }
     rows |= {"Unevictable": 0, "Mlocked": 0, "SwapTotal": swap, "SwapFree": swap - swapped, "Dirty": 336, "Writeback": 0}
     rows |= {"AnonPages": machine.memory_kb - available, "Mapped": 211032, "Shmem": 26836, "Slab": 1049188, "PageTables": 33464}
     lines = [f"/proc/meminfo:{name + ':':<15} {value:>8} kB" for name, value in rows.items()]
@@ -57,13 +63,19 @@ def activity(host: Host, links: Iterable[Link], round: int) -> str:
     lines = [f"/proc/stat:cpu  {' '.join(str(sum(column)) for column in zip(*each, strict=True))} 0 0"]
     lines += [f"/proc/stat:cpu{number} {' '.join(map(str, one))} 0 0" for number, one in enumerate(each)]
     blocked = drawn_between(0, 1, "blocked", host.name, round) + int(machine.iowait * machine.processors)
-    lines += [f"/proc/stat:btime {host.clock.now_s - host.uptime_s}", f"/proc/stat:procs_running {1 + int(machine.busy * machine.processors)}", f"/proc/stat:procs_blocked {blocked}"]
+    lines += [
+        f"/proc/stat:btime {host.clock.now_s - host.uptime_s}",
+        f"/proc/stat:procs_running {1 + int(machine.busy * machine.processors)}",
+        f"/proc/stat:procs_blocked {blocked}",
+    ]
     received = drawn_between(10_000_000, 90_000_000, "received", host.name) + (round - 1) * 5310
     failed = (round - 1) * machine.reassembly_failures
     lines += [f"/proc/net/snmp:Ip: {_IP}"]
     lines += [f"/proc/net/snmp:Ip: 1 64 {received} 0 12 0 0 0 {received - 12} {received - 40_000} 17 3 {failed} {failed} 0 {failed} 0 0 0"]
     words = dict.fromkeys(_TCP.split(), 0)
-    words.update(TW=received // 300, DelayedACKs=received // 120, TCPHPHits=received // 3, TCPPureAcks=received // 9, TCPTimeouts=received // 90_000)
+    words.update(
+        TW=received // 300, DelayedACKs=received // 120, TCPHPHits=received // 3, TCPPureAcks=received // 9, TCPTimeouts=received // 90_000
+    )
     words["IPReversePathFilter"] = (round - 1) * machine.reverse_path_drops
     lines += [f"/proc/net/netstat:TcpExt: {_TCP}", f"/proc/net/netstat:TcpExt: {' '.join(map(str, words.values()))}"]
     lines += [f"/sys/class/net/{link.name}/carrier_changes:{_changes(link, round)}" for link in sorted(links, key=lambda one: one.name)]
@@ -85,7 +97,9 @@ def log(host: Host, age_s: int) -> tuple[str, str, int]:
     if "dmesg" in host.missing_tools:
         return head, "dmesg: read kernel buffer failed: Operation not permitted\n", 0
     told = [(float(host.uptime_s - ago), text) for ago, text in host.machine.kernel_log]
-    for place, link in enumerate(link for link in host.links.values() if link.kind == "ether" and link.carrier_changes and link.driver != "virtio_net"):
+    for place, link in enumerate(
+        link for link in host.links.values() if link.kind == "ether" and link.carrier_changes and link.driver != "virtio_net"
+    ):
         said = f"{link.driver} 0000:04:00.{place % 2} {link.name}: NIC Link is"
         told.append((3.1 + place, f"{said} Up 10 Gbps, Flow Control: RX/TX"))
         told += [] if link.carrier else [(float(host.uptime_s - age_s), f"{said} Down")]

@@ -38,7 +38,11 @@ def agent(host: Host) -> str:
         return f"{when:%Y.%m.%d %H:%M:%S}.{ms:03d} {level:<5} [main-EventThread] {who} -  {what}\n"
 
     directory = "/var/log/midolman/midolman"
-    return _head(host.clock) + _file(f"{directory}.log", host.clock, service.log, line) + _file(f"{directory}.event.log", host.clock, service.events, event)
+    return (
+        _head(host.clock)
+        + _file(f"{directory}.log", host.clock, service.log, line)
+        + _file(f"{directory}.event.log", host.clock, service.events, event)
+    )
 
 
 def api(host: Host) -> str:
@@ -54,7 +58,11 @@ def api(host: Host) -> str:
 
     if host.generation == "v5":
         return _head(host.clock) + _file("/var/log/midonet-cluster/midonet-cluster.log", host.clock, service.log, cluster)
-    return _head(host.clock) + _file("/var/log/tomcat7/midonet-api.log", host.clock, service.log, tomcat) + "### /var/log/tomcat7/catalina.out\n"
+    return (
+        _head(host.clock)
+        + _file("/var/log/tomcat7/midonet-api.log", host.clock, service.log, tomcat)
+        + "### /var/log/tomcat7/catalina.out\n"
+    )
 
 
 def zookeeper(host: Host) -> str:
@@ -65,7 +73,11 @@ def zookeeper(host: Host) -> str:
     def line(when: datetime, ms: int, level: str, who: str, what: str) -> str:
         return f"{when:%Y-%m-%d %H:%M:%S},{ms:03d} [myid:{service.my_id}] - {level:<5} [{who}] - {what}\n"
 
-    return _head(host.clock) + _file("/var/log/zookeeper/zookeeper.log", host.clock, service.log, line) + "### /var/log/zookeeper/zookeeper.out\n"
+    return (
+        _head(host.clock)
+        + _file("/var/log/zookeeper/zookeeper.log", host.clock, service.log, line)
+        + "### /var/log/zookeeper/zookeeper.out\n"
+    )
 
 
 def cassandra(host: Host) -> str:
@@ -85,5 +97,7 @@ def bgp(host: Host, speakers: Iterable[Speaker]) -> str:
     text = _head(host.clock)
     for speaker in speakers:
         records = ((ago, "", "", what) for ago, what in speaker.log)
-        text += _file(bgp_log(host, speaker), host.clock, records, lambda when, _ms, _level, _who, what: f"{when:%Y/%m/%d %H:%M:%S} BGP: {what}\n")
+        text += _file(
+            bgp_log(host, speaker), host.clock, records, lambda when, _ms, _level, _who, what: f"{when:%Y/%m/%d %H:%M:%S} BGP: {what}\n"
+        )
     return text

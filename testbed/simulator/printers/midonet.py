@@ -66,7 +66,11 @@ def packages(host: Host) -> tuple[str, str, int]:
         lines.append(f"python-midonetclient {version}")
     text = "".join(f"{line}\n" for line in lines)
     # rpm prints no error for packages that are not installed.
-    complaint = "" if text or rpm else "".join(f"dpkg-query: no packages found matching {name}*\n" for name in ("midolman", "midonet", "python-midonetclient"))
+    complaint = (
+        ""
+        if text or rpm
+        else "".join(f"dpkg-query: no packages found matching {name}*\n" for name in ("midolman", "midonet", "python-midonetclient"))
+    )
     return text, complaint, 1 if complaint else 0
 
 
@@ -153,7 +157,11 @@ def meters(fleet: Fleet, host: Host, agent: Agent) -> tuple[str, str, int]:
         return "", mm_tools.no_agent("mm-meter"), 1
     ports = [*(one.port for one in host.speakers), *(vm.port for vm in host.vms if vm.bound and vm.in_datapath)]
     lines = [f"meters:device:{fleet.router_id}"] + [f"meters:device:{fleet.bridge_id}"] * bool(host.vms)
-    return "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{direction}:{port}" for port in ports for direction in ("tx", "rx"))]), "", 0
+    return (
+        "".join(f"{line}\n" for line in [*lines, *(f"meters:port:{direction}:{port}" for port in ports for direction in ("tx", "rx"))]),
+        "",
+        0,
+    )
 
 
 def metrics(host: Host, agent: Agent) -> str:
@@ -174,7 +182,9 @@ def metrics(host: Host, agent: Agent) -> str:
 def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
     """Render the configuration files of the API server and midonet-cli, each under a heading with its path."""
     port = 8080 if generation == "legacy" else 8181
-    client = f"### /root/.midonetrc\n[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\npassword = ***REDACTED***\nproject_id = admin\n\n"
+    client = (
+        f"### /root/.midonetrc\n[cli]\napi_url = http://127.0.0.1:{port}/midonet-api\npassword = ***REDACTED***\nproject_id = admin\n\n"
+    )
     if generation == "v5":
         return f"### /etc/midonet-cluster/logback.xml\n{logback('midonet-cluster', 'INFO')}\n{client}"
     parameters = {
@@ -186,7 +196,8 @@ def api_config(generation: Generation, zookeeper: Sequence[str]) -> str:
         "zookeeper-midolman_root_key": "/midonet/v1",
     }
     rows = "".join(
-        f"  <context-param>\n    <param-name>{name}</param-name>\n    <param-value>{value}</param-value>\n  </context-param>\n" for name, value in parameters.items()
+        f"  <context-param>\n    <param-name>{name}</param-name>\n    <param-value>{value}</param-value>\n  </context-param>\n"
+        for name, value in parameters.items()
     )
     web = f'<?xml version="1.0" encoding="UTF-8"?>\n<web-app>\n  <display-name>MidoNet API</display-name>\n{rows}</web-app>\n'
     where = "/usr/share/midonet-api/WEB-INF"

@@ -55,7 +55,9 @@ def tree(objects: Mapping[str, Any], generation: str = "v5") -> Tree:
     return {path: {"base64": base64.b64encode(node.data).decode(), **written} for path, node in nodes.items()}
 
 
-def snapshot(nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()) -> CommandResult:
+def snapshot(
+    nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()
+) -> CommandResult:
     """Run the reader and return its unredacted (stdout, stderr, exit code).
 
     With `names`, it takes a partial snapshot for the named objects.

@@ -9,7 +9,9 @@ from simulator.simulate import PacketPath
 _HEADERS = 28
 
 
-def ping(source: str, address: str, payload: int, sent: int, received: int, packet_path: PacketPath, rtt_ms: float, quiet: bool = True) -> str:
+def ping(
+    source: str, address: str, payload: int, sent: int, received: int, packet_path: PacketPath, rtt_ms: float, quiet: bool = True
+) -> str:
     """Render a section with ping's output and exit code.
 
     If no packet was answered, `packet_path` determines the error.
@@ -39,7 +41,9 @@ def tracepath(source: str, address: str, size: int, packet_path: PacketPath) -> 
         return "\n".join([*lines, " 1:  send failed", f"     Resume: pmtu {size} ", "rc=0"]) + "\n"
     if packet_path.disposition in ("no_neighbour", "unanswered"):
         return "\n".join([*lines, f" 1:  {source:<48}1857.326ms !H", f"     Resume: pmtu {size} ", "rc=0"]) + "\n"
-    passes = packet_path.mtu if packet_path.disposition in ("frag_needed", "too_long") else size if packet_path.disposition == "arrives" else 0
+    passes = (
+        packet_path.mtu if packet_path.disposition in ("frag_needed", "too_long") else size if packet_path.disposition == "arrives" else 0
+    )
     if not passes:
         # No hop replies, so the collector's timeout kills tracepath.
         return "\n".join([*lines, "Terminated", "rc=143"]) + "\n"

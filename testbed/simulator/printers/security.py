@@ -16,7 +16,9 @@ def security(host: Host) -> str:
     told = host.security
     mode = {"enforcing": "1\n", "permissive": "0\n"}.get(told.selinux, "Disabled\n")
     profiles = "".join(f"{name} ({mode_})\n" for name, mode_ in told.profiles)
-    audit = "".join(f"type=AVC msg={denial_line(host, one, number)}\n" for number, one in enumerate(told.denials) if one.system == "selinux")
+    audit = "".join(
+        f"type=AVC msg={denial_line(host, one, number)}\n" for number, one in enumerate(told.denials) if one.system == "selinux"
+    )
     return (
         f"{date_line(host.clock, '%Y-%m-%d %H:%M:%S %z')}### selinux\n{mode}### apparmor\n{'Y' if told.apparmor else 'N'}\n"
         f"{profiles if told.apparmor else ''}### audit\n{audit}"

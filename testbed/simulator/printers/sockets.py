@@ -52,7 +52,9 @@ def _host_sockets(host: Host, pids: Mapping[str, int], leads: bool) -> Iterator[
         if host.cassandra.native:
             yield "tcp", own, 9042, "java", pids["cassandra"]
     if "api" in pids:
-        yield from (("tcp", "::", port, "java", pids["api"]) for port in ((8080, 8009) if host.generation == "legacy" else (8181, 2346, 8888, 7201)))
+        yield from (
+            ("tcp", "::", port, "java", pids["api"]) for port in ((8080, 8009) if host.generation == "legacy" else (8181, 2346, 8888, 7201))
+        )
     if "bgpd" in pids:
         yield from (("tcp", where, port, "bgpd", pids["bgpd"]) for where, port in (("127.0.0.1", 2605), ("*", 179)))
 
@@ -61,7 +63,13 @@ def _table(sockets: Iterator[Socket], generation: Generation) -> str:
     lines = [_HEAD]
     for number, (protocol, address, port, program, pid) in enumerate(sockets):
         state, queue = ("LISTEN", 50) if protocol == "tcp" else ("UNCONN", 0)
-        owner = "" if not pid else f'users:(("{program}",{pid},{9 + number}))' if generation == "legacy" else f'users:(("{program}",pid={pid},fd={9 + number}))'
+        owner = (
+            ""
+            if not pid
+            else f'users:(("{program}",{pid},{9 + number}))'
+            if generation == "legacy"
+            else f'users:(("{program}",pid={pid},fd={9 + number}))'
+        )
         peer = ":::*" if address.startswith("::") else "*:*"
         lines.append(f"{protocol:<6} {state:<10} {0:<6} {queue:<6} {address + ':' + str(port):>22} {peer:>23}      {owner}\n")
     return "".join(lines)

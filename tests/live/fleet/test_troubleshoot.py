@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
 
-from .conftest import RunResult, AnsibleRunner, ansible_bin_dirs
+from .conftest import AnsibleRunner, RunResult, ansible_bin_dirs
 from .ssh_fleet import SshFleet
 
 # All hosts share the processors of this machine. On two cores, the healthy ones sometimes miss a deadline of 6 s.

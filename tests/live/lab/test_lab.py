@@ -20,7 +20,7 @@ from pathlib import Path
 
 import pytest
 from changing_cloud import calls
-from changing_cloud.triggers import BEFORE_SNAPSHOT, BEFORE_ROUND_2, Triggers
+from changing_cloud.triggers import BEFORE_ROUND_2, BEFORE_SNAPSHOT, Triggers
 
 ROOT = Path(__file__).resolve().parents[3]
 # A unique name, so that other labs on this machine are left alone.

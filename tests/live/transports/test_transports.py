@@ -245,7 +245,9 @@ def test_way(outputs_by_way, way):
         pytest.skip("this ansible-core has no paramiko connection, or paramiko is not installed")
     collected = outputs_by_way[way]
     _host_vars, _task, user = WAYS[way]
-    assert collected.get("complete"), {key: value for key, value in collected.items() if key != "screen"} | {"screen": collected["screen"][-1500:]}
+    assert collected.get("complete"), {key: value for key, value in collected.items() if key != "screen"} | {
+        "screen": collected["screen"][-1500:]
+    }
     outputs = collected["outputs"]
     assert outputs["who"][:4] == ["ok", 0, f"{user}\n", "CANARY-42\n"]
     assert outputs["bytes"][:3] == ["failed", 3, "a\r\n\udcff\x01\t b\n"]

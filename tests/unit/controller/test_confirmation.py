@@ -15,7 +15,20 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import rounds
-from nova_edits import INACTIVE, NO_CARRIER, NO_DOMAIN, ON_GW1, READER, UNBOUND, in_nova, no_tap, record_with, replaced, unresponsive, written
+from nova_edits import (
+    INACTIVE,
+    NO_CARRIER,
+    NO_DOMAIN,
+    ON_GW1,
+    READER,
+    UNBOUND,
+    in_nova,
+    no_tap,
+    record_with,
+    replaced,
+    unresponsive,
+    written,
+)
 from simulator import generate
 
 NOT_YET = [no_tap(), NO_DOMAIN]

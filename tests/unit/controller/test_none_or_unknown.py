@@ -15,9 +15,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.report import summarize_collection
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix.outages import outages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state
 from real_records import real_records
 from run_states import state_of
 
@@ -83,7 +83,9 @@ def test_a_table_tells_none_from_not_reported(bgp, cells):
     assert tables.render(tables.TABLES["bgp_info"][0], {"gw1": {"bgp": bgp}}).split()[-2:] == cells
 
 
-@pytest.mark.parametrize(("unresponsive", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))])
+@pytest.mark.parametrize(
+    ("unresponsive", "expected"), [("nobody", ("", False)), ("gw*", ("incomplete", False)), ("*", ("incomplete", True))]
+)
 def test_gather_fails_only_if_no_host_responded(unresponsive, expected, tmp_path):
     record = shutil.copytree(Path(__file__).parents[3] / "tests/inventories/demo-healthy", tmp_path / "record")
     for file in record.glob(f"hosts/{unresponsive}/host.json"):

@@ -21,9 +21,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.cache import Cache
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts, pipeline, reports, check_config
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import check_config, host_facts, pipeline, reports
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview, LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from msgspec import structs
 

@@ -19,8 +19,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import first_round
-from msgspec.structs import replace
 from dumped_flows import sample_of
+from msgspec.structs import replace
 from nova_edits import Edit, nodes, record_with, replaced, unresponsive
 from run_states import state_of
 

@@ -33,7 +33,11 @@ def with_damage(texts: list[str]) -> Iterator[str]:
     ],
 )
 def test_both_read_the_same(monkeypatch: pytest.MonkeyPatch, module, pattern: str, read, command_id: str) -> None:
-    recorded = [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.command_id.startswith(command_id)] if command_id else EVIDENCE
+    recorded = (
+        [one.stdout for file in EVIDENCE for one in text.load(file).outputs if one.command_id.startswith(command_id)]
+        if command_id
+        else EVIDENCE
+    )
     assert any(map(getattr(module, pattern).search, recorded)), "real hosts never print the usual form"
     fixtures = sorted((ROOT / "tests/fixtures" / read.__module__.rpartition(".")[2]).rglob("*.txt"))
     texts = list(with_damage([*recorded, *(path.read_text("utf-8", "surrogateescape") for path in fixtures)]))

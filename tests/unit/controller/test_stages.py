@@ -11,7 +11,7 @@ import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import copied
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline, intent_verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, intent_verification, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.early_causes import EarlyCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent, loading
 from nova_edits import record_with
@@ -33,7 +33,9 @@ def screen_with_verifications(monkeypatch) -> list[str]:
 
 def run_live(record: Record, screen: list[str]) -> Record:
     """Evaluate the record, supplying its prepared confirmation rounds as the run requests them; repeat the last if needed."""
-    prepared = [round_record.path.rename(record.path.with_name(f"round-{round_record.path.name}")) for round_record in record.confirmation_rounds()]
+    prepared = [
+        round_record.path.rename(record.path.with_name(f"round-{round_record.path.name}")) for round_record in record.confirmation_rounds()
+    ]
     available = record.hosts() if prepared else None
     for number, _questions in enumerate(evaluation.evaluate(record, available, screen.append), 1):
         assert number < 4, "the confirmation rounds do not end"

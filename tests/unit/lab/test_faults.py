@@ -14,7 +14,7 @@ import pytest
 import yaml
 from lab import fault_file, faults, observe, run_faults
 from lab.commands import LabError
-from lab.fault_file import FaultError, ExpectedFinding, Indicator
+from lab.fault_file import ExpectedFinding, FaultError, Indicator
 from lab.fleet import load as load_fleet
 
 OURS = [fault.path for fault in fault_file.every()[0]]
@@ -226,7 +226,9 @@ class Lab:
         self.says, self.taken = says, []
         monkeypatch.setattr(faults, "fits", lambda fault, _fleet: fault)
         monkeypatch.setattr(faults, "take", lambda _fleet, step: self.taken.append(step.run))
-        monkeypatch.setattr(observe, "look", lambda _fleet, indicator: observe.Observation(indicator, indicator.shows(self.text), self.text))
+        monkeypatch.setattr(
+            observe, "look", lambda _fleet, indicator: observe.Observation(indicator, indicator.shows(self.text), self.text)
+        )
         monkeypatch.setattr(observe, "PAUSE_SECONDS", 0.01)
 
     @property

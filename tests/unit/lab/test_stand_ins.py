@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import mn_conf
 from formats import midonet_cli, mm_dpctl, mm_tools, rest
 from lab.fleet import load
-from standin import openvswitch, nsdb_objects
+from standin import nsdb_objects, openvswitch
 
 ROOT = Path(__file__).resolve().parents[3]
 GOLDEN = ROOT / "tests" / "golden" / "data"

@@ -16,7 +16,7 @@ from formats import rest
 from lab.fleet import load
 from recorded_cloud import listings, rules, topology_of, uuid
 from simulator.printers import rest as printer
-from standin import policy, nsdb_objects, translation
+from standin import nsdb_objects, policy, translation
 
 from .test_stand_ins import State
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from accuracy_harness import Case, examine, fleet, grade, pipeline, reported, smallest, write
 from accuracy_slices import gist, merged
-from simulator import inject, healthy_variants
+from simulator import healthy_variants, inject
 
 
 @pytest.mark.sweep

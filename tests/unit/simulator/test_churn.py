@@ -8,7 +8,6 @@ import json
 from typing import NamedTuple
 
 import pytest
-from formats import nsdb
 from changing_cloud import changes, injected_faults
 from changing_cloud.calls import Call
 from changing_cloud.changes import advance
@@ -16,6 +15,7 @@ from changing_cloud.cloud import Cloud
 from changing_cloud.hosts import Hosts
 from changing_cloud.schedule import Schedule
 from changing_cloud.tree import MODELS, Nodes, fields_of
+from formats import nsdb
 from simulator import generate, tenants
 from simulator.model import Host
 from simulator.tenants import Row

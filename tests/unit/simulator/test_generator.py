@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands, select
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
-from simulator import generate, inject, layout, decoys, write
+from simulator import decoys, generate, inject, layout, write
 from simulator.model import Generation, Host
 from simulator.printers import flows
 from simulator.simulate import FleetState
@@ -98,7 +98,13 @@ def test_each_host_has_output_for_its_commands(generation: Generation, hosts: in
     # Every command has a printer, except queries for one network or two VMs. Connection probes need configured servers, and only
     # some hosts ping the servers. No simulated agent serves metadata.
     sometimes = {"topology.nsdb", "nsdb.remote_probes", "agent.nova_connect", "nsdb.cassandra_connect", "underlay.ping_servers"}
-    printed = {command.id for command in commands} - {"bgp.paths", "overlay.path", "overlay.flow_sample", "api.keystone", *topology_readers.API_DETAILS}
+    printed = {command.id for command in commands} - {
+        "bgp.paths",
+        "overlay.path",
+        "overlay.flow_sample",
+        "api.keystone",
+        *topology_readers.API_DETAILS,
+    }
     printed -= sometimes
     assert [one.command_id for first, _second in told.values() for one in first].count("topology.nsdb") == 1
     for name, rounds in told.items():

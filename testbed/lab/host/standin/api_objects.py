@@ -116,4 +116,6 @@ def added_to(fleet_objects, objects, state):
     """Merge the objects that clients created with the fleet's own."""
     ports = [port | {"active": "hostId" in port and state.active(port["hostId"], port["id"])} for port in objects.get("ports", ())]
     static = [entry | {"learned": False} for entry in objects.get("mac_ports", ())]
-    return fleet_objects | {kind: [*fleet_objects.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()}
+    return fleet_objects | {
+        kind: [*fleet_objects.get(kind, ()), *rows] for kind, rows in (objects | {"ports": ports, "mac_ports": static}).items()
+    }

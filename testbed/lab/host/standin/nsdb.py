@@ -14,7 +14,7 @@ from formats import nsdb, nsdb_legacy
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException, NodeExistsError, NoNodeError
 
-from standin import api_objects, state, nsdb_objects
+from standin import api_objects, nsdb_objects, state
 
 ATTEMPTS = 20
 

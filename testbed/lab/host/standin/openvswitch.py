@@ -26,7 +26,9 @@ def _output(*command):
 
 def numbers():
     """Return {interface: OpenFlow port number} for the overlay bridge."""
-    output = _output("ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE)
+    output = _output(
+        "ovs-vsctl", "--timeout=3", "--format=csv", "--", "--columns=name,ofport", "list", "interface", "--", "list-ports", BRIDGE
+    )
     numbered = {name: int(number) for name, number in re.findall(r'^"?([^",]+)"?,(\d+)$', output, re.M)}
     return {name: numbered[name] for name in output.splitlines() if name in numbered}
 

@@ -127,7 +127,10 @@ class Tenant:
             "routers": [{"id": self.router, "name": "router", "asNumber": -1, **filters}],
             "bridges": [{"id": self.network, "name": "network", "adminStateUp": self.is_up}, {"id": self.external, "name": "external"}],
             "ports": [port for link in self.links for port in link.ports()],
-            "routes": [*(route for link in self.links for route in link.routes()), self.gateway.route("0.0.0.0/0", gateway=EXTERNAL_GATEWAY)],
+            "routes": [
+                *(route for link in self.links for route in link.routes()),
+                self.gateway.route("0.0.0.0/0", gateway=EXTERNAL_GATEWAY),
+            ],
             "ip_macs": [
                 *(_arp_entry(self.network, vm["address"], vm["mac"]) for vm in self.vms),
                 *(_arp_entry(self.external, floating["floating_ip_address"], self.gateway.mac) for floating in self.floating_ips()),

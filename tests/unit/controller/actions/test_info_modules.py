@@ -21,8 +21,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type
-from msgspec.structs import replace
 from generate_info_modules import SAMPLE_ARGUMENTS, SAMPLE_HOSTS, document
+from msgspec.structs import replace
 from topology_sketch import built
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -218,7 +218,9 @@ def some_facts(subset, host, **more):
 
 def test_named_facts_are_collected_from_any_host_and_at_any_cost(monkeypatch):
     collected = []
-    monkeypatch.setattr(task_host, "collect_or_replay", lambda *arguments: collected.append({one.id for one in arguments[3]}) or HostOutput("complete"))
+    monkeypatch.setattr(
+        task_host, "collect_or_replay", lambda *arguments: collected.append({one.id for one in arguments[3]}) or HostOutput("complete")
+    )
     some_facts(["agent", "bgp"], "api1")
     some_facts(["all"], "api1")
     some_facts(["!links"], "api1")

@@ -110,7 +110,9 @@ def test_secrets_are_taken_out_and_nothing_else(patient_script, tmp_path, monkey
 
 def test_the_script_is_the_one_of_a_controller():
     """Only the first line differs, which sets the nonce, the keys and the deadline."""
-    commands = select(load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), ("compute", "gateway", "zookeeper", "cassandra", "api"))
+    commands = select(
+        load_commands(sorted((ROOT / "roles").glob("*/commands.yml"))), ("compute", "gateway", "zookeeper", "cassandra", "api")
+    )
     sent = compile_script(commands, NONCE, 30.0, {}, token_key="cd" * 32)
     made = on_host.script(NONCE, 30.0, "cd" * 32)
     assert made.split("\n", 1)[1] == sent.split("\n", 1)[1]

@@ -42,7 +42,9 @@ class Run:
 
     def round_1(self, **listings: str) -> None:
         for host in HOSTS:
-            outputs = [Output(command_id, state=listings.get(host, "ok")) for command_id in topology_readers.API_LISTS if host.startswith("a")]
+            outputs = [
+                Output(command_id, state=listings.get(host, "ok")) for command_id in topology_readers.API_LISTS if host.startswith("a")
+            ]
             self.record.write_host_output(host, groups_of(host), 1, "complete", "", outputs)
 
     def fail_nsdb(self, *hosts: str, state: str = "failed", duration_ms: int = 10) -> None:

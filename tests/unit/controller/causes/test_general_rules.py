@@ -97,7 +97,9 @@ def test_one_bad_spine_is_one_cause(cloud: Cloud, paths: int) -> None:
     racks = {host.address: host.rack for host in cloud.fleet_state.fleet.hosts.values()}
 
     def edit(host: Host, output: Output) -> str:
-        return with_lost_replies(output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths))
+        return with_lost_replies(
+            output, lambda peer: racks.get(peer) != host.rack and hashed_to_bad_path(host.name, peer, output.command_id, paths=paths)
+        )
 
     cause = only_cause(cloud.diagnose(edit))
     assert cause["title"].startswith("one of several paths")

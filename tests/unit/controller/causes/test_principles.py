@@ -13,8 +13,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
-from msgspec.structs import replace
 from broken_fleet import finding, healthy, names, with_statuses
+from msgspec.structs import replace
 
 EDGES = collection_edges()
 

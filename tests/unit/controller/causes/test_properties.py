@@ -11,10 +11,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ca
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
-from msgspec.structs import replace
 from broken_fleet import finding
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 EDGES = collection_edges()
 CHECKS = sorted({edge.cause for edge in EDGES} | {edge.effect for edge in EDGES})

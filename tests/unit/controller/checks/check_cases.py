@@ -43,7 +43,9 @@ def _changed_host(name: str, evidence: healthy.Evidence, change: dict[str, Any])
         host["clock"] = change["clock"]
     for command_id in _command_ids(change):
         if "text" in change and "round" in change:
-            evidence.setdefault((command_id, change["round"]), replace(evidence["underlay.ip_link", change["round"]], command_id=command_id))
+            evidence.setdefault(
+                (command_id, change["round"]), replace(evidence["underlay.ip_link", change["round"]], command_id=command_id)
+            )
         for key in [key for key in evidence if key[0] == command_id and key[1] == change.get("round", key[1])]:
             evidence[key] = _changed_output(evidence[key], change, name)
     return evidence, host

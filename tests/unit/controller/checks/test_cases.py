@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import checks
-from collected_hosts import CollectedHost, fleet_views
 from check_cases import CASES, changed_outputs
+from collected_hosts import CollectedHost, fleet_views
 from simulator import healthy
 
 HERE = Path(__file__).resolve().parent
@@ -94,7 +94,9 @@ def test_every_check_has_its_three_cases() -> None:
 
 def test_an_unresponsive_fleet_is_unknown_throughout() -> None:
     """No check passes without evidence, and the only failure is that the hosts did not respond."""
-    unresponsive = [CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES]
+    unresponsive = [
+        CollectedHost({}, {**healthy.host(name), "state": "not_reached", "reason": "timed out", "clock": {}}) for name in healthy.NAMES
+    ]
     found = evaluate(list(CHECKS), unresponsive)
     assert {(one.check, one.status) for one in found if one.status not in ("unknown", "skipped")} == {("meta.host.answered", "fail")}
     assert {one.check for one in found} == set(CHECKS)

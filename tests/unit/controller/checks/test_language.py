@@ -385,7 +385,9 @@ def test_fleet_subjects(tmp_path: Path) -> None:
     assert found[0].subject == Subject("pair", "a", "", "b")
     assert found[0].evidence == (Evidence("a", "underlay.ping"), Evidence("api", "x"))
     assert (found[1].status, found[1].reason) == ("unknown", "no ping")
-    (found,) = evaluate(tmp_path, FLEET_CHECK, fleet={"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}})
+    (found,) = evaluate(
+        tmp_path, FLEET_CHECK, fleet={"pairs": None, "about": {"pairs": {"state": "not_applicable", "reason": "one round"}}}
+    )
     assert (found.status, found.reason) == ("skipped", "one round")
 
 

@@ -17,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller im
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks.load import known_schemas
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import majority
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.overlay import pings, tunnels
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import server_pings, routing
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import routing, server_pings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from collected_hosts import CollectedHost, fleet_facts, topology_of

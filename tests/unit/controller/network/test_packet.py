@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
-
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.ip import MalformedAddress
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Packet, is_multicast_mac, mac_number
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
+    Flow,
+    Packet,
+    is_multicast_mac,
+    mac_number,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 from msgspec.structs import replace
 
 A, B = "fa:16:3e:00:00:0a", "fa:16:3e:00:00:0b"

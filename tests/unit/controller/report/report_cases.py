@@ -63,7 +63,9 @@ def broken_fleet() -> DiagnosisInput:
         "underlay.resource.disk", "zk2", message="/var/lib/zookeeper is 100 % full, 0 B free", kind="filesystem", name="/var/lib/zookeeper",
         remedy="Free space there.", values={"used_ratio": 1.0, "available_bytes": 0}, command_ids=("underlay.filesystems",),
     )  # fmt: skip
-    stopped = finding("zookeeper.process", "zk3", message="the process is not running", layer="simulation", command_ids=("agent.processes",))
+    stopped = finding(
+        "zookeeper.process", "zk3", message="the process is not running", layer="simulation", command_ids=("agent.processes",)
+    )
     quorum = finding("zookeeper.quorum", kind="ensemble", message="1 of 3 servers serves, 2 are needed", layer="simulation")
     sessions = [
         finding("nsdb.zookeeper.connect", host, layer="simulation", name=f"10.0.0.{number}:2181", peer=f"zk{number}", kind="pair")
@@ -92,7 +94,9 @@ def broken_fleet() -> DiagnosisInput:
         finding(check, "cassandra1", "unknown", layer="simulation", reason="nodetool did not respond within 10 s")
         for check in ("cassandra.ring", "cassandra.schema", "cassandra.load", "cassandra.compaction")
     ]
-    unresponsive = [finding(check, "compute7", "unknown", reason="the host was not reached") for check in ("underlay.link.carrier", "api.http")]
+    unresponsive = [
+        finding(check, "compute7", "unknown", reason="the host was not reached") for check in ("underlay.link.carrier", "api.http")
+    ]
     clocks = [finding("underlay.time.offset", host, "warn", message="the clock is 0.8 s off") for host in ("compute5", "compute6")]
     waived = finding("underlay.link.carrier", "compute8", name="eth3", kind="link", waiver=Waiver("spare port", "2027-01-31"))
     causes = [

@@ -14,10 +14,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding, Waiver
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
-from msgspec.structs import replace
 from comparison_format import Comparison
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from msgspec.structs import replace
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 from rich.cells import cell_len
 
@@ -123,7 +123,9 @@ def test_a_problem_that_can_no_longer_be_checked_is_not_fixed() -> None:
 )
 def test_a_fix_may_change_the_name_of_its_subject(check: str, broken: dict, healthy: dict, is_fixed: bool) -> None:
     root = finding(check, "c1", **broken)
-    (gone,) = compared(side_with(root, causes=[Cause("broken", (root,))]), side_with(finding(check, "c1", "pass", **healthy)))["causes"]["gone"]
+    (gone,) = compared(side_with(root, causes=[Cause("broken", (root,))]), side_with(finding(check, "c1", "pass", **healthy)))["causes"][
+        "gone"
+    ]
     assert gone["judged"] is is_fixed
 
 
@@ -169,7 +171,9 @@ def test_values() -> None:
 
 
 def test_hosts_checks_and_thresholds() -> None:
-    before = side(DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), thresholds={"x": 1, "y": 2})
+    before = side(
+        DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), asserts={"a.b": ""}), thresholds={"x": 1, "y": 2}
+    )
     after = side(
         DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), asserts={"a.c": ""}), thresholds={"x": 1, "y": 3, "z": 4}
     )

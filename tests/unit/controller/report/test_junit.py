@@ -6,9 +6,9 @@ import xml.etree.ElementTree as ET  # only our own output is parsed
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.junit import junit
-from msgspec.structs import replace
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet
 
 ROLES = {host: host.rstrip("0123456789") for host in HOSTS}

@@ -17,8 +17,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service, parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix_page import matrix_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import build_matrix, builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Owner, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Traffic, build_question

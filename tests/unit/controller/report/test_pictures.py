@@ -11,6 +11,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
+    Cell,
+    Node,
     draw,
     host_rows,
     host_states,
@@ -19,8 +21,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
     tunnels,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import Cell
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import Node
 from report_cases import broken_fleet, finding
 
 RACKS = {f"compute{number}": {"rack": f"rack{number % 10}", "role": "compute"} for number in range(300)}

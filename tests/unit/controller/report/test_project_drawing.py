@@ -13,13 +13,12 @@ import cloud_cases
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Mark, Node
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.vm_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Mark
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from recorded_cloud import uuid
 
 from ..topology.symbolic.test_agreement import CLOUDS

@@ -12,12 +12,12 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, HostSummary, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.terminal_page import TerminalPage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.terminal_page import TerminalPage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import hosts, natural, plain, shorten, wrap
-from msgspec.structs import replace
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 from report_cases import broken_fleet, finding, healthy_fleet, symptoms
 from rich.cells import cell_len
 

@@ -184,7 +184,9 @@ def test_a_floating_ip_loses_the_services_that_the_replacement_lacks():
     lost = losses(bodies)
     assert "tcp/80" in lost[0].services and not lost[0].sources[0].id
     assert {end.label for change in lost for end in change.destinations} == {"web1 at 203.0.113.21"}
-    assert {(change.cause.edit.text, change.cause.edit.by_neutron) for change in lost} == {("floating IP 203.0.113.21 now belongs to port web3", True)}
+    assert {(change.cause.edit.text, change.cause.edit.by_neutron) for change in lost} == {
+        ("floating IP 203.0.113.21 now belongs to port web3", True)
+    }
 
 
 def test_many_addresses_from_outside_leave_room_for_a_short_title():

@@ -17,7 +17,10 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import HistoryUnavailable, HistoryWindow
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import (
+    HistoryUnavailable,
+    HistoryWindow,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import Since, Transaction, Write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace import topology_history
@@ -118,7 +121,9 @@ def test_a_trace_tells_whether_it_passed_then(window, service, words):
 
 
 def test_a_vm_tells_of_the_floating_ip_that_it_had(window):
-    assert "203.0.113.22 was changed at 16:29:15" in str(topology_history.describe_vm_history(window, [resolve_endpoint(window.now, "web2")], ANY))
+    assert "203.0.113.22 was changed at 16:29:15" in str(
+        topology_history.describe_vm_history(window, [resolve_endpoint(window.now, "web2")], ANY)
+    )
 
 
 def test_sessions_that_expired_together_are_one_event():

@@ -20,12 +20,11 @@ import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, traceroute
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import builder
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix, builder
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, NullExplainer
-from msgspec.structs import astuple
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import NullExplainer, Question
 from compare_cases import has_address, has_service
+from msgspec.structs import astuple
 from recorded_cloud import Listings, rules, uuid
 from simulator import generate, tenants, topology
 from simulator.printers import nsdb

@@ -7,7 +7,6 @@ A partial snapshot must never be mistaken for the whole cloud.
 
 from __future__ import annotations
 
-
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service

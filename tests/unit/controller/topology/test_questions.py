@@ -16,9 +16,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import traceroute
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import Question, Reachability
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute.next_hop import next_hop
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from recorded_cloud import rules, uuid
 
 HTTP, SSH, POSTGRES, HTTPS, SMTP = (Service(6, port) for port in (80, 22, 5432, 443, 25))

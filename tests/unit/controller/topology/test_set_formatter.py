@@ -7,8 +7,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.value_sets import Prefix
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.space import header_space
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.set_formatter import SetFormatter
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.space import header_space
 
 
 @pytest.fixture(scope="module", name="space")

@@ -10,7 +10,10 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import port_state, object_by_source
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import (
+    object_by_source,
+    port_state,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent

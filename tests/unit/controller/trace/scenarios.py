@@ -17,6 +17,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.drops import DropExplanation
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.names import NamedObject
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Disposition,
+    Outcome,
+    State,
+    Termination,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
     Answer,
     Narration,
@@ -24,7 +30,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     Reachability,
     RoundTrip,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Disposition, Termination, Outcome, State
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.expected import Expectation, Traffic
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, CapturedPacket
@@ -171,7 +176,9 @@ def expectation(verdict: str = "unknown", rule: bool = False, reply: bool = Fals
     """
     termination = Termination(Disposition.DROPPED, Packet(MAC_A, MAC_B, A, B, ICMP), "net", rule={"id": "rule"} if rule else None)
     outcome = Outcome((), (termination,), None, (), State())
-    explanation = None if verdict == "reaches" else DropExplanation(NamedObject("port", subject, subject), "the reason", "the fix", is_fault=fault)
+    explanation = (
+        None if verdict == "reaches" else DropExplanation(NamedObject("port", subject, subject), "the reason", "the fix", is_fault=fault)
+    )
     trip = RoundTrip(Reachability(verdict), outcome, outcome if reply else None, termination if reply else None, explanation)
     return Expectation(Traffic(ANY), Answer(trip.verdict, "the summary", trip, (trip,), Question(DHCP, DHCP)), Narration([], []))
 

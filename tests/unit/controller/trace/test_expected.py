@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, METADATA, Endpoint
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, PING, Service
@@ -65,7 +64,12 @@ def test_a_vm_is_known_by_neutron_or_else_by_the_trace():
     cloud = Cloud()
     cloud.add_neutron_port("port-b", B)
     question = build_question(cloud.topology(), end(), end(), Traffic(Service(TCP), target_address=B))
-    assert (question.source.label, question.source.target_address, question.destination.target_address, question.service) == (B, None, B, HTTP)
+    assert (question.source.label, question.source.target_address, question.destination.target_address, question.service) == (
+        B,
+        None,
+        B,
+        HTTP,
+    )
     assert build_question(cloud.topology(), end(kind="outside", addresses=[]), end(), Traffic(ANY, outside=REMOTE)).source.address == REMOTE
 
 

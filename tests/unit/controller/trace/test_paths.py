@@ -39,7 +39,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_plan import plan_tools
 from topology_sketch import built
 
-from .support import VM_HOSTS, TAP, TUNNEL, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
+from .support import TAP, TUNNEL, VM_HOSTS, both, count, flow, flows_of, follow, healthy, port_of, results, topology, under_security_groups
 
 
 def verdict(facts: dict[str, Any]) -> TraceResult:
@@ -782,7 +782,9 @@ def test_the_uplink_is_only_blamed_for_drops_that_it_counted(received: int, drop
     sketch, facts = behind_a_gateway(received)
     count(facts, "c2", sent=0, dropped_out=dropped)
     assert (
-        follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "external"), None))["kind"]
+        follow(sketch, facts, (resolve_endpoint(built(sketch), "10.0.0.1"), "c1"), (resolve_endpoint(built(sketch), "external"), None))[
+            "kind"
+        ]
         == kind
     )
 

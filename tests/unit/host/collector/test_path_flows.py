@@ -56,7 +56,9 @@ def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
     expected = {(one, other), (other, one)}
     assert sum(flow["packets"] for flow in path_facts["flows"]) == sum(packets for *end, packets in ends if tuple(end) in expected)
     assert {flow["more"] for flow in path_facts["flows"]} == {0}
-    assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in path_facts["counters"] if one["link"] == "lo"] == [(0, 1, 1)]
+    assert [(one["dropped_in"], one["dropped_out"], one["filtered"]) for one in path_facts["counters"] if one["link"] == "lo"] == [
+        (0, 1, 1)
+    ]
 
 
 @pytest.mark.slow

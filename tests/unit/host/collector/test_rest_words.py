@@ -143,7 +143,10 @@ def test_one_login_serves_all_commands(api, tmp_path, shell, password, state):
 
 
 def test_a_login_that_hangs_is_not_repeated(api, tmp_path):
-    commands = [make_command("a", "c_rest() { sleep 60; }; rest_login", lane="slow", timeout_s=1.5), make_command("b", "rest_login", lane="slow")]
+    commands = [
+        make_command("a", "c_rest() { sleep 60; }; rest_login", lane="slow", timeout_s=1.5),
+        make_command("b", "rest_login", lane="slow"),
+    ]
     run = Run(commands, env={"HOME": str(tmp_path)})
     assert (api.logins, [output.state for output in run.outputs.values()]) == (0, ["timeout", "failed"])
 

@@ -162,7 +162,15 @@ def test_much_output_is_cut_at_the_cap(shell):
 def test_binary_and_forged_output_survive(shell):
     forged = "printf '\\n==00000000000000000000000000000000 end 0\\n\\n==0123 bye 1\\n'; echo '== end'"
     every = "printf '" + "".join(f"\\{byte:03o}" for byte in range(256)) + "'"
-    run = Run([make_command("binary", every), make_command("forged", forged), make_command("nul_error", "printf 'a\\000b\\n' >&2"), make_command("z", "echo z")], shell)
+    run = Run(
+        [
+            make_command("binary", every),
+            make_command("forged", forged),
+            make_command("nul_error", "printf 'a\\000b\\n' >&2"),
+            make_command("z", "echo z"),
+        ],
+        shell,
+    )
     assert run.outputs["binary"].stdout.encode("utf-8", "surrogateescape") == bytes(range(256))
     assert run.outputs["forged"].stdout.count("\n") == 5 and run.outputs["forged"].exit_code == 0
     assert run.outputs["nul_error"].exit_code == 0
@@ -411,7 +419,9 @@ def test_logs_are_read_as_far_back_as_is_asked(shell, tmp_path):
 def test_a_log_that_is_no_file_is_not_read(shell, tmp_path):
     (tmp_path / "output.log").symlink_to("/dev/stdout")
     os.mkfifo(tmp_path / "pipe.log")
-    output = Run([make_command("logs", f"log_records 400 '' {tmp_path}/output.log {tmp_path}/pipe.log", timeout_s=3)], shell).outputs["logs"]
+    output = Run([make_command("logs", f"log_records 400 '' {tmp_path}/output.log {tmp_path}/pipe.log", timeout_s=3)], shell).outputs[
+        "logs"
+    ]
     assert (output.state, output.stdout) == ("ok", "")
     assert output.stderr.startswith("no log: ")
 
@@ -557,7 +567,9 @@ def test_half_a_script_does_nothing(shell, tmp_path):
 def test_a_reader_that_goes_away_ends_everything(shell):
     nonce = "cd" * 16
     key = script.process_key(nonce)
-    text = script.compile_script([make_command("hang", "sleep 341", timeout_s=2), make_command("b", "sleep 342", timeout_s=2, lane="slow")], nonce, 30)
+    text = script.compile_script(
+        [make_command("hang", "sleep 341", timeout_s=2), make_command("b", "sleep 342", timeout_s=2, lane="slow")], nonce, 30
+    )
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     process = subprocess.Popen([*SHELLS[shell], "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment)
     assert process.stdin and process.stdout
@@ -601,7 +613,9 @@ def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, numbe
     forks_meanwhile = "for i in $(seq 25); do sleep 361 & sleep 0.01; done; wait"
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
-    text = script.compile_script([make_command("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30)
+    text = script.compile_script(
+        [make_command("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30
+    )
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     command = [*SHELLS[shell], "-s"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:

@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import script
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.sed_rules import CLOSE, HOST_RULES, OPEN
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.sed_rules import CLOSE, HOST_RULES, OPEN
 from hypothesis import example, given
 from hypothesis import strategies as st
 from support import SHELLS, Run, available_shells, make_command

@@ -96,4 +96,8 @@ def test_the_engine_is_known_by_the_control_group(engine, group):
         {engine}() {{ :; }}
         sed() {{ echo 9:name=systemd:{group}{"a" * 64} | command sed "$1" "$2" "$3"; }}
     """
-    assert Run([make_command("list", stand_ins + "list_containers")], "dash").outputs["list"].stdout.startswith(f"7 {engine} exec {'a' * 12}\n")
+    assert (
+        Run([make_command("list", stand_ins + "list_containers")], "dash")
+        .outputs["list"]
+        .stdout.startswith(f"7 {engine} exec {'a' * 12}\n")
+    )

@@ -33,7 +33,13 @@ def test_a_whole_stream():
     assert (collected.complete, collected.reason, collected.generation) == (True, "", "v5")
     assert (collected.host_epoch_s, collected.host_epoch_error_s, collected.after_hello_ms) == (1795360794.5, 0.0, 110)
     first, second, third = collected.outputs
-    assert (first.command_id, first.round, first.state, first.stdout, first.started) == ("a.one", 2, "ok", "first\n", "2026-11-22T15:19:54Z")
+    assert (first.command_id, first.round, first.state, first.stdout, first.started) == (
+        "a.one",
+        2,
+        "ok",
+        "first\n",
+        "2026-11-22T15:19:54Z",
+    )
     assert (second.state, second.exit_code, second.stdout, second.stderr, second.reason) == ("failed", 3, "second", "warn\n", "warn")
     assert (third.state, third.stdout, third.duration_ms) == ("ok", "", 10)
 

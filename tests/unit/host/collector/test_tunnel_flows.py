@@ -79,7 +79,10 @@ def test_flows_that_lead_nowhere(awk: list[str], generation: str, tmp_path: Path
         if not flow["actions"] and not row["tunnel_from"]:
             expected[row["in_port"], "drops"] += flow["packets"]
     assert {kind for _port, kind in +expected} == {"drops", "gone"}
-    assert Counter({(one["port"], one["kind"]): one["packets"] for one in run_tunnel_flows(awk, path.read_bytes(), tmp_path)["losses"]}) == expected
+    assert (
+        Counter({(one["port"], one["kind"]): one["packets"] for one in run_tunnel_flows(awk, path.read_bytes(), tmp_path)["losses"]})
+        == expected
+    )
 
 
 @pytest.mark.parametrize("awk", AWKS, ids=" ".join)

@@ -12,10 +12,10 @@ import zlib
 from pathlib import Path
 from types import SimpleNamespace
 
+import nsdb_from_files
 import pytest
 import recorded_cloud
 import recorded_nsdb
-import nsdb_from_files
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events

@@ -11,10 +11,10 @@ import tarfile
 import time
 from pathlib import Path
 
+import nsdb_from_files
 import pytest
 import recorded_cloud
 import recorded_nsdb
-import nsdb_from_files
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from nsdb_from_files import Member, read, read_copy

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Split a command's output into its sections."""
 
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, with_absolute_lines, sections
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.sections import Section, sections, with_absolute_lines
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import filesystems
 
 

@@ -72,7 +72,9 @@ class HostedPort(Struct, frozen=True):
         if libvirt_outcome == "pass" or self.faults.of_port("binding"):
             return [replace(in_nova, status=Status.WARNING), *self._host_stages()]
         # For a stopped VM, prefer the libvirt stage: only its fix takes into account whether starting the VM through Nova would work.
-        is_plainly_stopped = libvirt_outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _STATUSES_SHOWN_BY_LIBVIRT
+        is_plainly_stopped = (
+            libvirt_outcome == "info" and self.topology.directory.states[str(self.vm["server"])].status in _STATUSES_SHOWN_BY_LIBVIRT
+        )
         if libvirt_outcome in ("fail", "warn") or is_plainly_stopped:
             return self._host_stages()
         return [in_nova]

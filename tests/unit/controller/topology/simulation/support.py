@@ -15,10 +15,10 @@ from typing import Any
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ARP, BROADCAST_MAC, ICMP, TCP, Packet
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Assumptions,
     Disposition,
     Outcome,
     State,
-    Assumptions,
     simulate,
 )
 from topology_sketch import Sketch, built

@@ -8,11 +8,11 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     TCP,
     UDP,
+    Flow,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     StepKind,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 
 from .support import (
     DB,

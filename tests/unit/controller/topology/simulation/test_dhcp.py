@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     BROADCAST_MAC,

@@ -4,16 +4,15 @@
 
 from __future__ import annotations
 
-
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     ICMP,
     TCP,
     UDP,
+    Flow,
     Packet,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.nat import is_static
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 from msgspec.structs import replace
 
 from .support import (

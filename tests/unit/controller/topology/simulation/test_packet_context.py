@@ -10,11 +10,14 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
     ICMP,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
+    Assumptions,
     Disposition,
     State,
-    Assumptions,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import Choices, PacketContext
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation.packet_context import (
+    Choices,
+    PacketContext,
+)
 
 from .support import (
     MAC,

@@ -8,12 +8,12 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import (
     IPV6,
     TCP,
+    Flow,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
     StepKind,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import Flow
 
 from .support import (
     DB,

@@ -10,9 +10,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import (
     Disposition,
-    Termination,
     Outcome,
     State,
+    Termination,
     simulate,
 )
 

@@ -24,14 +24,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
-    Question,
-    Reachability,
-    NullExplainer,
-    round_trips,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import (
     OUTSIDE,
@@ -42,6 +36,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.engine import _Requests
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.matcher import Matcher
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic.round_trip import RequestLeg
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import (
+    NullExplainer,
+    Question,
+    Reachability,
+    round_trips,
+)
 from msgspec.structs import fields
 
 from ..traceroute.support import NeutronCloud

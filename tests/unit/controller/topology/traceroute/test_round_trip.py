@@ -4,12 +4,11 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import DHCP, METADATA, Endpoint, address
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import narrate
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.simulation import Assumptions
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import narrate
 from msgspec.structs import replace
 
 from ..simulation.support import BACK_GATEWAY, DB, FRONT_GATEWAY, MAC, UPLINK, WEB, WEB2, rule

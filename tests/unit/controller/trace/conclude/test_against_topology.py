@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.comparison import (

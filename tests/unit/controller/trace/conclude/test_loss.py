@@ -4,13 +4,16 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.conclusion import (
     conclude,
     downgrade_silence_without_probes,
 )
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import describe_loss, find_suspects
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import (
+    Suspects,
+    describe_loss,
+    find_suspects,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import (
     TraceResult,
     render_expectation,
@@ -28,10 +31,25 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import BGP, FLOWS, LINKS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.loss import Suspects
 from msgspec.structs import replace
 
-from ..scenarios import C2, DROP, FLOATING, HTTP, LARGE_PINGS_FAIL, Seen, back, expectation, forward, home, pings, route, phrase_keys, sent, there
+from ..scenarios import (
+    C2,
+    DROP,
+    FLOATING,
+    HTTP,
+    LARGE_PINGS_FAIL,
+    Seen,
+    back,
+    expectation,
+    forward,
+    home,
+    phrase_keys,
+    pings,
+    route,
+    sent,
+    there,
+)
 
 ALL_LOST, DROPPED = "ALL_LOST_IN_TUNNEL", "SENDER_AGENT_DROPS"
 

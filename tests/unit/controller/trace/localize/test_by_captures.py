@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
@@ -48,11 +47,11 @@ from ..scenarios import (
     forward,
     marks,
     packet,
+    phrase_keys,
     pings,
     requests,
     reverse,
     route,
-    phrase_keys,
     segment,
     segments,
     sent,

@@ -25,11 +25,11 @@ from ..scenarios import (
     both_ways,
     forward,
     marks,
+    phrase_keys,
     replied,
     replies,
     requests,
     returned,
-    phrase_keys,
     sent,
     why,
 )

@@ -30,8 +30,8 @@ from ..scenarios import (
     expectation,
     forward,
     marks,
-    requests,
     phrase_keys,
+    requests,
     sent,
     why,
 )

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.localization import delivered
@@ -18,7 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from msgspec.structs import replace
 
-from ..scenarios import ANYONE, arrived, back, forward, home, requests, reverse, phrase_keys, sent, there, why
+from ..scenarios import ANYONE, arrived, back, forward, home, phrase_keys, requests, reverse, sent, there, why
 
 SILENT = "VM_SENDS_NOTHING"
 

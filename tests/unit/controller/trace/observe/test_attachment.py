@@ -13,7 +13,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.phrases import phrase
 from topology_sketch import built
 
-from ..scenarios import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, returned, route, phrase_keys, sent, sketch
+from ..scenarios import C2, C3, FLOATING, LARGE_PINGS_FAIL, OTHER_TAP, TAP_A, TUNNEL, A, forward, phrase_keys, returned, route, sent, sketch
 
 
 def tap(*flows, **options):

@@ -4,11 +4,14 @@
 
 from __future__ import annotations
 
-
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, TCP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import PING, Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe import packet_traces
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import Capture, parse_captures
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import (
+    Capture,
+    CapturedPacket,
+    parse_captures,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.observation import Direction
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.packet_traces import (
     PacketTrace,
@@ -17,7 +20,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     trace_packets,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.probes import PROBE_ID
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.capture import CapturedPacket
 from msgspec.structs import replace
 
 from ..scenarios import (
