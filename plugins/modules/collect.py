@@ -35,7 +35,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: How the host responded.
+  description: The state of the collection from the host.
   returned: for a round or a watch
   type: str
   choices: [complete, partial, not_reached, failed]

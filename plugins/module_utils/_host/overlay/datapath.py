@@ -249,7 +249,7 @@ def _upcall_mode(entry: Features) -> Upcalls:
 
 
 def parse_datapath_features(text: str) -> Parsed[list[Features]]:
-    """Parse the output of roles/overlay/files/datapath_features.py.
+    """Parse the output of `read_datapath.py features` (in roles/overlay/files).
 
     It has one line for each kernel datapath, or a line that explains why there is none:
 

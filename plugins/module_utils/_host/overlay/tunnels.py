@@ -63,7 +63,7 @@ class KeyDrops(TypedDict):
 
     address: Annotated[str, "Tunnel address of the peer."]
     key: Annotated[int, "The tunnel key, which identifies a virtual port."]
-    packets: Annotated[int, "Packets (count), at least."]
+    packets: Annotated[int, "Dropped packets (count); a lower bound."]
 
 
 class Tunnels(TypedDict):

@@ -1140,7 +1140,7 @@ stage:
   output: output
   flow: flow
 
-# A port's VM, after the word "port".
+# The owner of a port, after the word "port".
 owner:
   vm: of {name}
   network: of network {name}
