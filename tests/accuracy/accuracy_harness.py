@@ -191,7 +191,8 @@ def examine(case: Case, twice: bool = False) -> Verdict:
     right_link = expected.links <= {f"{one['host']}#{one['name']}" for one in subjects} if expected.links else None
     return Verdict(
         case, frozenset(named[False]), frozenset(named[True] - named[False]), frozenset(warned),
-        frozenset(expected.roots), frozenset(expected.warns), frozenset(expected.never), cards, expected.cards, tuple(diagnosis["tool_errors"]),
+        frozenset(expected.roots), frozenset(expected.warns), frozenset(expected.never), cards, expected.cards,
+        tuple(diagnosis["tool_errors"]),
         diagnosis["verdict"]["outcome"], frozenset(expected.waits), right_host, right_link, seconds,
     )  # fmt: skip
 

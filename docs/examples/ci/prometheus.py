@@ -1,4 +1,7 @@
-"""Print the newest diagnosis for the textfile collector: prometheus.py records/*/diagnosis.json > midonet.prom"""
+"""Print the newest diagnosis for the textfile collector.
+
+Usage: prometheus.py records/*/diagnosis.json > midonet.prom
+"""
 
 import json
 import sys

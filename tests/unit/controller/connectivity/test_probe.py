@@ -64,5 +64,5 @@ def test_a_rate_limit_is_distinguished_from_a_broken_path(monkeypatch, capsys, a
     monkeypatch.setitem(script, "connect_all_outside", lambda *given: dict.fromkeys(answered(given[-1], next(rounds)), 1.0))
     PROBE["outside"](1, "203.0.113.9:80")
     kind, target, *words = capsys.readouterr().out.split()
-    outside = results._outside([results.Line(kind, target, words)], None)
+    outside = results._read_gateway_test([results.Line(kind, target, words)], None)
     assert (len(outside["lost"]), outside["is_erratic"]) == (lost, is_erratic)
