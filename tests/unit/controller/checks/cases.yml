@@ -586,6 +586,8 @@
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, note: it reaches back too short, says: last 102 s, regex: ['^(### .*)\n(?:20.*\n)*', '\1 from 2026-11-22 12:12:25\n']}
 - {check: zookeeper.log.errors, host: z2, item: zookeeper.log, expect: unknown, says: zookeeper.log}
 
+- {check: zookeeper.disk, host: z1, item: zookeeper.config, expect: unknown, note: relative dataDir, says: ./data,
+   regex: ["^dataDir=.*", dataDir=./data]}
 - {check: zookeeper.disk, host: z1, item: underlay.filesystems, name: /var/lib/zookeeper, expect: fail, regex: ['\d{8} .*%(?= /var/lib)', "20511312 20511312         0     100%"]}
 - {check: zookeeper.disk, host: z1, item: underlay.filesystems, expect: unknown}
 

@@ -30,21 +30,25 @@ def build_used_filesystems(fleet: Fleet) -> Built[Iterable[UsedFilesystem]]:
 
 
 def _used_filesystems(host: Host) -> list[UsedFilesystem]:
-    """Return an entry for each mount that the host's services write to, or a single one with a reason if its mounts are unknown."""
+    """Return an entry for each mount that the host's services write to, and one with a reason where the mount is unknown."""
     filesystems = host.facts["filesystems"]
     if filesystems is None:
         services = {service for _directory, service in _written_directories(host)}
         return [UsedFilesystem(host=host.name, used_for=sorted(services), reason=host.why("filesystems"))]
     by_mount = {filesystem["mount"]: filesystem for filesystem in filesystems}
     services_by_mount: dict[str, set[str]] = {}
+    unlocated: dict[str, UsedFilesystem] = {}
     for directory, service in _written_directories(host):
-        mount = _mount_of(directory, by_mount)
-        if mount:
+        if not directory.startswith("/"):
+            reason = f"the file system of the relative path {directory} is unknown"
+            unlocated[service] = UsedFilesystem(host=host.name, used_for=[service], reason=reason)
+        elif mount := _mount_of(directory, by_mount):
             services_by_mount.setdefault(mount, set()).add(service)
-    return [
+    located = [
         UsedFilesystem(host=host.name, mount=mount, filesystem=by_mount[mount], used_for=sorted(services))
         for mount, services in sorted(services_by_mount.items())
     ]
+    return [*located, *unlocated.values()]
 
 
 def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
@@ -63,9 +67,9 @@ def _written_directories(host: Host) -> Iterator[tuple[str, str]]:
 
 
 def _mount_of(path: str, mounts: Collection[str]) -> str:
-    """Return the deepest of the mount points that contains a path, or "" if none does."""
+    """Return the deepest of the mount points that contains an absolute path, or "" if none does."""
     while path not in mounts:
         if path in ("/", ""):
             return ""
-        path = path.rsplit("/", 1)[0] or "/"
+        path = path.rpartition("/")[0] or "/"
     return path
