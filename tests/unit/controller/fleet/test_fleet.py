@@ -377,6 +377,17 @@ def test_the_main_table_takes_its_turn_among_the_rules(rule: str, address: str, 
 
 
 @pytest.mark.parametrize(
+    ("destination", "length", "kind"),
+    [("default", 0, "prohibit"), ("default", 8, "prohibit"), ("10.0.0.0/8", 8, "prohibit"), ("10.0.0.0/8", 7, "unicast")],
+)
+def test_a_rule_suppresses_short_prefixes(destination: str, length: int, kind: str) -> None:
+    parsed = routing_rules.parse_ip_rule(f"100: from all lookup main suppress_prefixlength {length}\n200: from all prohibit\n").data
+    rules = [{**rule, "usual": False, "routes": None} for rule in parsed]
+    table = routing.RouteTable([{"destination": destination, "type": "unicast", "link": "eth0", "metric": 0}], rules)
+    assert table.lookup("10.0.0.2")["type"] == kind
+
+
+@pytest.mark.parametrize(
     ("counts", "verdicts"),
     [
         (("tngre-overlay",), {"gre": "accept"}),

@@ -146,8 +146,13 @@ def _route_for_action(action: str) -> Route:
 
 
 def _suppresses(rule: RoutingRule, route: Route) -> bool:
-    """Return whether a policy rule ignores the route that it found, as "suppress_prefixlength 0" does with a default route."""
-    return route["destination"] == "default" and "suppress_prefixlength 0" in rule["other"]
+    """Return whether a policy rule ignores the route that it found, as "suppress_prefixlength N" does with prefixes up to /N."""
+    for option in rule["other"]:
+        keyword, _space, length = option.partition(" ")
+        if keyword == "suppress_prefixlength" and length.isdecimal():
+            network = ip.route_network(route["destination"])
+            return network is not None and network.prefixlen <= int(length)
+    return False
 
 
 def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
