@@ -72,6 +72,24 @@ def test_a_warning_that_may_become_a_cause_has_the_values_of_its_proof(healthy_f
     assert [one.values["namespace"] for one in found if one.subject.host == "g1"] == ["bgp-14f2c21"]
 
 
+@pytest.mark.parametrize(
+    ("selector", "status"),
+    [
+        ("from all", "pass"),
+        ("not from all fwmark 0xca6c", "pass"),
+        ("not from all to 192.0.2.0/24", "pass"),
+        ("from all to 192.0.2.0/24", "warn"),
+        ("from all fwmark 0x1", "warn"),
+        ("from all iif eth1", "warn"),
+    ],
+)
+def test_a_default_route_in_another_table(selector: str, status: str, healthy_facts: dict[str, dict[str, Any]]) -> None:
+    rules = f"200:\t{selector} lookup 200\n32766:\tfrom all lookup main\n"
+    text = f"10.0.0.0/24 dev eth0 scope link\n### rules\n{rules}### table 200\ndefault via 10.0.0.1 dev eth0\n"
+    found = evaluate(["underlay.route.default"], changed({"host": "c1", "item": "underlay.ip_route", "text": text}, healthy_facts))
+    assert [finding.status for finding in found if finding.subject.host == "c1"] == [status]
+
+
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
     found = evaluate(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}

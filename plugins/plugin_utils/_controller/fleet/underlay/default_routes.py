@@ -16,7 +16,7 @@ from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
 from ..index import Fleet
-from .routing import UNKNOWN_TABLES, UsualRoutes, is_default
+from .routing import UNKNOWN_TABLES, UsualRoutes, is_default, matches_ordinary_traffic
 
 
 class DefaultRoute(HostEntry, kw_only=True):
@@ -73,8 +73,10 @@ def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
 
 
 def _precedes_main_table(rule: RoutingRule) -> bool:
-    """Return whether a custom `ip rule` applies to any source address, and so consults another table before the main one."""
-    return not rule["usual"] and rule["table"] != "main" and not rule["source"]  # usual: one of the kernel's three default rules
+    """Return whether a custom `ip rule` sends the host's ordinary traffic to a table other than the main one."""
+    return (
+        not rule["usual"] and rule["table"] != "main" and matches_ordinary_traffic(rule)
+    )  # usual: one of the kernel's three default rules
 
 
 def _count_defaults(rule: RoutingRule) -> int:

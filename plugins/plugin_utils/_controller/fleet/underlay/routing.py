@@ -155,6 +155,11 @@ def _suppresses(rule: RoutingRule, route: Route) -> bool:
     return False
 
 
+def matches_ordinary_traffic(rule: RoutingRule) -> bool:
+    """Return whether a policy rule matches the host's unmarked packets from any source to destinations that it does not name."""
+    return _rule_matches(rule, address="", source="") is True
+
+
 def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
     """Return whether a policy rule matches an unmarked packet that the host itself sends from `source` to `address`.
 
