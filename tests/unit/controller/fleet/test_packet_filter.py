@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import nft
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay.iptables import parse_iptables_list, parse_iptables_save
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import verdict_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_filter import stopped_pings, verdict_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay.packet_matches import FirstPacket
 
 TUNNEL = FirstPacket("udp", 6677, "172.16.0.12", "172.16.0.11", "eth1")
@@ -185,3 +186,13 @@ def listed(rule: str) -> dict[str, Any]:
 )
 def test_a_masked_value_is_undecidable(parse: Any, rule: str, mask: str) -> None:
     assert verdict_of(parse(rule.replace("MASK", mask)), TUNNEL).outcome == "undecidable"
+
+
+@pytest.mark.parametrize(
+    ("icmp_type", "state", "stopped"), [(8, "NEW", "all"), (0, "NEW", "none"), (8, "ESTABLISHED", "none"), (0, "ESTABLISHED", "all")]
+)
+def test_an_untracked_ping_keeps_its_type(icmp_type: int, state: str, stopped: str) -> None:
+    untracked = "*raw\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j NOTRACK"
+    firewall = iptables(f"-A INPUT -p icmp -m icmp --icmp-type {icmp_type} -j DROP\nCOMMIT\n{untracked}")
+    host = SimpleNamespace(facts={"firewall": firewall}, addresses=[])
+    assert stopped_pings(host, "172.16.0.12", "172.16.0.11", state) == stopped

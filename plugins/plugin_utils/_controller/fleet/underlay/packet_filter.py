@@ -188,7 +188,7 @@ def stopped_pings(host: Host | None, source: str, address: str, state: str = "NE
     if not firewall:
         return "none"
     link = next((assigned["link"] for assigned in host.addresses if assigned["address"] == address), "")
-    ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state)
+    ping = FirstPacket("icmp", source=source, destination=address, link=link or "", state=state, is_echo_reply=state != "NEW")
     outcome = verdict_of(firewall, ping).outcome
     if outcome in ("drop", "reject"):
         return "all"

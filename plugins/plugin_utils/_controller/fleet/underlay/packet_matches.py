@@ -38,6 +38,7 @@ class FirstPacket(Struct, frozen=True):
         mark: The firewall mark, or None after a rule has set it to an unknown value.
         state: The conntrack state.
         forwarded_by: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
+        is_echo_reply: Whether an ICMP packet is the reply to a ping, rather than the request.
     """
 
     protocol: str
@@ -49,6 +50,7 @@ class FirstPacket(Struct, frozen=True):
     mark: int | None = 0
     state: str = "NEW"
     forwarded_by: str | None = None
+    is_echo_reply: bool = False
 
     def reversed(self) -> FirstPacket:
         """Return the first packet of a connection to the same port in the opposite direction."""
@@ -229,8 +231,8 @@ def _match_state(value: str, packet: FirstPacket) -> bool:
 
 
 def _match_icmp_type(value: str, packet: FirstPacket) -> bool:
-    """Return whether a ping has the ICMP type that a rule names; it is an echo request if its state is NEW, or else a reply."""
-    names = _ECHO_REQUEST if packet.state == "NEW" else _ECHO_REPLY
+    """Return whether a ping or its reply has the ICMP type that a rule names."""
+    names = _ECHO_REPLY if packet.is_echo_reply else _ECHO_REQUEST
     return packet.protocol == "icmp" and value in names
 
 
