@@ -60,6 +60,17 @@ def test_the_order_of_hosts_does_not_matter(every: list[dict[str, Any]]) -> None
     assert fleet_facts(every) == fleet_facts(reversed(every))
 
 
+def test_a_witness_counts_if_it_reaches_one_of_the_voters_outside_the_run(every: list[dict[str, Any]]) -> None:
+    hosts = {host["host"]["name"]: host for host in every}
+    witness = copy.deepcopy(hosts["z1"])
+    attempts = witness["zookeeper"]["peers"]
+    for attempt in attempts:
+        attempt["result"] = "timeout"
+    attempts.insert(0, {**attempts[0], "server": "192.0.2.4:3888", "result": "open"})
+    voters = fleet_facts([witness, hosts["z2"]])["zookeeper_voters"]
+    assert [voter["closed_for"] for voter in voters if voter["host"] == "z2"] == [["z1"]]
+
+
 def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:
     before = copy.deepcopy(every)
     fleet_facts(every)

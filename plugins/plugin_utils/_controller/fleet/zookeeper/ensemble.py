@@ -348,10 +348,11 @@ def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dic
 def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
     """Return the results of one server's connections to the other voters' election ports, by the voter's inventory name.
 
-    Connections that could not be attempted, because a tool is missing or a name did not resolve, are left out.
+    Connections that could not be attempted, because a tool is missing or a name did not resolve, are left out. A voter outside the run is
+    keyed by its address and port.
     """
     by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
-    return {fleet.named(ip.host_of(server)): str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
+    return {fleet.named(ip.host_of(server)) or server: str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:
