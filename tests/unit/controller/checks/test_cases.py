@@ -90,6 +90,19 @@ def test_a_default_route_in_another_table(selector: str, status: str, healthy_fa
     assert [finding.status for finding in found if finding.subject.host == "c1"] == [status]
 
 
+@pytest.mark.parametrize(("left_out", "number", "status"), [("c1", 11, "pass"), ("g2", 15, "fail")])
+def test_a_gateway_shares_its_zone_only_with_a_host_outside_the_run(
+    left_out: str, number: int, status: str, healthy_facts: dict[str, dict[str, Any]]
+) -> None:
+    members = [{"host_id": f"2ff0dcf7-7e0c-4b0a-9c6a-0e5e0c0b1a{octet}", "ip": f"172.16.0.{octet}"} for octet in (14, number)]
+    zone = {"at": ["a1c9c3f5-1f0c-4d4b-8b22-0a5e4c0d0002"], "name": "tz2", "type": "VXLAN", "hosts": members}
+    nsdb = {"host": "a1", "item": "topology.nsdb"}
+    g1_leaves = {**nsdb, "regex": [r'\{"host_id":"[^"]*","ip":"172.16.0.14"\},', ""]}
+    hosts = changed({**nsdb, "nodes": [{"kind": "TunnelZone", "add": zone}], "and": [g1_leaves]}, healthy_facts)
+    found = evaluate(["overlay.zone.shared"], [host for host in hosts if host["host"]["name"] != left_out])
+    assert [finding.status for finding in found if finding.subject.host == "g1"] == [status]
+
+
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
     found = evaluate(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}

@@ -329,7 +329,7 @@ def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zo
 
 
 def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, _Zones]) -> set[str]:
-    """Return all compute hosts if the gateway shares a tunnel zone with none of them, or else an empty set.
+    """Return the run's compute hosts if the gateway shares a tunnel zone with no compute host in the cloud, or else an empty set.
 
     Gateways and compute hosts that are in no zone at all are ignored.
     """
@@ -339,7 +339,17 @@ def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, 
     computes = {host.name for host in fleet.agents if host.is_in("compute") and zones_by_host.get(host.name)}
     if any(zones_by_host[name] & gateway_zones for name in computes):
         return set()
+    if any(zones_by_host[name] & gateway_zones for name in _possible_computes_outside_run(fleet)):
+        return set()
     return computes
+
+
+def _possible_computes_outside_run(fleet: Fleet) -> set[str]:
+    """Return the live agents outside the run that have a port on a virtual bridge, or all of them if some ports were not read."""
+    agents = agents_outside_run(fleet)
+    if not fleet.topology.ports.was_read or fleet.topology.is_part:
+        return set(agents.values())
+    return {agents[port.host_id] for port in fleet.topology.ports.values() if port.kind == "bridge" and port.host_id in agents}
 
 
 # --- hardware VTEPs: switches that connect physical servers to virtual bridges
