@@ -344,4 +344,4 @@ def _speaks_bgp(fleet: Fleet, host: Host, daemon: Router) -> bool:
 
     NSDB alone is not enough, because learned routes can outlast the daemon. bgpd listens only once a router is configured.
     """
-    return bool(works_in_nsdb(fleet, daemon) and host.is_listening(_BGP_PORT, daemon["namespace"]))
+    return bool(works_in_nsdb(fleet, host, daemon) and host.is_listening(_BGP_PORT, daemon["namespace"]))

@@ -20,6 +20,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fl
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.underlay import routing, server_pings
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network import ip
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from collected_hosts import CollectedHost, fleet_facts, topology_of
 from simulator import healthy
 
@@ -69,6 +70,16 @@ def test_a_witness_counts_if_it_reaches_one_of_the_voters_outside_the_run(every:
     attempts.insert(0, {**attempts[0], "server": "192.0.2.4:3888", "result": "open"})
     voters = fleet_facts([witness, hosts["z2"]])["zookeeper_voters"]
     assert [voter["closed_for"] for voter in voters if voter["host"] == "z2"] == [["z1"]]
+
+
+def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresses(every: list[dict[str, Any]]) -> None:
+    topology = topology_of(every)
+    other = model.Router(id="other", asn=65001)
+    other.bgp_peers.fill([model.BgpPeer("peer", "203.0.113.1", router_id="other", remote_as=65002)])
+    other.bgp_networks.fill([model.BgpNetwork(id="network", network="198.18.0.0/24")])
+    topology.routers["other"] = other
+    topology.ports["twin"] = model.Port("twin", "router", "other", address="203.0.113.2", network="203.0.113.0/30")
+    assert fleet.build(every, topology)["bgp_routers"] == fleet_facts(every)["bgp_routers"]
 
 
 def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:

@@ -13,7 +13,7 @@ from .....module_utils._host.bgp.model import Routes
 from ...topology.model import BgpNetwork, PartialListing
 from ..hosts import Host
 from ..index import Fleet
-from .daemons import daemons_of, without_prefix_length
+from .daemons import daemons_of, ports_of
 from .route_stages import RouteStop, configured_networks, normalise, outward_stop
 
 
@@ -51,7 +51,7 @@ def wanted_networks(fleet: Fleet, host: Host, daemon: Daemon, all_announcements:
     """
     if not host.is_in("gateway"):
         return ExpectedNetworks(configured_networks(daemon), "configuration")
-    lists = _network_lists(fleet, daemon)
+    lists = _network_lists(fleet, host, daemon)
     in_nsdb = sorted({normalise(entry.network) for networks in lists for entry in networks.known})
     were_read = any(networks.is_whole for networks in lists)  # even if they are empty
     if in_nsdb or were_read:
@@ -88,14 +88,13 @@ def _announced_networks(daemon: Daemon, routes: Routes) -> set[str]:
     return {network for network in originated if outward_stop(daemon, routes, network) is None}
 
 
-def _network_lists(fleet: Fleet, daemon: Daemon) -> list[PartialListing[BgpNetwork]]:
+def _network_lists(fleet: Fleet, host: Host, daemon: Daemon) -> list[PartialListing[BgpNetwork]]:
     """Return NSDB's lists of the networks that a daemon should announce.
 
     The daemon is matched to router ports by its addresses. In 5.x the list belongs to the port's router. Up to 2015.06, each BGP peer of
     the port has its own list.
     """
     topology = fleet.topology
-    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
-    ports = {port.id: port for port in topology.router_ports if port.address and without_prefix_length(port.address) in addresses}
+    ports = ports_of(fleet, host, daemon)
     router_lists = [topology.routers.resolve(port.device_id).bgp_networks for port in ports.values()]
     return router_lists + [peer.bgp_networks for peer in topology.port_bgp_peers.known if peer.port_id in ports]

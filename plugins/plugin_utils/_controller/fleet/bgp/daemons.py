@@ -11,7 +11,7 @@ from __future__ import annotations
 from .....module_utils._host.bgp.model import VRF_PREFIX, Peer, Session
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...three_valued import certain
-from ...topology.model import group_by
+from ...topology.model import Port, group_by
 from ..hosts import Host
 from ..index import Fleet
 
@@ -159,13 +159,23 @@ def has_peers(fleet: Fleet, router_id: str) -> bool | None:
     return certain(bool(peers.known), peers.is_whole)
 
 
-def works_in_nsdb(fleet: Fleet, daemon: Daemon) -> bool | None:
+def ports_of(fleet: Fleet, host: Host, daemon: Daemon) -> dict[str, Port]:
+    """Return the router ports that have one of the daemon's addresses, by UUID.
+
+    Several routers can use the same address, so ports that are bound to the daemon's host take precedence.
+    """
+    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
+    ports = [port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses]
+    bound_here = [port for port in ports if fleet.member(port.host_id or "") == host.name]
+    return {port.id: port for port in bound_here or ports}
+
+
+def works_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> bool | None:
     """Return whether NSDB shows a learned route or a working session on a router port with one of the daemon's addresses.
 
     Finding neither is conclusive only if the port is known and a 5.x NSDB was read directly and in full. Otherwise the result is None.
     """
-    addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
-    ports = {port.id: port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses}
+    ports = ports_of(fleet, host, daemon)
     has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)
     has_session = any(session.state in WORKING_STATES for port in ports.values() for session in port.bgp_sessions or ())
     # Only 5.x keeps the state of sessions with the port.

@@ -11,6 +11,7 @@ from .....module_utils._host.bgp.model import Peer, RouterLink
 from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
 from ...three_valued import certain
+from ...topology.announcements import is_peer_of
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -25,6 +26,7 @@ from .daemons import (
     namespace_label,
     nsdb_lists_as_numbers,
     peers_of,
+    ports_of,
     why_daemons_are_unknown,
     without_prefix_length,
     works_in_nsdb,
@@ -83,9 +85,6 @@ _SETTLED_AFTER_S = 60  # after this long, a session's routes have reached NSDB
 @fleet_fact("bgp_routers")
 def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     """List the gateways' BGP routers: one for each namespace, or for each VRF of the host's own daemon."""
-    as_by_port_address = _as_numbers_by_port_address(fleet)
-    nsdb_peers = fleet.topology.bgp_peers
-    nsdb_as_by_peer = {peer.address: peer.remote_as for peer in nsdb_peers.known} if nsdb_peers.was_read else None
     all_announcements = announcements.list_agent_announcements(fleet)
     uplinks = _uplinks_by_address(fleet)
     routers: list[BgpRouter] = []
@@ -95,17 +94,17 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
             routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=why_daemons_are_unknown(host)))
             continue
         for daemon in daemons:
-            router = _router_entry(fleet, host, daemon, as_by_port_address)
+            router = _router_entry(fleet, host, daemon)
             wanted = announcements.wanted_networks(fleet, host, daemon, all_announcements)
             _add_interfaces(router, host, daemon)
             _add_uplink(router, uplinks)
             _add_announcements(router, host, daemon, wanted)
-            _add_peer_mismatches(router, fleet, host, daemon, nsdb_as_by_peer)
+            _add_peer_mismatches(router, fleet, host, daemon)
             routers.append(router)
     return routers, about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
 
 
-def _router_entry(fleet: Fleet, host: Host, daemon: Daemon, as_by_port_address: dict[str, int]) -> BgpRouter:
+def _router_entry(fleet: Fleet, host: Host, daemon: Daemon) -> BgpRouter:
     """Build the entry for a BGP daemon with its processes, sessions and default route. The _add functions fill in the rest.
 
     A vtysh timeout counts as a hang only if NSDB confirms that the daemon has neither a session nor a learned route.
@@ -118,8 +117,8 @@ def _router_entry(fleet: Fleet, host: Host, daemon: Daemon, as_by_port_address: 
         generation=host.info["generation"],
         lost_peers=_lost_peers(fleet, host, daemon),
         daemon=daemon,
-        hangs=daemon["timed_out"] and works_in_nsdb(fleet, daemon) is False,
-        nsdb_as=_local_as_in_nsdb(daemon, as_by_port_address),
+        hangs=daemon["timed_out"] and works_in_nsdb(fleet, host, daemon) is False,
+        nsdb_as=_local_as_in_nsdb(fleet, host, daemon),
         numbers_told=nsdb_lists_as_numbers(fleet) if by_agent else False,
         refused_as_peers=_peers_refused_for_as(host, daemon),
         listens=host.is_listening(_BGP_PORT, daemon["namespace"] if by_agent else ""),
@@ -219,32 +218,31 @@ def _can_carry_session(address_with_length: str) -> bool:
 # --- AS numbers
 
 
-def _as_numbers_by_port_address(fleet: Fleet) -> dict[str, int]:
-    """Map the IP address of each router port to its virtual router's AS number in NSDB, if it has one."""
+def _local_as_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> int | None:
+    """Return the AS number of the daemon's virtual router, or None if it is unknown or ambiguous."""
     by_router = as_numbers_by_router(fleet)
-    as_numbers = {}
-    for port in fleet.topology.router_ports:
-        if port.device_id in by_router and port.address:
-            as_numbers[without_prefix_length(port.address)] = by_router[port.device_id]
-    return as_numbers
+    as_numbers = {by_router[port.device_id] for port in ports_of(fleet, host, daemon).values() if port.device_id in by_router}
+    return as_numbers.pop() if len(as_numbers) == 1 else None
 
 
-def _local_as_in_nsdb(daemon: Daemon, as_by_port_address: dict[str, int]) -> int | None:
-    """Return the AS number of the virtual router that has a port with one of the daemon's addresses, or None."""
-    for address in _addresses(daemon) or ():
-        if address in as_by_port_address:
-            return as_by_port_address[address]
-    return None
+def _peer_as_numbers_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> _AsNumbers | None:
+    """Return NSDB's AS number for each peer address, or None if the peers were not read.
+
+    If several routers have a peer with the same address, that of the daemon's own router or port takes precedence.
+    """
+    peers = fleet.topology.bgp_peers
+    if not peers.was_read:
+        return None
+    ports = ports_of(fleet, host, daemon).values()
+    own_peers = [peer for peer in peers.known if any(is_peer_of(port, peer) for port in ports)]
+    return {peer.address: peer.remote_as for peer in (*peers.known, *own_peers)}
 
 
-def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon, nsdb_as_by_peer: _AsNumbers | None) -> None:
+def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon) -> None:
     """Fill in the configured peers that the running daemon lacks, and the peers for which it expects the wrong AS number.
 
     The numbers are compared with the daemon's configuration, and then with NSDB. On a gateway without an agent, the numbers that the peers
     themselves use take the place of NSDB.
-
-    Args:
-        nsdb_as_by_peer: NSDB's AS number for each peer address; None if the peers were not read.
     """
     if daemon["peers"] is None:
         return
@@ -253,7 +251,9 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         configured = {neighbour["address"]: neighbour["remote_as"] for neighbour in daemon["configured"]["neighbours"]}
         router.unknown_peers = sorted(configured.keys() - running.keys())
         router.other_as_peers = _peers_with_other_as(running, configured)
-    expected = nsdb_as_by_peer if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
+    expected = (
+        _peer_as_numbers_in_nsdb(fleet, host, daemon) if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
+    )
     if expected is None:
         return
     mismatched = _peers_with_other_as(running, expected)
