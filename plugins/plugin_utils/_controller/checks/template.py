@@ -175,7 +175,7 @@ def _format_value(value: Any, spec: str) -> str:
     if spec == DURATION_FORMAT:
         return duration(value)
     if spec and spec != REMEDY_FORMAT:
-        return format(value, spec)
+        return _printable(format(value, spec))
     return f"{value:g}" if isinstance(value, float) else _printable(str(value))
 
 

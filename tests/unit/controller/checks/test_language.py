@@ -156,6 +156,7 @@ def test_refused(text: str, says: str, column: int) -> None:
         ("{mtu:.0%}", {"mtu": 0.5}, "50%"),
         ("{mtu:.0%} {flags} {up}", {"mtu": None, "flags": [], "up": True}, "unknown none yes"),
         ("{flags}", {"flags": ["UP", "LOWER_UP"]}, "UP, LOWER_UP"),
+        ("{name:4}", {"name": "a\x1bb"}, "a\ufffdb "),
         ("{name}", {"name": "a\x1b[2Jb\nc"}, "a\ufffd[2Jb\ufffdc"),
     ],
 )
