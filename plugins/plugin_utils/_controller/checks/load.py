@@ -96,9 +96,9 @@ def _convert_threshold(name: str, default: Any, value: Any) -> Any:
 
 
 def _as_number(value: Any) -> float | None:
-    """Return a number as it is, and parse anything else as a finite number. Return None if that fails, as it does for a boolean."""
+    """Return a number as it is, and parse anything else as a finite number. Return None if that fails, as for a boolean or NaN."""
     if isinstance(value, (int, float)) and not isinstance(value, bool):
-        return value
+        return None if math.isnan(value) else value
     try:
         number = float(str(value))
     except ValueError:

@@ -358,7 +358,8 @@ def test_a_threshold_takes_the_type_of_its_default(given: Any, result: Any) -> N
 
 
 @pytest.mark.parametrize(
-    ("default", "given"), [(1.5, "wide"), (1.5, None), (1.5, True), (1.5, "nan"), (True, "maybe"), ("x", 3), (["x"], "x")]
+    ("default", "given"),
+    [(1.5, "wide"), (1.5, None), (1.5, True), (1.5, "nan"), (1.5, float("nan")), (True, "maybe"), ("x", 3), (["x"], "x")],
 )
 def test_a_threshold_of_another_type_is_refused(default: Any, given: Any) -> None:
     with pytest.raises(checks.CheckError, match="threshold a"):
