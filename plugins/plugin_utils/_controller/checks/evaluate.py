@@ -96,11 +96,13 @@ class Verdict(Struct):
     def values(self, paths: Collection[str] | None = None) -> dict[str, Any]:
         """Return the scalars and flat lists that the check read, by path.
 
-        Lists are truncated to _MAX_LIST_LENGTH, except for the list of affected ports.
+        Lists are truncated to _MAX_LIST_LENGTH, except for the affected ports and the hosts that causes are joined on.
 
         Args:
             paths: The paths to include, or None for all.
         """
+        traits = self.check.definition.causes
+        kept_whole = (AFFECTED_PORTS, traits.other_hosts, traits.except_hosts)
         values: dict[str, Any] = {}
         for path, value in self.frame.reads.items():
             if paths is not None and path not in paths:
@@ -108,7 +110,7 @@ class Verdict(Struct):
             if isinstance(value, _SCALARS):
                 values[path] = value
             elif isinstance(value, (list, tuple)) and all(isinstance(element, _SCALARS) for element in value):
-                values[path] = list(value if path == AFFECTED_PORTS else value[:_MAX_LIST_LENGTH])
+                values[path] = list(value if path in kept_whole else value[:_MAX_LIST_LENGTH])
         return values
 
     def finding(self) -> Finding:

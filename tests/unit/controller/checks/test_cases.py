@@ -103,6 +103,14 @@ def test_a_gateway_shares_its_zone_only_with_a_host_outside_the_run(
     assert [finding.status for finding in found if finding.subject.host == "g1"] == [status]
 
 
+def test_a_finding_keeps_all_the_hosts_that_it_is_about(healthy_facts: dict[str, dict[str, Any]]) -> None:
+    original = healthy_facts["c1"]
+    clones = [{**original, "host": {**original["host"], "name": f"clone{number}"}} for number in range(25)]
+    ids = [check.id for check in CHECKS.values() if check.definition.causes.other_hosts == "twins"]
+    found = evaluate(ids, [*healthy_facts.values(), *clones])
+    assert [len(finding.values["twins"]) for finding in found if finding.subject.host == "c1"] == [25]
+
+
 def test_a_pass_names_its_evidence(healthy_facts: dict[str, dict[str, Any]]) -> None:
     found = evaluate(list(CHECKS), list(healthy_facts.values()))
     assert {one.check for one in found if one.status == "pass" and not one.evidence} <= {"meta.host.answered"}
