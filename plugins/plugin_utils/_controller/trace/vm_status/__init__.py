@@ -10,5 +10,5 @@ the stages from these modules and picks the deciding ones:
 - replies: whether the guest OS answers probes.
 - network: DHCP, routing, security groups and metadata in the virtual topology.
 
-faults.py turns the fleet's diagnosis into stages, and owners.py decides whether the tenant or the operator has to fix a drop.
+faults.py turns the fleet's diagnosis into stages, and drop_owners.py decides whether the tenant or the operator has to fix a drop.
 """

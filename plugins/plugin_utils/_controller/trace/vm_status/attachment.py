@@ -19,7 +19,7 @@ from ...topology.model import Topology
 from ...topology.vm_state import VmState, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
 from .faults import Faults
-from .owners import drop_owner
+from .drop_owners import drop_owner
 from .stage import Stage, Status
 
 # The Nova statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.

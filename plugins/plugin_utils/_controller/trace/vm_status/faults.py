@@ -16,7 +16,7 @@ from ...texts import t
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
-from .owners import is_extra_route, object_owner
+from .drop_owners import is_extra_route, object_owner
 from .stage import Stage, Status
 
 NEUTRON_SYNC_CHECK = "topology.sync"

@@ -23,7 +23,7 @@ from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
 from ..vm_prerequisites import VmPrerequisites, group_rules
 from .faults import Faults
-from .owners import drop_owner, is_disabled
+from .drop_owners import drop_owner, is_disabled
 from .stage import Stage, Status
 
 
