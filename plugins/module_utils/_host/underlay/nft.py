@@ -96,6 +96,9 @@ _UNDECIDABLE = frozenset("limit quota numgen jhash symhash socket osf ipsec exth
 _ARGUMENT_TERMINATORS = frozenset([*_VERDICTS, "jump", "goto", "counter", "vmap", "dnat", "redirect", "notrack", "xt"])
 _STATEMENTS = _ACTIONS | _UNDECIDABLE | (_ARGUMENT_TERMINATORS - {"vmap"})  # everything that does not start with a field
 _RULE_START_WORDS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META_KEYS | _ARGUMENT_TERMINATORS | {"fib"}
+_CONDITION_START_WORDS = _UNDECIDABLE | _FIELD_PREFIXES | _META_KEYS | {"fib", "@ll", "@nh", "@th", "@ih"}
+# A field's name after one of these words is an argument, not a new condition: "log flags tcp options", "meta mark set ct mark".
+_WORDS_BEFORE_OPERAND = frozenset("set add update delete flags to snat fwd tproxy jhash ct meta rt socket original reply . & | ^".split())
 
 
 def parse(text: str) -> Parsed[Ruleset]:
@@ -404,17 +407,18 @@ class _RuleReader:
 
         If the statement depends on run-time state, as a rate limit or quota does, add a condition that cannot be evaluated.
         """
-        arguments = self._skip_arguments()
+        arguments = self._skip_arguments(stop_at_condition=keyword not in _UNDECIDABLE)
         # "add @set { ip saddr limit rate 1/second }" matches only below the limit.
         if keyword in _UNDECIDABLE or "limit" in arguments or "over" in arguments:
             self._matches.append(match(None, [keyword]))
 
-    def _skip_arguments(self) -> list[str]:
-        """Consume and return the tokens up to the next verdict, counter or similar statement that is not inside braces."""
+    def _skip_arguments(self, stop_at_condition: bool = True) -> list[str]:
+        """Consume and return the tokens up to the next condition, verdict, counter or similar statement that is not inside braces."""
         skipped = []
         depth = 0
         while self._peek():
-            if depth == 0 and self._peek() in _ARGUMENT_TERMINATORS:
+            at_condition = self._peek() in _CONDITION_START_WORDS and self._tokens[self._index - 1] not in _WORDS_BEFORE_OPERAND
+            if depth == 0 and (self._peek() in _ARGUMENT_TERMINATORS or (stop_at_condition and at_condition)):
                 break
             token = self._next()
             depth = max(0, depth + _DEPTH_CHANGE.get(token, 0))
@@ -532,10 +536,8 @@ class _RuleReader:
 
     def _read_mark(self) -> Rule:
         """Consume the value in "meta mark set 0x1" and return a MARK rule, whose option is None unless the value is a plain number."""
-        words = self._tokens[self._index : self._index + 2]
-        self._skip_arguments()
-        is_single_word = len(words) == 1 or (len(words) == 2 and words[1] in _ARGUMENT_TERMINATORS)
-        is_number = is_single_word and words[0][0].isdigit()
+        words = self._skip_arguments()
+        is_number = len(words) == 1 and words[0][0].isdigit()
         return self._build_rule("MARK", option=words[0] if is_number else None)
 
     def _read_verdict_map(self, field: str | None) -> list[Rule]:

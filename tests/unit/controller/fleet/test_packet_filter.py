@@ -196,3 +196,20 @@ def test_an_untracked_ping_keeps_its_type(icmp_type: int, state: str, stopped: s
     firewall = iptables(f"-A INPUT -p icmp -m icmp --icmp-type {icmp_type} -j DROP\nCOMMIT\n{untracked}")
     host = SimpleNamespace(facts={"firewall": firewall}, addresses=[])
     assert stopped_pings(host, "172.16.0.12", "172.16.0.11", state) == stopped
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        'log prefix "x"',
+        "log flags tcp sequence,options flags ip options flags ether",
+        "update @seen { ip saddr }",
+        "meta mark set 0x00000001",
+        "meta mark set ct mark & 0x000001ff | 0x00000100",
+        "meta mark set jhash ip saddr . ip daddr mod 2",
+    ],
+)
+def test_a_condition_after_an_nft_statement_applies(statement: str) -> None:
+    firewall = nftables(f"{statement} tcp dport 2181 drop")
+    assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == ["accept", "drop"]
+    assert verdict_of(nftables(f"{statement} quota 5 mbytes drop"), CLIENT).outcome == "undecidable"
