@@ -375,6 +375,8 @@ class _RuleReader:
             self._read_comparison(field)
         elif field == "mark":
             self._rewrites.append(self._read_mark())
+        else:
+            self._skip_arguments()
         return None
 
     def _read_extension(self) -> list[Rule] | None:
@@ -449,9 +451,13 @@ class _RuleReader:
             self._consume_if("ip")
             self._index += 1
             return None
+        if name == "option":  # "tcp option maxseg size 1400", "tcp option sack-perm exists"
+            self._index += 1
+            if self._peek() not in ("exists", "missing"):
+                self._index += 1
+        if prefix in _PROTOCOLS_WITH_PORTS and prefix != "th":  # "th" is the transport header of any protocol
+            self._matches.append(match("protocol", [prefix]))
         if prefix in _PROTOCOLS_WITH_PORTS and name in ("dport", "sport"):
-            if prefix != "th":  # "th" is the transport header of any protocol
-                self._matches.append(match("protocol", [prefix]))
             return "port" if name == "dport" else "source_port"
         if prefix in ("ip6", "icmpv6"):
             self._matches.append(match("family", ["ipv6"]))

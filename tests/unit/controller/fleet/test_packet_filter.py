@@ -213,3 +213,20 @@ def test_a_condition_after_an_nft_statement_applies(statement: str) -> None:
     firewall = nftables(f"{statement} tcp dport 2181 drop")
     assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == ["accept", "drop"]
     assert verdict_of(nftables(f"{statement} quota 5 mbytes drop"), CLIENT).outcome == "undecidable"
+
+
+@pytest.mark.parametrize(
+    ("rule", "outcomes"),
+    [
+        ("ip dscp set cs1 accept", ["accept", "accept"]),
+        ("ct mark set meta mark accept", ["accept", "accept"]),
+        ("meta nftrace set 1 drop\naccept", ["drop", "drop"]),
+        ("meta priority set 1:2 tcp dport 2181 accept", ["drop", "accept"]),
+        ("tcp option maxseg size set 1400 accept", ["drop", "accept"]),
+        ("tcp option maxseg size set rt mtu accept", ["drop", "accept"]),
+        ("tcp option sack-perm exists accept", ["drop", "undecidable"]),
+    ],
+)
+def test_the_verdict_after_an_nft_assignment_or_option_applies(rule: str, outcomes: list[str]) -> None:
+    firewall = nftables(rule, policy="drop")
+    assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == outcomes
