@@ -438,7 +438,7 @@ def _listed_matches(row: _Row) -> list[Match]:
         if value and value.lstrip("!") not in _ANY:
             matches.append(match(field, [value.lstrip("!")], negated=value.startswith("!")))
     if row.columns.get("opt", "--") != "--":  # this column shows the -f option
-        matches.append(match("fragment", ["yes"]))
+        matches.append(match("fragment", ["yes"], negated=row.columns["opt"].startswith("!")))
     if "in" not in row.columns:
         # Without -v, the rule may be limited to an interface that is not shown.
         matches.append(match(None, ["interface"]))

@@ -230,3 +230,13 @@ def test_a_condition_after_an_nft_statement_applies(statement: str) -> None:
 def test_the_verdict_after_an_nft_assignment_or_option_applies(rule: str, outcomes: list[str]) -> None:
     firewall = nftables(rule, policy="drop")
     assert [verdict_of(firewall, packet).outcome for packet in (TUNNEL, CLIENT)] == outcomes
+
+
+@pytest.mark.parametrize(("option", "outcome"), [("-f", "accept"), ("!f", "drop")])
+def test_a_listed_fragment_option_may_be_negated(option: str, outcome: str) -> None:
+    parsed = parse_iptables_list(
+        "Chain INPUT (policy ACCEPT 0 packets, 0 bytes)\n"
+        " pkts bytes target     prot opt in     out     source               destination\n"
+        f"    9   900 DROP       0    {option}  *      *       0.0.0.0/0            0.0.0.0/0\n"
+    )
+    assert verdict_of({**parsed.data, "nftables": None}, TUNNEL).outcome == outcome
