@@ -41,7 +41,7 @@ def endpoint(text: str) -> Endpoint | None:
     is_valid_port = printed_port == "*" if port is None else 0 <= port <= 65535
     if not colon or not is_valid_port:
         return None
-    address, _percent, link = host.strip("[]").partition("%")
+    address, _percent, link = host.replace("[", "").replace("]", "").partition("%")
     # A dual-stack socket of Java shows IPv4 peers as mapped addresses.
     if address.lower().startswith(_IPV4_MAPPED_PREFIX) and "." in address:
         address = address[len(_IPV4_MAPPED_PREFIX) :]

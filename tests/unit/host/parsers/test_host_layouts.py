@@ -14,6 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay
     ip_link,
     ip_neigh,
     iptables,
+    listening,
     routes,
     routing_rules,
     time_daemons,
@@ -479,3 +480,8 @@ def test_peers(layout: str, many: list[Model]) -> None:
     assert (parsed.state, parsed.unparsed) == ("ok", [])
     read = [(one["daemon_state"], one["name"], one["stratum"], one["reach"], one["offset_s"]) for one in parsed.data]
     assert read == [(one["tally"], one["remote"], one["stratum"], one["reach"], -one["offset_us"] / 1e6) for one in many]
+
+
+@pytest.mark.parametrize("text", ["[fe80::1]%eth0:123", "[fe80::1%eth0]:123", "fe80::1%eth0:123"])
+def test_an_ipv6_socket_address_may_name_an_interface(text: str) -> None:
+    assert listening.endpoint(text) == ("fe80::1", "eth0", 123)
