@@ -425,6 +425,8 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
     hosts = responses.get("/hosts")
     if login is None or hosts is None or login.status != OK:
         return None
+    if hosts.status is None and evidence.ended_early(hosts.command_id) and not evidence.timed_out(hosts.command_id):
+        return None  # collection stopped before the API had had its full time to respond
     if hosts.status is None or hosts.status >= _SERVER_ERROR:
         return False
     return True if hosts.status == OK else None

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.agent import watchdog_log
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import DEADLINE_PASSED, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logs
 
 RECORDED = Path(__file__).resolve().parents[3] / "recorded"
@@ -145,3 +145,18 @@ def test_a_datapath_without_its_kernel_module() -> None:
     found = facts.build({("overlay.datapath", 1): said}, {"name": "gw1", "groups": ["gateway"], "state": "complete"})
     assert found["datapath"]["exists"] is False
     assert "the openvswitch kernel module is not loaded" in found["about"]["datapath"]["reason"]
+
+
+@pytest.mark.parametrize(
+    ("ending", "reads_database"),
+    [
+        ({"exit_code": 0}, False),
+        ({"state": "timeout"}, False),
+        ({"state": "timeout", "reason": DEADLINE_PASSED}, None),
+        ({"state": "killed"}, None),
+        ({"exit_code": 0, "truncated": True}, None),
+    ],
+)
+def test_a_missing_response_counts_unless_it_was_cut_off(ending: dict[str, Any], reads_database: bool | None) -> None:
+    output = Output("topology.rest", stdout="### login\nHTTP/1.1 200 OK\n### /hosts\n", **ending)
+    assert api(topology__rest=output)["reads_database"] is reads_database
