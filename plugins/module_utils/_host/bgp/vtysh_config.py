@@ -34,8 +34,8 @@ class Config(TypedDict):
 _CONFIG_BANNER = re.compile(r"(?:Building configuration\.\.\.|Current configuration:)")
 _FRR_BANNER = re.compile(r"frr (?:version|defaults) \S.*")
 _ROUTER = re.compile(r"router bgp ([0-9.]{1,12})(?: (?:vrf|view) (\S+))?(?: as-notation \S+)?")
-# A configuration command, without its indentation. A line that is not printable ASCII is rejected.
-_COMMAND = re.compile(r"[!-~][ -~]*")
+# A configuration command, without its indentation. Descriptions may be in any language, but control characters are rejected.
+_COMMAND = re.compile(r"[!-~][^\x00-\x1f\x7f-\x9f]*")
 # Keywords that start a command outside and inside BGP sections, in Quagga 0.99 to 1.2 and FRR 3 to 10.
 _GENERAL_KEYWORDS = frozenset(
     """

@@ -126,3 +126,9 @@ def test_neighbours_inherit_from_their_peer_group() -> None:
     [router] = vtysh_config.parse_running_config(text).data["routers"]
     assert router["neighbours"] == [{"address": "10.0.0.2", "remote_as": 64513, "shutdown": True}]
     assert router["denials"] == [{"peer": "10.0.0.2", "direction": "in", "network": "0.0.0.0/0", "filter": "prefix-list NONE"}]
+
+
+@pytest.mark.parametrize(("description", "state"), [("Telefónica", "ok"), ("東京", "ok"), ("a\x01b", "partial")])
+def test_a_description_may_be_in_any_language(description: str, state: str) -> None:
+    text = f"router bgp 64512\n neighbor 10.0.0.2 remote-as 64513\n neighbor 10.0.0.2 description {description}\nend\n"
+    assert vtysh_config.parse_running_config(text).state == state
