@@ -123,10 +123,12 @@ class Evidence:
     def was_collected(self, command_id: str, round_number: int = 1) -> bool:
         """Return whether an optional command was collected.
 
-        If it was not, the facts still count as complete, and the command is not listed among the subsystem's sources.
+        If it was not, the facts still count as complete, and the command is only listed as a source if its first round was read.
         """
+        was_read = command_id in self.command_ids and (command_id, 1) in self._outputs
         if self.output(command_id, round_number) is None:
-            self.command_ids.remove(command_id)
+            if not was_read:
+                self.command_ids.remove(command_id)
             return False
         return True
 

@@ -9,6 +9,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.evidence import Evidence
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import shell_variables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data
 from fact_support import FIXTURES, built, fixture, printed
@@ -531,3 +532,11 @@ def test_sessions_of_a_log_without_its_end_are_unknown() -> None:
 def test_a_last_line_without_a_newline_is_cut_only_if_its_quote_is_open():
     assert shell_variables.parse("MAX_HEAP_SIZE='2G'").data == {"MAX_HEAP_SIZE": "2G"}
     assert not shell_variables.parse("MAX_HEAP_SIZE='2").data
+
+
+def test_a_command_without_a_second_round_remains_a_source() -> None:
+    evidence = Evidence({("agent.log", 1): printed(LOG)}, {})
+    assert evidence.was_collected("agent.log")
+    assert not evidence.was_collected("agent.log", 2)
+    assert not evidence.was_collected("api.log")
+    assert evidence.command_ids == {"agent.log"}
