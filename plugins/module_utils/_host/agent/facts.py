@@ -216,7 +216,7 @@ def _seconds_since_shutdown_began(processes: AgentProcess, log: logs.Log | None)
     for record in reversed(log["records"]):
         time_s = record["time_s"] or 0
         # A shutdown that is logged this soon after the start belongs to the previous agent.
-        is_from_running_agent = time_s > started_s + _MAX_RETRY_S and "minions" not in (record["file"] or "")
+        is_from_running_agent = time_s > started_s + _COLLECTION_LAG_S and "minions" not in (record["file"] or "")
         if is_from_running_agent and _SHUTDOWN_MESSAGE.search(record["message"]):
             return age_s(time_s, log["now_s"])
     return None

@@ -540,3 +540,10 @@ def test_a_command_without_a_second_round_remains_a_source() -> None:
     assert not evidence.was_collected("agent.log", 2)
     assert not evidence.was_collected("api.log")
     assert evidence.command_ids == {"agent.log"}
+
+
+@pytest.mark.parametrize(("time", "stopping_s"), [("22:00:40", None), ("22:00:44", None), ("22:01:02", 580)])
+def test_only_the_running_agents_shutdown_counts(time: str, stopping_s: int | None) -> None:
+    processes = "  54 1 10:00 java -cp /usr/share/midolman/midolman.jar org.midonet.midolman.Midolman\n"  # started at 22:00:42
+    log = f"{CLOCK}### /var/log/midolman/midolman.log\n2026.11.22 {time}.000 WARN  [zk] ZkConnection - KeeperState is Expired\n"
+    assert built("compute", agent__processes=processes, agent__log=log)["agent"]["stopping_s"] == stopping_s
