@@ -193,7 +193,7 @@ def _summarise_events(evidence: Evidence, logs_by_command: Mapping[str, logs.Log
         if now_s is None:
             now_s = log["now_s"]
         records += filter(_is_about_nsdb, log["records"])
-    last_record = records[-1] if records else None
+    last_record = log_summary.oldest_first(records)[-1] if records else None
     return Events(
         disconnects_last_hour=_count_last_hour(records, "disconnected", now_s),
         expirations_last_hour=_count_last_hour(records, "expired", now_s),

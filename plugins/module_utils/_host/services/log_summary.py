@@ -150,7 +150,7 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
     """
     now_s = log["now_s"]
     with_minions = _relevant_records(log, skip_event_logs)
-    records = _without_minions(with_minions)
+    records = oldest_first(_without_minions(with_minions))
     errors = [record for record in records if record["level"] in ERROR_LEVELS]
     warnings = [record for record in records if record["level"] == "warn"]
     notable = [record for record in records if _is_notable(record)]
@@ -170,6 +170,16 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         last_burst=[_to_message(record, now_s) for record in _last_burst(errors)],
         messages=_group_messages(with_minions, now_s),
     )
+
+
+def oldest_first(records: list[logs.Record]) -> list[logs.Record]:
+    """Sort the records of several files by time. A record without a timestamp stays after the one that precedes it."""
+    timed = []
+    time_s = 0.0
+    for record in records:
+        time_s = record["time_s"] or time_s
+        timed.append((time_s, record))
+    return [record for _time_s, record in sorted(timed, key=lambda pair: pair[0])]
 
 
 def main_process_records(log: logs.Log) -> list[logs.Record]:
@@ -315,7 +325,7 @@ def _summarise_known_message(name: str, occurrences: list[logs.Record], now_s: i
 
     Args:
         name: The ID (signature) of the known message.
-        occurrences: At least one record, in the order of the log.
+        occurrences: At least one record, oldest first.
     """
     last = occurrences[-1]
     dated = [record for record in occurrences if record["time_s"] is not None]

@@ -547,3 +547,15 @@ def test_only_the_running_agents_shutdown_counts(time: str, stopping_s: int | No
     processes = "  54 1 10:00 java -cp /usr/share/midolman/midolman.jar org.midonet.midolman.Midolman\n"  # started at 22:00:42
     log = f"{CLOCK}### /var/log/midolman/midolman.log\n2026.11.22 {time}.000 WARN  [zk] ZkConnection - KeeperState is Expired\n"
     assert built("compute", agent__processes=processes, agent__log=log)["agent"]["stopping_s"] == stopping_s
+
+
+def test_the_newest_error_may_be_in_an_earlier_file() -> None:
+    error = "2026.11.22 {}:00:42.000 ERROR [main] Midolman - java.lang.OutOfMemoryError: Java heap space\n"
+    text = f"{CLOCK}### /var/log/midolman/midolman.log\n{error.format(22)}### /var/log/midolman/upstart-stderr.log\n{error.format(12) * 5}"
+    log = built("compute", agent__log=text)["agent"]["log"]
+    assert (log["newest"][-1]["age_s"], log["signatures"][0]["age_s"]) == (600, 600)
+
+
+def test_the_last_session_event_is_the_newest_of_all_event_logs() -> None:
+    older = "### /var/log/tomcat7/midonet-api.event.log\n2026.11.22 21:00:00.000 c1 INFO  org.midonet.event.api.Nsdb - CONNECT \n"
+    assert built("compute", agent__log=CLOCK + EVENTS, api__log=CLOCK + older)["nsdb"]["events"]["last_age_s"] == 522
