@@ -129,7 +129,7 @@ def _parse_scalar(text: str) -> str:
         return text[1:].partition('"')[0]
     if quoted := _SINGLE_QUOTED.match(text):
         return quoted[1].replace("''", "'")
-    return text.partition(" #")[0].strip()
+    return re.split(r"(?:^|\s)#", text)[0].strip()
 
 
 def _without_port(seed: str) -> str:

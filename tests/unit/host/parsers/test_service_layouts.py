@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import nodetool
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra_yaml, nodetool
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import four_letter_words, zoo_cfg
 from hypothesis import given
 from hypothesis import strategies as st
@@ -227,3 +227,8 @@ def test_a_ring(release: str, datacenters: dict[str, list[Model]]) -> None:
     ]
     cut = nodetool.parse_nodetool_status(text[: len(text) * 2 // 3]).data
     assert cut == parsed.data[: len(cut)]
+
+
+def test_a_comment_is_not_part_of_a_cassandra_setting() -> None:
+    config = cassandra_yaml.parse_config("cluster_name: a#b\nlisten_address: # unset\nrpc_address: 10.0.0.1\t# eth0\n").data
+    assert (config["cluster_name"], config["listen_address"], config["rpc_address"]) == ("a#b", None, "10.0.0.1")
