@@ -40,7 +40,7 @@ def parse(text: str) -> Parsed[dict[str, str]]:
         elif assignment := _ASSIGNMENT.fullmatch(line.text[:_MAX_LENGTH]):
             understood = True
             name = assignment.group(1)
-            raw_value = assignment.group(2).strip()
+            raw_value = assignment.group(2).rstrip()
             if not line.terminated and _has_unclosed_quote(raw_value):
                 scan.truncated = True
             else:
@@ -63,7 +63,7 @@ def _evaluate(raw_value: str, variables: dict[str, str]) -> str:
         return raw_value[1:].partition("'")[0]
     if raw_value.startswith('"'):
         return _expand(raw_value[1 : _closing_double_quote(raw_value)], variables)
-    return _expand(re.split(r"[\s;&|#]", raw_value, maxsplit=1)[0], variables)
+    return _expand(re.split(r"[\s;&|]", raw_value, maxsplit=1)[0], variables)
 
 
 def _expand(word: str, variables: dict[str, str]) -> str:
@@ -81,7 +81,5 @@ def _expand(word: str, variables: dict[str, str]) -> str:
 
 def _closing_double_quote(raw_value: str) -> int | None:
     """Return the offset of the unescaped double quote that closes the one at offset 0, or None if there is none."""
-    offset = raw_value.find('"', 1)
-    while offset > 0 and raw_value[offset - 1] == "\\":
-        offset = raw_value.find('"', offset + 1)
-    return offset if offset > 0 else None
+    quoted = re.match(r'"(?:[^"\\]|\\.)*"', raw_value)
+    return quoted.end() - 1 if quoted else None

@@ -559,3 +559,9 @@ def test_the_newest_error_may_be_in_an_earlier_file() -> None:
 def test_the_last_session_event_is_the_newest_of_all_event_logs() -> None:
     older = "### /var/log/tomcat7/midonet-api.event.log\n2026.11.22 21:00:00.000 c1 INFO  org.midonet.event.api.Nsdb - CONNECT \n"
     assert built("compute", agent__log=CLOCK + EVENTS, api__log=CLOCK + older)["nsdb"]["events"]["last_age_s"] == 522
+
+
+def test_a_shell_comment_starts_only_after_the_value() -> None:
+    variables = shell_variables.parse('A="x\\\\" # comment\nB=a#b\nC= # comment\n').data
+    assert "comment" not in variables["A"]
+    assert (variables["B"], variables["C"]) == ("a#b", "")
