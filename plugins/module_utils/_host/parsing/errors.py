@@ -22,7 +22,7 @@ REASONS = (
     "|Address already in use|Cannot assign requested address|Name or service not known|Temporary failure in name resolution"
     "|Unknown host|No address associated with hostname|Inappropriate ioctl for device|cannot execute(?: binary file)?"
     # German, French, Spanish, Italian, Portuguese, Dutch, Polish
-    "|Datei oder Verzeichnis nicht gefunden|Keine Berechtigung|(?:Die Operation|Vorgang) ist? ?nicht (?:erlaubt|zulässig)"
+    "|Datei oder Verzeichnis nicht gefunden|Keine Berechtigung|(?:Die Operation|Vorgang) (?:ist )?nicht (?:erlaubt|zulässig)"
     "|Verbindungsaufbau abgelehnt|(?:Kommando|Befehl) nicht gefunden|Das Netzwerk ist nicht erreichbar|Keine Route zum Zielrechner"
     "|Aucun fichier ou dossier de (?:ce type|ce nom)|Permission non accordée|Permission refusée|Opération non permise|Connexion refusée"
     "|commande introuvable|Le réseau n'est pas accessible"

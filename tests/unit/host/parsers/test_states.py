@@ -144,3 +144,8 @@ def test_a_log_that_ends_in_the_middle_of_a_line_is_not_whole(path: Path) -> Non
     cuts = [at for at in tried if text[:at].split("\n")[-1].strip() and not text[:at].split("\n")[-1].startswith("-- ")]
     assert cuts
     assert [at for at in cuts if parse(text[:at]).state == "ok"] == []
+
+
+@pytest.mark.parametrize("line", ["open: Vorgang nicht zulässig", "open: Die Operation ist nicht erlaubt"])
+def test_both_german_translations_of_eperm_are_errors(line: str) -> None:
+    assert error_message(line) == line
