@@ -293,3 +293,13 @@ def test_the_samples_of_the_documentation_were_really_returned():
             continue
         sample, result = value["sample"], (some if name.startswith("match") else whole)[name]
         assert all(one in result for one in sample) if isinstance(result, list) else sample == result, name
+
+
+def test_a_tool_that_keeps_printing_is_stopped_at_the_deadline():
+    command = source.Command(["yes"], 60)
+    try:
+        assert command.read(2) == b"y\n"
+        command.deadline -= 60
+        assert (command.read(2), command.reason) == (b"", "stopped after 60 s")
+    finally:
+        command.close()
