@@ -22,7 +22,7 @@ from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, ZooKeeper, each_c
 ROOT = "/midonet"
 V5_MARKER_PATHS = ("/usr/share/midolman/midolman.jar", "/usr/share/midonet-cluster")
 
-TIMEOUT_S = 10
+READ_TIME_S = 10
 NO_SERVER = 75
 
 # MidoNet 5 stores JSON, and 2015.06 HOCON. Both have one setting a line, and references such as ${zookeeper.session_timeout}.
@@ -145,7 +145,7 @@ def main(host_id_file):
     # Shuffle the servers, so that the hosts of a fleet do not all query the same one.
     for server in sorted(servers.split(","), key=lambda _server: random.random()):
         try:
-            zookeeper = ZooKeeper(server.strip(), time.time() + TIMEOUT_S)
+            zookeeper = ZooKeeper(server.strip(), time.time() + READ_TIME_S)
             lines = list(render(read_settings(zookeeper, host_id)))
         except EnvironmentError:
             continue

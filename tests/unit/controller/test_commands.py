@@ -181,3 +181,21 @@ def test_every_command_has_a_label():
 )
 def test_a_reason_names_its_command_by_label(reason, labelled):
     assert with_labels(reason) == labelled
+
+
+def test_a_program_and_its_inlined_modules_define_different_names():
+    sources = {path.stem: path.read_text() for path in ROOT.glob("roles/*/files/*.py")}
+
+    def with_imports(module):
+        imported = sources.keys() & re.findall(r"(?m)^from (\w+) import", sources[module])
+        return {module}.union(*map(with_imports, imported))
+
+    def defined_names(module):
+        definitions = re.findall(r"(?m)^(?:(?:def|class) (\w+)|(\w[\w, ]*) = )", sources[module])
+        return {name for definition in definitions for name in "".join(definition).split(", ")}
+
+    clashes = set()
+    for program in sources:
+        names = [name for module in with_imports(program) for name in defined_names(module)]
+        clashes.update((program, name) for name in names if names.count(name) > 1)
+    assert not clashes

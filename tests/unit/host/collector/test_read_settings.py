@@ -27,7 +27,7 @@ def stored(more: dict[str, str]) -> AbstractContextManager[recorded_nsdb.Server]
 
 def dump(host_id: str, more: dict[str, str] | None = None) -> str:
     with stored(more or {}) as server:
-        settings = read_settings.read_settings(read_settings.ZooKeeper(server.address, time.time() + read_settings.TIMEOUT_S), host_id)
+        settings = read_settings.read_settings(read_settings.ZooKeeper(server.address, time.time() + read_settings.READ_TIME_S), host_id)
     return "\n".join(read_settings.render(settings)) + "\n\n"
 
 
