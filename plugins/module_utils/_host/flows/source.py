@@ -35,7 +35,7 @@ COMMANDS = (
 NO_SORT = "--no-sort"
 
 _DATAPATH = re.compile(r"[A-Za-z0-9_.][A-Za-z0-9_.@-]{0,63}\Z")
-_FLOWS = re.compile(rb"^\s*Flows\s*:?\s*([0-9]{1,12})\s*$", re.IGNORECASE | re.MULTILINE)
+_FLOWS = re.compile(br"^\s*Flows\s*:?\s*([0-9]{1,12})\s*$", re.IGNORECASE | re.MULTILINE)
 _ANSI = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
 _GZIP_MAGIC = b"\x1f\x8b"
 _MAX_ERROR_BYTES = 4096
