@@ -8,7 +8,8 @@ import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import drops, names
+from msgspec.structs import replace
 from recorded_cloud import rules, uuid
 
 ALPHA_WEB = ["tool1", "vpn1", "web1", "web2"]
@@ -117,3 +118,10 @@ def test_a_port_that_is_deleted_between_two_listings_is_no_fault():
         bodies["/chains"].remove(chain)
         del bodies[f"/chains/{chain['id']}/rules"]
     assert found(recorded_cloud.topology_of(bodies)) == []
+
+
+def test_a_rule_that_accepts_is_no_default_deny():
+    topology = recorded_cloud.topology()
+    rule = topology.rules_of(topology.ports[WEB1].out_filter).all()[-1]
+    assert drops.is_default_deny(topology, rule)
+    assert not drops.is_default_deny(topology, replace(rule, type="accept"))

@@ -335,6 +335,8 @@ def is_default_deny(topology: Topology, rule: Rule) -> bool:
 
     The rule is recognised by its only condition, a negated EtherType.
     """
+    if rule.type not in ("drop", "reject"):
+        return False
     role, _owner = topology.chain_owner(rule.chain_id)
     return role in ("OS_PORT_INBOUND", "OS_PORT_OUTBOUND") and list(set_fields(rule.condition)) == rule.condition.inverted == ["ether_type"]
 
