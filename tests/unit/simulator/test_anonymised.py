@@ -92,3 +92,12 @@ def test_names_whose_case_does_not_map_back() -> None:
     aliases = Aliases([])
     aliases.scan(text)
     assert aliases.rewrite(text) == '{"name": "name1 name2"}'
+
+
+def test_first_octets_are_hidden_in_a_crowded_address_class() -> None:
+    octets = range(193, 224)
+    text = " ".join(f"{octet}.20.30.40" for octet in octets)
+    aliases = Aliases([])
+    aliases.scan(text)
+    hidden = [int(address.partition(".")[0]) for address in aliases.rewrite(text).split()]
+    assert sorted(hidden) == list(octets) != hidden

@@ -208,12 +208,12 @@ class _AddressAliases:
             self._fixed_after.update((first, bits[:depth]) for depth in range(len(network_bits), 16))
 
     def assign_first_octets(self) -> None:
-        """Map each first octet in the record to a random unused one in the same address class."""
+        """Map each first octet in the record to a random one in the same address class, an unused one while any are left."""
         for octets in _CLASSES:
             used = [octet for octet in octets if octet in self._first_octets]
-            unused = sorted(set(octets).difference(used, _WELL_KNOWN_OCTETS))
-            random.SystemRandom().shuffle(unused)
-            self._first_octets.update(zip(used, unused, strict=False))
+            aliases = random.SystemRandom().sample(octets, len(octets))
+            aliases.sort(key=lambda octet: (octet in _WELL_KNOWN_OCTETS, octet in self._first_octets))
+            self._first_octets.update(zip(used, aliases, strict=False))
 
     def alias_of(self, kind: str, original: str) -> str:
         """Return the alias of an "ipv4", "ipv6" or "mac" address; any other kind is a UUID or the start of one."""
