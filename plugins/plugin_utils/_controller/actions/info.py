@@ -491,10 +491,9 @@ class QueryRun:
 
 
 def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]:
-    """Return the query's commands that change nothing on the host, with the limits in `options` applied."""
+    """Return the query's commands that change nothing on the host, with the limits and exclusions in `options` applied."""
     command_ids = commands_of(query)
-    all_commands = loaders.commands()
-    return [loaders.with_limits(command, options) for command in all_commands if command.id in command_ids and command.effect == "reads"]
+    return [command for command in loaders.commands_of_run(options) if command.id in command_ids and command.effect == "reads"]
 
 
 def _api_fallback_command_ids(query: InfoQuery) -> set[str]:

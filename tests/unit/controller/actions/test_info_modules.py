@@ -383,3 +383,9 @@ def test_what_to_do_about_flows_without_python():
     assert module.missing_python({"failed": True, "msg": "mm-dpctl is not on this host"}) == ""
     assert module.missing_python({**failed, "module_stderr": "Traceback: bug.py: not found where expected", "rc": 1}) == ""
     assert module.missing_python({"changed": False}) == ""
+
+
+def test_a_skipped_command_is_not_run():
+    task_vars = variables(RECORDS[0], SAMPLE_HOSTS["zookeeper_info"])
+    assert run_module("zookeeper_info", task_vars)["zookeeper"]
+    assert run_module("zookeeper_info", task_vars | {"midonet_skip_evidence": "*"})["about"]["state"] == "unknown"
