@@ -10,11 +10,13 @@ import pytest
 import real_fixes
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import audit
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import names, security_groups
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.show_object import (
     object_by_source,
     port_state,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
+from msgspec.structs import replace
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 
@@ -64,3 +66,11 @@ def test_a_group_that_is_gone_is_shown_with_the_rules_that_name_it():
     topology = recorded_cloud.topology_of(real_fixes.cloud("group-rules-left", "drifts").midonet)
     [group] = {group for rule in topology.rules.known for group in rule.condition.groups if topology.is_missing_group(group)}
     assert list(object_by_source(topology, group)["midonet"]) == ["named_by"]
+
+
+def test_open_port_ranges_and_icmp_codes_are_shown():
+    topology = recorded_cloud.topology()
+    assert names._format_match(topology, "destination_ports", [1024, None]) == "to port 1024-65535"
+    rule = next(iter(topology.neutron.security_group_rules.values()))
+    for protocol, ports, shown in (("icmp", "3:3", "icmp/3/3"), ("icmp", "8:0", "icmp/8/0"), ("tcp", "3:3", "tcp/3")):
+        assert shown in security_groups.describe(topology, replace(rule, protocol=protocol, ports=ports)).split()

@@ -307,7 +307,9 @@ def _format_match(topology: Topology, field: str, value: object) -> str:
     if field in ("source_group", "destination_group"):
         return f"{side} members of {group(topology, str(value)).name}"
     if field in ("source_ports", "destination_ports") and isinstance(value, list):
-        return f"{side} port {'-'.join(dict.fromkeys(map(str, value)))}"
+        first, last = value
+        bounds = (first or 0, 65535 if last is None else last)
+        return f"{side} port {'-'.join(dict.fromkeys(map(str, bounds)))}"
     if field in ("source", "destination", "source_mac", "destination_mac"):
         return f"{side} {value}"
     label = field.replace("_", " ")

@@ -107,9 +107,14 @@ def _matches_protocol_and_port(rule: GroupRule, packet: Packet) -> bool:
     return not bounds or bounds[0] <= packet.destination_port <= bounds[-1]
 
 
+def _is_icmp(rule: GroupRule) -> bool:
+    return protocol_number(rule) in (ICMP, REFUSED_PROTOCOLS["ipv6-icmp"])
+
+
 def describe(topology: Topology, rule: GroupRule) -> str:
     """Format a rule, as in "ingress tcp/80 from 0.0.0.0/0"."""
-    ports = "-".join(dict.fromkeys((rule.ports or "").split(":")))
+    bounds = (rule.ports or "").split(":")
+    ports = "/".join(filter(None, bounds)) if _is_icmp(rule) else "-".join(dict.fromkeys(bounds))
     service = "/".join(filter(None, (rule.protocol or "anything", ports)))
     remote = rule.remote or "anywhere"
     if rule.remote_group:
@@ -137,7 +142,7 @@ def create_command(rule: GroupRule) -> Command:
 def _port_options(rule: GroupRule) -> dict[str, str | None]:
     """Return the openstack CLI options for a rule's port range, or its ICMP type and code, as {option: value}."""
     bounds = rule.ports.split(":") if rule.ports else []
-    if protocol_number(rule) in (ICMP, REFUSED_PROTOCOLS["ipv6-icmp"]):
+    if _is_icmp(rule):
         return dict(zip(("--icmp-type", "--icmp-code"), bounds, strict=False))
     return {"--dst-port": ":".join(dict.fromkeys(bounds))}
 
