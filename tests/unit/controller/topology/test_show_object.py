@@ -74,3 +74,13 @@ def test_open_port_ranges_and_icmp_codes_are_shown():
     rule = next(iter(topology.neutron.security_group_rules.values()))
     for protocol, ports, shown in (("icmp", "3:3", "icmp/3/3"), ("icmp", "8:0", "icmp/8/0"), ("tcp", "3:3", "tcp/3")):
         assert shown in security_groups.describe(topology, replace(rule, protocol=protocol, ports=ports)).split()
+
+
+def test_an_uplink_is_shown_without_the_members_of_its_port_group():
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    uplink = next(iter(topology.uplinks.values()))[0]
+    assert object_by_source(topology, uplink.id)["midonet"]["stateful_groups"]
+    topology = recorded_cloud.topology_of(recorded_cloud.listings())
+    for group in topology.port_groups.values():
+        group.members.fill([], is_whole=False)
+    assert "stateful_groups" not in object_by_source(topology, uplink.id)["midonet"]

@@ -90,8 +90,13 @@ def _router_ports(topology: Topology, device_id: str) -> list[Port]:
 
 
 def _stateful_groups(topology: Topology, uuid: str) -> dict[str, list[str]]:
-    """Return {uplink name: UUIDs of its stateful port groups} for the router that has the uplink `uuid`, or {} if it is no uplink."""
+    """Return {uplink name: UUIDs of its stateful port groups} for the router that has the uplink `uuid`, or {} if it is no uplink.
+
+    The result is also {} if the members of a stateful group were not read.
+    """
     stateful = [group for group in topology.port_groups.values() if group.shares_state]
+    if not all(group.members.is_whole for group in stateful):
+        return {}
     uplinks = next((ports for ports in topology.uplinks.values() if topology.ports.get(uuid) in ports), ())
     groups_by_uplink = {}
     for port in uplinks:
