@@ -238,16 +238,17 @@ def _find_waiver(check: str, change: diff.Change, check_config: CheckConfig, top
     """Return a waiver for a changed connection, or None unless every combination of its VMs and services is waived.
 
     Waivers match findings, so each combination is wrapped in placeholder findings with the ID `check`. If different waivers apply, the one
-    for the last combination is returned.
+    that expires first is returned.
     """
     unexpired_rules = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
-    matching_rule = None
+    waivers = []
     for spellings in _waiver_subjects(change, topology):
         findings = [Finding(check, Subject("connection", name=subject), "fail", "topology", "") for subject in spellings]
         matching_rule = next((rule for rule in unexpired_rules if any(map(rule.covers, findings))), None)
         if matching_rule is None:
             return None
-    return matching_rule.waiver if matching_rule else None
+        waivers.append(matching_rule.waiver)
+    return min(waivers, key=lambda waiver: waiver.until, default=None)
 
 
 def _waiver_subjects(change: diff.Change, topology: Topology) -> Iterator[list[str]]:

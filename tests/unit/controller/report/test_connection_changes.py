@@ -17,7 +17,7 @@ import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import connection_changes, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
@@ -140,3 +140,12 @@ def test_the_csv_file_begins_with_what_is_open_to_the_outside():
 def test_a_tenants_name_is_no_formula():
     matrix = described(web1="=1+1")
     assert not any(cell.startswith("=") for row in csv.reader(io.StringIO(matrix_csv(matrix))) for cell in row)
+
+
+def test_a_change_is_waived_until_its_first_waiver_expires(monkeypatch):
+    def rule(subject, until):
+        return Mock(expired=lambda _today: False, covers=lambda finding: finding.subject.name == subject, waiver=Mock(until=until))
+
+    monkeypatch.setattr(connection_changes, "_waiver_subjects", lambda *_: [["web1 tcp/80"], ["web2 tcp/80"]])
+    config = Mock(waivers=[rule("web1 tcp/80", "2998-01-01"), rule("web2 tcp/80", "2999-01-01")])
+    assert connection_changes._find_waiver("compare.connection.lost", Mock(), config, Mock()).until == "2998-01-01"
