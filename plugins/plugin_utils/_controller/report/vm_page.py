@@ -16,7 +16,15 @@ from .html import render
 from .path_screen import Notes, describe_deciding_stage, describe_endpoint
 from .project_drawing import Drawings
 
-_SIGN_OF_STATUS = {"broken": "fail", "suspect": "warn", "warning": "warn", "unknown": "unknown", "unconfirmed": "unknown", "works": "pass"}
+_SIGN_OF_STATUS = {
+    "broken": "fail",
+    "suspect": "warn",
+    "warning": "warn",
+    "unknown": "unknown",
+    "unconfirmed": "unknown",
+    "in_flux": "unknown",
+    "works": "pass",
+}
 _SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
 
 

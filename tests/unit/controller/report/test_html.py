@@ -12,6 +12,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.manifest import Run, Tool
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import path_screen, vm_page
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.texts.plain import plain
 from report_cases import HOSTS, broken_fleet, finding, healthy_fleet, symptoms
@@ -174,3 +175,8 @@ def test_ten_thousand_broken_hosts_fit_in_five_megabytes(causes: int) -> None:
     assert len(text.encode()) < 5_000_000
     assert text.count('<a class="cell') == len(labels)
     assert "more in diagnosis.json" in text
+
+
+def test_every_stage_that_is_coloured_on_the_screen_has_a_sign_on_the_page():
+    coloured = {status for status, (_mark, style) in path_screen._STAGE_MARKS.items() if style in ("red", "yellow")}
+    assert coloured <= vm_page._SIGN_OF_STATUS.keys()
