@@ -123,7 +123,8 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
     @property
     def is_same_host(self) -> bool:
         """Whether both endpoints are on one host."""
-        return self.sender.host == self.receiver.host
+        sender, receiver = (end.host or end.endpoint["host_id"] for end in (self.sender, self.receiver))
+        return sender == receiver
 
     @property
     def is_bridged(self) -> bool:

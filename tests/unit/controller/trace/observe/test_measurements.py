@@ -227,3 +227,8 @@ def test_the_tap_confirms_delivery_if_about_half_of_its_packets_are_ours():
 def test_a_tap_without_counters_agrees_with_nothing():
     assert not flowless(arrived(), a_counters=[]).flowless_pings_all_arrive
     assert flowless(arrived(), b_counters=[]).flowless_pings_all_arrive
+
+
+def test_hosts_outside_the_inventory_are_told_apart_by_id():
+    assert not forward(a_on="", b_on="", a_host_id="one", b_host_id="other").is_same_host
+    assert forward(a_on="", b_on="", a_host_id="one", b_host_id="one").is_same_host
