@@ -6,9 +6,11 @@ import json
 import runpy
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.connectivity.probe_resources import has_test_id, is_test_interface
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import connectivity
 
 OBJECTS = runpy.run_path(str(Path(__file__).parents[4] / "roles/connectivity/files/objects.py"))
 RUN = "0123abc"
@@ -80,3 +82,12 @@ def test_a_refusal_comes_before_anything_is_created(lists: dict[str, Any], reaso
     with pytest.raises(OBJECTS["Failure"], match=reason):
         OBJECTS["create"](api, RUN, "60", "host1@bridge@router@203.0.113.5", HOST)
     assert api.writes == []
+
+
+def test_creation_on_the_controller_times_out_and_keeps_its_output(tmp_path, monkeypatch):
+    program = tmp_path / "objects.py"
+    program.write_text("import time; print('creating 1', flush=True); time.sleep(5)")
+    monkeypatch.setattr(connectivity.layers, "role_file", lambda *_: program)
+    run = Mock(options=Mock(host_deadline=1), invocation=Mock(is_replay=False, log_in=lambda: Mock(url="", token="")))
+    output = connectivity._run_on_controller(run, Mock(run="1", agents={}), "create")
+    assert (output.state, output.stdout) == ("timeout", "creating 1\n")

@@ -243,7 +243,13 @@ def _run_on_controller(run: RunState, plan: Plan, action: str, *arguments: str) 
         return Output(command_id, state="not_run", reason=str(error))
     environment = {**os.environ, "MIDONET_TEST_URL": client.url, "MIDONET_TEST_TOKEN": client.token}
     command_line = [sys.executable, "-I", str(program), action, plan.run, *arguments]
-    process = subprocess.run(command_line, env=environment, capture_output=True, text=True, check=False)
+    try:
+        process = subprocess.run(
+            command_line, env=environment, capture_output=True, text=True, check=False, timeout=_api_timeout_s(run, plan)
+        )
+    except subprocess.TimeoutExpired as expired:
+        # The output so far shows whether there are objects to remove.
+        return Output(command_id, state="timeout", stdout=(expired.stdout or b"").decode(errors="replace"))
     return Output(command_id, state="failed" if process.returncode else "ok", stdout=process.stdout, stderr=process.stderr)
 
 
