@@ -224,7 +224,7 @@ def _inventory_sources(sources: Sequence[str] | None) -> list[str]:
 
     A value with a comma is a list of hosts rather than a path, and is left as it is.
     """
-    if not sources or sources == C.DEFAULT_HOST_LIST:
+    if not sources or list(sources) == C.DEFAULT_HOST_LIST:
         return []
     return [source if "," in source else short_path(Path(source)) for source in sources]
 

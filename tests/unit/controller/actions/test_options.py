@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from ansible import constants
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.settings import _inventory_sources
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
@@ -125,3 +127,8 @@ def test_the_key_of_pseudonyms_is_never_shown():
     with pytest.raises(UserError) as told:
         options.read(options.Options, {"midonet_pseudonym_key": ["tweety"]}, plain)
     assert "tweety" not in str(told.value) and "midonet_pseudonym_key" in str(told.value)
+
+
+def test_the_default_inventory_is_not_repeated_in_commands():
+    assert _inventory_sources(tuple(constants.DEFAULT_HOST_LIST)) == []
+    assert _inventory_sources(("c1,",)) == ["c1,"]
