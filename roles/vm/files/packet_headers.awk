@@ -31,6 +31,8 @@ function packet(at,  protocol, body, fields) {
   else if (protocol == 6) fields = words(body, 7)
   # UDP
   else if (protocol == 17) fields = words(body, 3)
+  # SCTP
+  else if (protocol == 132) fields = words(body, 2)
   else fields = 0
   return address(at + 12) " " address(at + 16) " " protocol " " words(at + 2, 3) " " fields
 }

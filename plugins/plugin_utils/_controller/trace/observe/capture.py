@@ -15,7 +15,7 @@ from typing import Literal
 from msgspec import Struct, field
 from msgspec.structs import replace
 
-from ...network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, TCP, UDP
+from ...network.packet import ARP, ARP_REPLY, ARP_REQUEST, ECHO_REPLY, ECHO_REQUEST, ICMP, PROTOCOLS_WITH_PORTS, TCP, UDP
 from ...topology.model import group_by
 from .probes import PROBE_ID
 
@@ -118,10 +118,10 @@ class CapturedPacket(Struct, frozen=True):
 
     @property
     def ports(self) -> tuple[int, int]:
-        """The (source, destination) ports of TCP or UDP. A ping has its identifier as both, and other packets have (0, 0)."""
+        """The (source, destination) ports of TCP, UDP or SCTP. A ping has its identifier as both, and other packets have (0, 0)."""
         if self.is_echo_request or self.is_echo_reply:
             return self.echo_id, self.echo_id
-        return (self.words[0], self.words[1]) if self.protocol in (TCP, UDP) else (0, 0)
+        return (self.words[0], self.words[1]) if self.protocol in PROTOCOLS_WITH_PORTS else (0, 0)
 
     @property
     def reverse_ports(self) -> tuple[int, int]:

@@ -12,7 +12,7 @@ from typing import cast
 
 from msgspec import Struct
 
-from ...network.packet import TCP, UDP
+from ...network.packet import PROTOCOLS_WITH_PORTS
 from ...network.service import Service
 from ...topology.model import group_by
 from .attachment import Attachment
@@ -124,8 +124,8 @@ def _find_capture(measured: Measurements, attachment: Attachment, is_wanted: Cal
 
 
 def service_of(packet: CapturedPacket, measured: Measurements) -> Service:
-    """Return the service that a packet belongs to: its protocol and, for TCP or UDP, its port at the destination of the trace."""
-    if packet.protocol not in (TCP, UDP):
+    """Return the service that a packet belongs to: its protocol and, if it has ports, its port at the destination of the trace."""
+    if packet.protocol not in PROTOCOLS_WITH_PORTS:
         return Service(packet.protocol)
     source_port, destination_port = packet.ports
     port = destination_port if measured.is_forward else source_port

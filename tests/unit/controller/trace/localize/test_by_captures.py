@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, UDP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import ICMP, SCTP, UDP
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import Service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import combine
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.by_captures import (
@@ -555,3 +555,10 @@ def test_a_gateway_lacks_flow_state_only_if_it_loses_just_the_replies_to_other_g
     assert reason(working, lost_replies, b_outside=True) == "NO_FLOW_STATE"
     assert reason(working, requests_here, lost_replies, b_outside=True) == "LOST_IN_SENDER_HOST"
     assert reason(lost_replies, b_outside=True) == reason(working, lost_replies) == "LOST_IN_SENDER_HOST"
+
+
+def test_sctp_is_followed_by_its_port():
+    packets = [packet(number, SCTP, 40000, 9) for number in range(1, 6)]
+    assert reason(Seen(packets, 3), service=Service(SCTP, 9)) == "LOST_IN_RECEIVER_HOST"
+    assert reason(Seen(packets), service=Service(SCTP, 9)) is None
+    assert reason(Seen(packets), service=Service(SCTP, 10)) is not None
