@@ -8,7 +8,8 @@ For ICMP, the source and destination ports hold the type and code (case chains-b
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from bisect import bisect_left
+from collections.abc import Callable, Sequence
 from functools import lru_cache, partial
 from operator import attrgetter
 from typing import Any
@@ -193,17 +194,19 @@ def _attribute_in_values(context: PacketContext, test: Test) -> bool:
     return value in values
 
 
-def _snat_port_matches(context: PacketContext, snat_ports: range, rule_ports: range) -> bool:
+def _snat_port_matches(context: PacketContext, snat_ports: Sequence[int], rule_ports: range) -> bool:
     """Return whether the source port that SNAT picks from `snat_ports` is in `rule_ports`.
 
-    If only some of SNAT's ports match, the simulation branches, and each case becomes a separate outcome.
+    If only some of SNAT's ports match, the simulation branches, and each case becomes a separate outcome with the ports that remain.
     """
-    if snat_ports[0] in rule_ports and snat_ports[-1] in rule_ports:
-        return True
-    if snat_ports[-1] < rule_ports.start or snat_ports[0] >= rule_ports.stop:
-        return False
+    start, stop = bisect_left(snat_ports, rule_ports.start), bisect_left(snat_ports, rule_ports.stop)
+    matching = snat_ports[start:stop]
+    if len(matching) in (0, len(snat_ports)):
+        return bool(matching)
     ports = f"{rule_ports.start} to {rule_ports.stop - 1}"
-    return context.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
+    matches = context.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
+    context.any_ports = matching if matches else [*snat_ports[:start], *snat_ports[stop:]]
+    return matches
 
 
 def _is_return(context: PacketContext) -> bool:

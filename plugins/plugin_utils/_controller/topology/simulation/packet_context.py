@@ -95,7 +95,7 @@ class PacketContext(Struct):
         is_return: Whether the packet counts as a reply for connection tracking.
         direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
         before_router: The packet as it entered the current router, for quoting in ICMP errors.
-        any_ports: The range from which SNAT picked the source port, if the exact port is unknown.
+        any_ports: The source ports that SNAT may have picked, in ascending order, if the exact port is unknown.
         answer: The reply or ICMP error that MidoNet has generated, if any.
         passed: The UUIDs of the ports and devices traversed so far.
         chains: The UUIDs of the chains entered so far.
@@ -117,7 +117,7 @@ class PacketContext(Struct):
     is_return: bool = False
     direction_was_asked: bool = False
     before_router: Packet | None = None
-    any_ports: range | None = None
+    any_ports: Sequence[int] | None = None
     answer: GeneratedPacket | None = None
     passed: set[str] = field(default_factory=set)
     chains: set[str] = field(default_factory=set)

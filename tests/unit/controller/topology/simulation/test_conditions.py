@@ -204,3 +204,11 @@ def test_the_conditions_name_the_range_that_splits_the_ports_of_snat(cloud):
         ("SNAT picks a source port from 2048 to 65535",),
         ("SNAT picks a source port outside 2048 to 65535",),
     ]
+
+
+@pytest.mark.parametrize(("last", "arrivals"), [(65535, [True, True]), (65534, [True, True, False])])
+def test_rules_agree_on_the_port_that_snat_picks(cloud, last, arrivals):
+    cloud.filter_out("r", rule("snat", targets=[UPLINK], target_ports=[[1024, 65535]], action="accept"))
+    accepts = [rule("accept", source_ports=ports) for ports in ([1024, 2047], [2048, last])]
+    cloud.filter_out("db", *accepts, rule("drop", source=f"{UPLINK}/32"))
+    assert [bool(outcome.deliveries) for outcome in cloud.outcomes("web", routed())] == arrivals
