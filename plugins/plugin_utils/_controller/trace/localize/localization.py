@@ -74,7 +74,8 @@ def lost(trace: Trace, loss: Loss, observations: Observations = (), forward_work
         observations: The observations to report, for example of both directions. Defaults to the trace's own.
         forward_works: The requests are known to arrive, even if not every hop saw them.
     """
-    refined = replace(loss, reason=refine_reason_at_uplink(loss, trace.measured.receiver))
+    routes = trace.measured.context.topology.routes_by_id.values()
+    refined = replace(loss, reason=refine_reason_at_uplink(loss, trace.measured.receiver, routes))
     return Lost(trace=trace, loss=refined, observations=observations or trace.observations, forward_works=forward_works)
 
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -12,6 +12,7 @@ from msgspec.structs import replace
 from .....module_utils._host.bgp.model import Router
 from ...network.ip import is_in_network
 from ...three_valued import any_of
+from ...topology.model import Route
 from ..observe.attachment import Attachment
 from ..observe.observation import BGP, FLOWS, TOOL_OUTPUT, unchecked_observations
 from ..phrases import Phrase, phrase
@@ -120,18 +121,19 @@ def _check_announcement(trace: Trace, gateways: Sequence[Attachment], nothing_en
     return trace
 
 
-def refine_reason_at_uplink(loss: Loss, receiver: Attachment) -> LossReason:
+def refine_reason_at_uplink(loss: Loss, receiver: Attachment, routes: Iterable[Route] = ()) -> LossReason:
     """Return a more specific reason if outbound packets are lost on a host, and otherwise the loss's own reason.
 
     The hop checks treat an uplink as the receiver's tap, so drops at that "tap" are relabelled. A loss without a known cause (`detail`) is
-    attributed to BGP if the gateway has learnt no routes.
+    attributed to BGP if the gateway has learnt no routes, and the virtual `routes` include no static default route through the uplink.
     """
     if not receiver.outside or loss.reason not in _LOST_ON_HOST_REASONS:
         return loss.reason
     at_uplink = loss.reason is LossReason.RECEIVER_TAP_DROPS
     if loss.detail:
         return LossReason.UPLINK_DROPS_OUTGOING if at_uplink else loss.reason
-    if receiver.bgp_routers and all(map(_has_learnt_no_prefixes, receiver.bgp_routers)):
+    static_destinations = {route.destination for route in routes if route.port_id == receiver.endpoint["port"] and not route.learned}
+    if "0.0.0.0/0" not in static_destinations and receiver.bgp_routers and all(map(_has_learnt_no_prefixes, receiver.bgp_routers)):
         return LossReason.NO_BGP_ROUTES
     return LossReason.NOT_SENT_BY_UPLINK if at_uplink else loss.reason
 

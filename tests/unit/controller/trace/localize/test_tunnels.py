@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.packet import TCP
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Route
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
@@ -271,3 +272,13 @@ def test_a_flow_that_is_newer_than_a_download_proves_no_mtu():
     download = (sent(20, 1400), sent(5, 98))
     assert by_size(*download, arrived(5, 98, **ANYONE)) == TOO_LARGE
     assert by_size(*download, arrived(5, 98, packets=5, **ANYONE)) != TOO_LARGE
+
+
+def test_an_uplink_with_a_static_default_route_needs_no_routes_from_bgp():
+    def blames_bgp(destination, port):
+        uplink = forward(b_outside=True, b_bgp=bgp(prefixes_received=0)).receiver
+        routes = [Route("edge", "normal", destination, port_id=port)]
+        return refine_reason_at_uplink(Loss(LossReason.LOST_IN_SENDER_HOST), uplink, routes) is LossReason.NO_BGP_ROUTES
+
+    assert not blames_bgp("0.0.0.0/0", "port-b")
+    assert blames_bgp("192.0.2.0/30", "port-b") and blames_bgp("0.0.0.0/0", "other")
