@@ -209,7 +209,7 @@ def sketch() -> dict[str, Any]:
 
 
 def route(destination: str = "172.16.0.0/24", **fields: Any) -> dict[str, Any]:
-    return {"destination": destination, "gateway": None, "link": "eth0", "metric": 0, "type": "unicast"} | fields
+    return {"destination": destination, "gateway": None, "link": "eth0", "metric": 0, "type": "unicast", "linkdown": False} | fields
 
 
 def bgp(own: str = "203.0.113.0/24", best: bool = True, complete: bool = True, filters_out: bool = False, **peer: Any) -> dict[str, Any]:

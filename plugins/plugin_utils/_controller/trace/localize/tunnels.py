@@ -138,11 +138,11 @@ def check_underlay_mtu(measured: Measurements, frame_size: int) -> Loss | None:
         frame_size: The size of the inner frame in bytes, including its Ethernet header.
 
     Returns:
-        None if the frame fits, or if the interface or its MTU is unknown.
+        None if the frame fits, if the interface is down, or if it or its MTU is unknown.
     """
     sender = measured.sender
     route = sender.route_to(measured.receiver)
-    if route is None or route["link"] is None:
+    if route is None or route["link"] is None or route["linkdown"]:
         return None
     mtu = sender.mtu_of(route["link"])
     if not 0 < mtu < frame_size + _MIN_TUNNEL_OVERHEAD:

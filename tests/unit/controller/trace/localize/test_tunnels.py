@@ -9,6 +9,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize import tunnels
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.loss_reason import Loss, LossReason
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.trace import Trace
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.tunnels import check_underlay_mtu
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.localize.uplinks import (
     choose_uplink,
     refine_reason_at_uplink,
@@ -282,3 +283,8 @@ def test_an_uplink_with_a_static_default_route_needs_no_routes_from_bgp():
 
     assert not blames_bgp("0.0.0.0/0", "port-b")
     assert blames_bgp("192.0.2.0/30", "port-b") and blames_bgp("0.0.0.0/0", "other")
+
+
+def test_the_mtu_of_a_link_that_is_down_is_not_blamed():
+    assert check_underlay_mtu(forward(a_routes=[route()]), 1514)
+    assert not check_underlay_mtu(forward(a_routes=[route(linkdown=True), route(link="eth1", metric=9)]), 1514)
