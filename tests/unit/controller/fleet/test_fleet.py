@@ -78,8 +78,15 @@ def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresse
     other.bgp_peers.fill([model.BgpPeer("peer", "203.0.113.1", router_id="other", remote_as=65002)])
     other.bgp_networks.fill([model.BgpNetwork(id="network", network="198.18.0.0/24")])
     topology.routers["other"] = other
-    topology.ports["twin"] = model.Port("twin", "router", "other", address="203.0.113.2", network="203.0.113.0/30")
+    topology.ports["duplicate"] = model.Port("duplicate", "router", "other", address="203.0.113.2", network="203.0.113.0/30")
     assert fleet.build(every, topology)["bgp_routers"] == fleet_facts(every)["bgp_routers"]
+
+    # On the same gateway, nothing shows which of the two routers the daemon belongs to.
+    own_port = next(port for port in topology.router_ports if port.address == "203.0.113.2" and port.host_id)
+    topology.ports["duplicate"].host_id = own_port.host_id
+    ambiguous = json.dumps(fleet.build(every, topology)["bgp_routers"])
+    assert "198.18.0.0" not in ambiguous
+    assert "65002" not in ambiguous
 
 
 def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:

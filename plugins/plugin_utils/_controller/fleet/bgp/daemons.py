@@ -162,12 +162,16 @@ def has_peers(fleet: Fleet, router_id: str) -> bool | None:
 def ports_of(fleet: Fleet, host: Host, daemon: Daemon) -> dict[str, Port]:
     """Return the router ports that have one of the daemon's addresses, by UUID.
 
-    Several routers can use the same address, so ports that are bound to the daemon's host take precedence.
+    Several routers can use the same address, so ports that are bound to the daemon's host take precedence. If that still leaves
+    ports of several routers, the daemon's router is unknown and the result is empty.
     """
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
     ports = [port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses]
     bound_here = [port for port in ports if fleet.member(port.host_id or "") == host.name]
-    return {port.id: port for port in bound_here or ports}
+    candidates = bound_here or ports
+    if len({port.device_id for port in candidates}) > 1:
+        return {}
+    return {port.id: port for port in candidates}
 
 
 def works_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> bool | None:

@@ -12,6 +12,7 @@ from .....module_utils._host.bgp.model import Router as Daemon
 from ...network import ip
 from ...three_valued import certain
 from ...topology.announcements import is_peer_of
+from ...topology.model import BgpPeer, group_by
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -225,17 +226,27 @@ def _local_as_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> int | None:
     return as_numbers.pop() if len(as_numbers) == 1 else None
 
 
+def _own_peers_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> list[BgpPeer]:
+    """Return the peers that NSDB lists for the daemon's router ports."""
+    ports = ports_of(fleet, host, daemon).values()
+    return [peer for peer in fleet.topology.bgp_peers.known if any(is_peer_of(port, peer) for port in ports)]
+
+
 def _peer_as_numbers_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> _AsNumbers | None:
     """Return NSDB's AS number for each peer address, or None if the peers were not read.
 
-    If several routers have a peer with the same address, that of the daemon's own router or port takes precedence.
+    If routers disagree about an address, the number is that of the daemon's own peer, and is unknown if it has none.
     """
     peers = fleet.topology.bgp_peers
     if not peers.was_read:
         return None
-    ports = ports_of(fleet, host, daemon).values()
-    own_peers = [peer for peer in peers.known if any(is_peer_of(port, peer) for port in ports)]
-    return {peer.address: peer.remote_as for peer in (*peers.known, *own_peers)}
+    as_numbers: dict[str, int | None] = {}
+    for address, same_address in group_by(peers.known, lambda peer: peer.address).items():
+        candidates = {peer.remote_as for peer in same_address}
+        as_numbers[address] = candidates.pop() if len(candidates) == 1 else None
+    for peer in _own_peers_in_nsdb(fleet, host, daemon):
+        as_numbers[peer.address] = peer.remote_as
+    return as_numbers
 
 
 def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Daemon) -> None:
@@ -263,12 +274,11 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
 
 
 def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
-    """Return the addresses of the peers that NSDB lists in the daemon's subnets, if the daemon is known to have no neighbour at all."""
+    """Return the addresses of the peers that NSDB lists for the daemon's ports, if the daemon is known to have no neighbour at all."""
     configured = daemon["configured"]
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
         return []
-    peers = {peer.address for peer in fleet.topology.bgp_peers.known}
-    return sorted(peer for peer in peers if any(ip.is_in_range(peer, network) for network in daemon["addresses"] or ()))
+    return sorted({peer.address for peer in _own_peers_in_nsdb(fleet, host, daemon)})
 
 
 def _peers_with_other_as(running: _AsNumbers, expected: _AsNumbers) -> list[str]:

@@ -74,9 +74,8 @@ def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
 
 def _precedes_main_table(rule: RoutingRule) -> bool:
     """Return whether a custom `ip rule` sends the host's ordinary traffic to a table other than the main one."""
-    return (
-        not rule["usual"] and rule["table"] != "main" and matches_ordinary_traffic(rule)
-    )  # usual: one of the kernel's three default rules
+    is_custom = not rule["usual"]  # not one of the kernel's three default rules
+    return is_custom and rule["table"] != "main" and matches_ordinary_traffic(rule)
 
 
 def _count_defaults(rule: RoutingRule) -> int:
