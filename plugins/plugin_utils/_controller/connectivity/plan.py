@@ -172,13 +172,13 @@ def _blocker(fleet: Fleet, host: Host) -> str:
         return t("connectivity.needs_root")
     if not host.host_id or not UUID.fullmatch(host.host_id):
         return t("connectivity.no_host_id")
-    if fleet.member(host.host_id) != host.name:  # the ID is not unique to this host
+    if fleet.name_by_host_id(host.host_id) != host.name:  # the ID is not unique to this host
         return t("connectivity.no_identity")
     return ""
 
 
 def _subnets(host: Host) -> dict[str, str]:
-    return {source.address: ip.subnet(source.address, source.prefix_length) for source in host.sources}
+    return {source.address: ip.subnet(source.address, source.prefix_length) for source in host.source_addresses}
 
 
 def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPort:

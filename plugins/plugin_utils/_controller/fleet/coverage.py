@@ -92,7 +92,7 @@ def build_expected_agents(fleet: Fleet) -> Built[Iterable[ExpectedAgent]]:
 def build_registered_hosts(fleet: Fleet) -> Built[Iterable[RegisteredHost] | None]:
     """List the agent hosts in NSDB; null if they could not be read."""
     nsdb_hosts = fleet.topology.hosts
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     if not nsdb_hosts.was_read:
         return None, about("not_applicable", fleet.topology.origin.reason, shared=shared)
     bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
@@ -113,11 +113,11 @@ def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
             continue
         name = former.name or ""
         tunnel_addresses = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]
-        successors = filter(None, map(fleet.named, [name, short_name(name), *tunnel_addresses]))
+        successors = filter(None, map(fleet.name_by_address, [name, short_name(name), *tunnel_addresses]))
         host = fleet.by_name.get(next(successors, ""))
         if host and host.host_id:
             entries.append(_former_identity(host, former.id, bindings))
-    return entries, about(evidence=["agent.host_id"], shared=fleet.shared("topology.rest"))
+    return entries, about(evidence=["agent.host_id"], shared=fleet.topology_evidence("topology.rest"))
 
 
 def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[NsdbBinding]]) -> FormerIdentity:
@@ -137,7 +137,7 @@ def _former_identity(host: Host, former_id: str, bindings: Mapping[str, list[Nsd
         former_id=former_id,
         vm_ports=None if host.links is None else stranded,
         new_bindings=len(bound_to_new_id),
-        reason=host.why("links") if host.links is None else None,
+        reason=host.why_missing("links") if host.links is None else None,
     )
 
 
@@ -204,6 +204,6 @@ def build_evidence_times(fleet: Fleet) -> Built[Iterable[EvidenceTime]]:
 def _evidence_time(host: Host, median: float | None) -> EvidenceTime:
     """Return how many seconds after the fleet's median time the host was collected, or the reason why that is unknown."""
     if host.collected_at is None or median is None:
-        reason = host.why("clock") if host.facts["clock"] is None else "the host's clock was not measured"
+        reason = host.why_missing("clock") if host.facts["clock"] is None else "the host's clock was not measured"
         return EvidenceTime(host=host.name, reason=reason)
     return EvidenceTime(host=host.name, after_others_s=round(host.collected_at - median, 3))

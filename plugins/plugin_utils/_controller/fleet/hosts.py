@@ -166,7 +166,7 @@ class Host:
         return [assigned for assigned in self.facts["addresses"] or () if not assigned["address"].startswith(("fe80:", "::1"))]
 
     @cached_property
-    def sources(self) -> tuple[SourceAddress, ...]:
+    def source_addresses(self) -> tuple[SourceAddress, ...]:
         """The IPv4 addresses that the host can send from."""
         return tuple(_source_addresses(self.facts))
 
@@ -175,7 +175,7 @@ class Host:
         """The host's addresses that must be unique in the fleet."""
         return list(_own_addresses(self))
 
-    def address_beside(self, other: str) -> str | None:
+    def address_in_subnet_of(self, other: str) -> str | None:
         """Return the host's first address whose subnet contains the address `other`, or None."""
         for assigned in self.addresses:
             if ip.is_in_network(f"{assigned['address']}/{assigned['prefix_length']}", other):
@@ -189,7 +189,7 @@ class Host:
     # --- the datapath
 
     @cached_property
-    def port_names(self) -> frozenset[str] | None:
+    def datapath_port_names(self) -> frozenset[str] | None:
         """The names of the datapath's ports; None if they are unknown."""
         if self.datapath["exists"] is False:
             return frozenset()
@@ -234,7 +234,7 @@ class Host:
         ages = [process["age_s"] or 0 for process in self.processes if process["program"] in programs]
         return max(ages, default=None)
 
-    def servers(self, service: str) -> list[str]:
+    def configured_servers(self, service: str) -> list[str]:
         """Return the "zookeeper" or "cassandra" servers that the host is configured to use.
 
         The agent's configuration takes precedence. The fallback is the API server's configuration for ZooKeeper, and mn-conf for Cassandra.
@@ -250,20 +250,20 @@ class Host:
 
     # --- what is missing, and why
 
-    def reason(self, subsystem: str) -> str:
+    def collection_error(self, subsystem: str) -> str:
         """Return why the facts of a subsystem, such as "links", are missing or partial, or "" if no reason was recorded."""
         status = self.about.get(subsystem)
         return status["reason"] if status else ""
 
-    def why(self, subsystem: str) -> str:
+    def why_missing(self, subsystem: str) -> str:
         """Return why the facts of a subsystem are missing, with a generic text if no reason was recorded."""
-        return self.reason(subsystem) or f"no {subsystem} data from {self.name}"
+        return self.collection_error(subsystem) or f"no {subsystem} data from {self.name}"
 
-    def why_command(self, subsystem: str, command_id: str) -> str:
+    def command_error(self, subsystem: str, command_id: str) -> str:
         """Return the recorded reasons for a subsystem's missing facts that concern one command, or "" if there are none."""
-        return "; ".join(reason for reason in self.reason(subsystem).split("; ") if reason.startswith(command_id))
+        return "; ".join(reason for reason in self.collection_error(subsystem).split("; ") if reason.startswith(command_id))
 
-    def state(self, subsystem: str) -> str:
+    def collection_state(self, subsystem: str) -> str:
         """Return the collection status of a subsystem's facts: "known", "partial", "unknown" or "not_applicable"."""
         status = self.about.get(subsystem)
         return status["state"] if status else "unknown"
@@ -303,7 +303,7 @@ def _own_addresses(host: Host) -> Iterator[OwnAddress]:
     links = host.links or {}
     for assigned in host.addresses:
         name = assigned["link"] or ""
-        if not is_shared(host, assigned["address"], name):
+        if not is_host_internal_address(host, assigned["address"], name):
             mac = links[name]["mac"] if name in links else None
             yield OwnAddress(host.name, assigned["address"], name, assigned["prefix_length"], mac)
 
@@ -320,7 +320,7 @@ def routed_addresses(host: Host) -> Iterator[str]:
             yield assigned["address"]
 
 
-def is_shared(host: Host, address: str, link_name: str) -> bool:
+def is_host_internal_address(host: Host, address: str, link_name: str) -> bool:
     """Return whether other hosts may legitimately have the same address, because it is not reachable from outside the host.
 
     This applies to addresses that every host has, interfaces without ARP (service addresses on dummies), bridges without an uplink

@@ -65,7 +65,7 @@ class Fleet(Struct, dict=True):
         return [host for host in self.hosts if group in host.groups]
 
     @cached_property
-    def identities(self) -> dict[str, list[str]]:
+    def ids_by_name(self) -> dict[str, list[str]]:
         """The inverse of by_id: each host's IDs in NSDB."""
         ids_by_host: dict[str, list[str]] = {}
         for host_id, names in self.by_id.items():
@@ -82,13 +82,13 @@ class Fleet(Struct, dict=True):
             interface = (binding.interface or "").strip()
             port = binding.port_id.strip()
             if host_id and interface:
-                bindings.add(NsdbBinding(self.member(host_id), interface, port, intern(host_id)))
+                bindings.add(NsdbBinding(self.name_by_host_id(host_id), interface, port, intern(host_id)))
         return sorted(bindings)
 
     @cached_property
     def test_hosts(self) -> dict[str, str]:
         """The hosts of a connectivity test, by the address of their first endpoint."""
-        tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.state("connectivity") in ("known", "partial"))
+        tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.collection_state("connectivity") in ("known", "partial"))
         return {test["endpoints"][0]["address"]: name for name, test in tests if test}
 
     @property
@@ -97,7 +97,7 @@ class Fleet(Struct, dict=True):
         return self.topology.origin.source == "nsdb"
 
     @property
-    def readers_time_s(self) -> float | None:
+    def topology_reader_time_s(self) -> float | None:
         """The clock of the host that read the topology, in seconds since 1970; None if its facts are missing."""
         reader = self.by_name.get(self.topology.origin.host)
         return reader.clock["epoch_s"] if reader else None
@@ -137,7 +137,7 @@ class Fleet(Struct, dict=True):
         routers = self.topology.routers
         return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())
 
-    def shared(self, command_id: str) -> list[Entry]:
+    def topology_evidence(self, command_id: str) -> list[Entry]:
         """Return the evidence to cite for a fact that comes from the virtual topology.
 
         Args:
@@ -156,16 +156,16 @@ class Fleet(Struct, dict=True):
             command_id = _REST_COMMAND
         return [{"host": self.topology.origin.host, "item": command_id}]
 
-    def about_list(self, objects: PartialCatalog[Any] | PartialListing[Any], *evidence: str) -> Entry:
+    def provenance_of(self, objects: PartialCatalog[Any] | PartialListing[Any], *evidence: str) -> Entry:
         """Return the Provenance of a fleet fact that is known only if this collection of topology objects was read.
 
         Args:
             *evidence: The IDs of further commands, which ran on each entry's own host.
         """
         state = "known" if objects.was_read else "unknown"
-        return about(state, self.topology.origin.reason, evidence, self.shared(_REST_COMMAND))
+        return about(state, self.topology.origin.reason, evidence, self.topology_evidence(_REST_COMMAND))
 
-    def inside(self, network: str) -> list[FleetAddress]:
+    def addresses_in(self, network: str) -> list[FleetAddress]:
         """Return the fleet's IPv4 addresses within a CIDR network, in host order; empty if `network` is not IPv4 CIDR.
 
         Each prefix length gets an index on first use, because scanning the fleet for every host would be quadratic.
@@ -181,18 +181,18 @@ class Fleet(Struct, dict=True):
     def _group_by_prefix(self, length: int) -> dict[int, list[FleetAddress]]:
         """Group the IPv4 addresses of all hosts by their first `length` bits."""
         by_prefix: dict[int, list[FleetAddress]] = {}
-        sources = ((host, source) for host in self.hosts for source in host.sources)
+        sources = ((host, source) for host in self.hosts for source in host.source_addresses)
         for position, (host, source) in enumerate(sources):
             prefix = ip.prefix(source.number, length)
             by_prefix.setdefault(prefix, []).append(FleetAddress(position, host, source.address))
         return by_prefix
 
-    def named(self, address: str) -> str:
+    def name_by_address(self, address: str) -> str:
         """Return the inventory name of the host with this IP address or host name, or "" if none or several have it."""
         holders = self.by_address.get(address, ())
         return holders[0] if len(holders) == 1 else ""
 
-    def whose(self, address: str, seen_from: str = "") -> str | None:
+    def resolve_host(self, address: str, seen_from: str = "") -> str | None:
         """Resolve an IP address or host name to the inventory name of its owner.
 
         Args:
@@ -203,19 +203,19 @@ class Fleet(Struct, dict=True):
         """
         if seen_from and (address == "localhost" or ip.is_local(address)):
             return seen_from
-        owner = self.named(address)
+        owner = self.name_by_address(address)
         if owner:
             return owner
         if ip.is_address(address):
             return address
-        return self.named(ip.short_name(address)) or None
+        return self.name_by_address(ip.short_name(address)) or None
 
-    def is_dead(self, host_id: str) -> bool:
+    def is_agent_dead(self, host_id: str) -> bool:
         """Return whether NSDB shows that the agent with this host ID has no ZooKeeper session."""
         registered = self.topology.hosts.get(host_id)
         return registered is not None and registered.alive is False
 
-    def member(self, host_id: str) -> str:
+    def name_by_host_id(self, host_id: str) -> str:
         """Return the inventory name of the host with this NSDB host ID, or "" if none or several have it."""
         holders = self.by_id.get(host_id, ())
         return holders[0] if len(holders) == 1 else ""
@@ -270,7 +270,7 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
     """Index the ID and addresses of an NSDB host under the inventory host of the same name, if that did not report them itself."""
     name = registered.name or ""
     host_id = registered.id
-    host = fleet.by_name.get(fleet.named(name) or fleet.named(ip.short_name(name)))
+    host = fleet.by_name.get(fleet.name_by_address(name) or fleet.name_by_address(ip.short_name(name)))
     if host is None or not host_id or host.host_id:
         return
     if host_id in fleet.by_id:
@@ -291,7 +291,7 @@ def _add_resolved_names(fleet: Fleet) -> None:
     owners_by_name: dict[str, set[str]] = {}
     for host in fleet.hosts:
         for lookup in host.facts["names"] or ():
-            owners = set(map(fleet.named, lookup["addresses"])) - {""}
+            owners = set(map(fleet.name_by_address, lookup["addresses"])) - {""}
             owners_by_name.setdefault(lookup["name"], set()).update(owners)
     for name, owners in owners_by_name.items():
         if owners:

@@ -154,7 +154,7 @@ def _has_started_minions(_fleet: Fleet, host: Host) -> bool:
 
 def _reaches_zookeeper(fleet: Fleet, host: Host) -> bool:
     """Return whether the host could connect to at least one ZooKeeper server that is serving."""
-    reached = [fleet.named(host_of(attempt["server"])) for attempt in host.nsdb["zookeeper"] or () if attempt["result"] == "open"]
+    reached = [fleet.name_by_address(host_of(attempt["server"])) for attempt in host.nsdb["zookeeper"] or () if attempt["result"] == "open"]
     return any(fleet.by_name[name].zookeeper["serving"] for name in reached if name in fleet.by_name)
 
 

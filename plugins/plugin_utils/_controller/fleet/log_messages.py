@@ -116,7 +116,7 @@ def _has_service(host: Host, service: str) -> bool:
     if service != "bgp":
         return True
     bgp = host.facts["bgp"]
-    return bool(bgp["routers"]) if bgp else host.state("bgp") == "unknown"
+    return bool(bgp["routers"]) if bgp else host.collection_state("bgp") == "unknown"
 
 
 def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
@@ -145,14 +145,14 @@ def _read_log(host: Host, service: str) -> tuple[list[MessageGroup], str]:
     if service not in PROGRAMS:
         kernel_log = host.facts["kernel_log"]
         if kernel_log is None:
-            return [], host.why("kernel_log")
+            return [], host.why_missing("kernel_log")
         messages = kernel_log["datapath"] if service == "datapath" else without_own_check(kernel_log["messages"])
         return messages, ""
     subsystem: Facts | None = cast(Facts, host.facts)[service]
     if subsystem is None:
-        return [], host.why(service)
+        return [], host.why_missing(service)
     if subsystem["log"] is None:
-        return [], host.why_command(service, f"{service}.log") or f"{service}.log was not collected"
+        return [], host.command_error(service, f"{service}.log") or f"{service}.log was not collected"
     return subsystem["log"]["messages"], _why_incomplete(subsystem["log"])
 
 

@@ -128,9 +128,9 @@ def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
     Prefer the endpoint in the client's configuration. Otherwise use the server's address on the NSDB network, which is its source address
     towards the client's ZooKeeper server.
     """
-    configured = [] if service.name == "api" else client.servers(service.name)
+    configured = [] if service.name == "api" else client.configured_servers(service.name)
     for endpoint in configured:
-        if fleet.whose(ip.host_of(endpoint)) == host.name:
+        if fleet.resolve_host(ip.host_of(endpoint)) == host.name:
             return endpoint
     for session in client.nsdb["sessions"] or ():
         if address := egress(host, ip.host_of(session["server"])).source:
@@ -183,7 +183,7 @@ def _remote_results(fleet: Fleet, service: _Service) -> dict[str | None, bool]:
         for probe in client.nsdb["remote_probes"] or ():
             name, _at, endpoint = probe["target"].partition("@")
             if name == service.name:
-                results[fleet.whose(ip.host_of(endpoint))] = probe["served"]
+                results[fleet.resolve_host(ip.host_of(endpoint))] = probe["served"]
     return results
 
 
@@ -208,7 +208,7 @@ def _zookeeper_proof(fleet: Fleet, host: Host) -> str:
     origin = fleet.topology.origin
     if origin.reading is None or not fleet.topology.hosts.was_read:
         return ""
-    source = fleet.whose(ip.host_of(origin.reading.server or ""), seen_from=origin.host)
+    source = fleet.resolve_host(ip.host_of(origin.reading.server or ""), seen_from=origin.host)
     return t("probe.topology") if source == host.name else ""
 
 
@@ -224,7 +224,7 @@ def _session_evidence(fleet: Fleet, host: Host) -> str:
     """
     for agent in fleet.agents:
         registered = fleet.topology.hosts.get(agent.host_id or "")
-        used_servers = {fleet.whose(ip.host_of(session["server"]), seen_from=agent.name) for session in agent.nsdb["sessions"] or ()}
+        used_servers = {fleet.resolve_host(ip.host_of(session["server"]), seen_from=agent.name) for session in agent.nsdb["sessions"] or ()}
         if registered and registered.alive and used_servers == {host.name}:
             return t("probe.session", host=agent.name)
     return ""
@@ -272,7 +272,7 @@ def _leader_counts_unresponsive_followers(fleet: Fleet) -> bool | None:
 def _is_missed_by_clients(fleet: Fleet, host: Host) -> bool:
     """Return whether agents tried to connect to this Cassandra node and every attempt timed out."""
     attempts = (attempt for agent in fleet.agents for attempt in agent.nsdb["cassandra"] or ())
-    return {attempt["result"] for attempt in attempts if fleet.whose(attempt["address"]) == host.name} == {"timeout"}
+    return {attempt["result"] for attempt in attempts if fleet.resolve_host(attempt["address"]) == host.name} == {"timeout"}
 
 
 def _cassandra_indication(fleet: Fleet, host: Host) -> str:
@@ -284,7 +284,7 @@ def _cassandra_indication(fleet: Fleet, host: Host) -> str:
         return t("probe.nodetool") if host.cassandra["native_transport"] else ""
     other_nodes = [node for node in fleet.in_group("cassandra") if node is not host]
     members = (member for node in other_nodes for member in node.cassandra["ring"] or ())
-    views = {member["up"] for member in members if fleet.named(member["address"]) == host.name}
+    views = {member["up"] for member in members if fleet.name_by_address(member["address"]) == host.name}
     return t("probe.ring") if views == {True} else ""
 
 
@@ -298,7 +298,7 @@ def _api_proof(fleet: Fleet, host: Host) -> str:
     """
     config = host.api["config"]
     url_host = _URL_HOST.search(config["client_api_url"] or "") if config else None
-    is_own_url = url_host is not None and fleet.whose(url_host[1], seen_from=host.name) == host.name
+    is_own_url = url_host is not None and fleet.resolve_host(url_host[1], seen_from=host.name) == host.name
     return _api_indication(fleet, host) if is_own_url else ""
 
 

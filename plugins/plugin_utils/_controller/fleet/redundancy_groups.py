@@ -87,7 +87,7 @@ def _group(kind: str, is_serving: Mapping[str, bool | None], needed: int = 1) ->
 
 def _gateway_states(fleet: Fleet, exit_ports: Sequence[Port]) -> dict[str, bool | None]:
     """Map each inventory host that has one of these exit ports to whether traffic is still routed to it (None if unknown)."""
-    by_host = group_by(exit_ports, lambda port: fleet.member(port.host_id or ""))
+    by_host = group_by(exit_ports, lambda port: fleet.name_by_host_id(port.host_id or ""))
     return {host: _attracts_traffic(fleet, host, ports) for host, ports in by_host.items() if host}
 
 
@@ -99,7 +99,7 @@ def _attracts_traffic(fleet: Fleet, gateway: str, exit_ports: Sequence[Port]) ->
     Args:
         exit_ports: The gateway's virtual ports through which traffic leaves the cloud.
     """
-    usable = [port for port in exit_ports if False not in (port.active, port.admin_up) and not fleet.is_dead(port.host_id or "")]
+    usable = [port for port in exit_ports if False not in (port.active, port.admin_up) and not fleet.is_agent_dead(port.host_id or "")]
     if not usable:
         return False
     daemons = daemons_of(fleet.by_name[gateway])
@@ -130,7 +130,7 @@ def _gateways(fleet: Fleet) -> list[str] | None:
     exit_ports = _exit_ports(fleet)
     if not exit_ports:
         return plain_routers or None
-    return sorted({fleet.member(port.host_id or "") for port in exit_ports}.union(plain_routers) - {""})
+    return sorted({fleet.name_by_host_id(port.host_id or "") for port in exit_ports}.union(plain_routers) - {""})
 
 
 def _exit_ports(fleet: Fleet) -> list[Port]:

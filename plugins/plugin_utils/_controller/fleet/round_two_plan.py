@@ -93,7 +93,7 @@ def _server_probes(fleet: Fleet, host: Host) -> RoundTwo:
     if host.is_agent or host.is_in("api"):
         parameters["zookeeper_servers"] = _zookeeper_servers(host)
     if host.is_agent:
-        parameters["cassandra_servers"] = host.servers("cassandra")
+        parameters["cassandra_servers"] = host.configured_servers("cassandra")
     if host.is_in("compute"):
         parameters["nova_server"] = metadata.nova_server(host) or ""
     parameters["zookeeper_peers"] = [election_address(voter) for voter in other_voters(fleet, host)]
@@ -105,7 +105,7 @@ def _zookeeper_servers(host: Host) -> list[str]:
 
     Another host's list is never used as a fallback, because it may be wrong.
     """
-    return host.servers("zookeeper") or sorted({session["server"] for session in host.nsdb["sessions"] or ()})
+    return host.configured_servers("zookeeper") or sorted({session["server"] for session in host.nsdb["sessions"] or ()})
 
 
 def _api_addresses(fleet: Fleet) -> Iterator[str]:

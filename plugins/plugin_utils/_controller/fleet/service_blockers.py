@@ -244,7 +244,7 @@ def other_host(fleet: Fleet, host: Host, group: MessageGroup) -> str:
     texts = filter(None, (group["message"], group["exception"], group["thread"]))
     words = _HOST_IDENTIFIER.findall(" ".join(texts))
     for word in words:
-        name = fleet.named(word) or fleet.member(word)
+        name = fleet.name_by_address(word) or fleet.name_by_host_id(word)
         if name in fleet.by_name and name != host.name:
             return name
     return ""

@@ -126,14 +126,14 @@ def _was_watched(host: Host) -> bool:
 
 def _watch_failed(host: Host) -> bool:
     """Return whether a watch was attempted on the host but produced no usable samples."""
-    return host.state("watch") == "unknown" and "watch" in host.about
+    return host.collection_state("watch") == "unknown" and "watch" in host.about
 
 
 def _timeline(fleet: Fleet, host: Host, series: Series) -> _Timeline:
     """Wrap a host's series of samples, resolving the target address of a path or tunnel to the peer's inventory name."""
     if series["kind"] in _TUNNEL_KINDS:
         return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
-    peer = fleet.named(series["name"]) if series["kind"] == "path" else ""
+    peer = fleet.name_by_address(series["name"]) if series["kind"] == "path" else ""
     return _Timeline(host.name, peer, series)
 
 
@@ -161,7 +161,7 @@ def _unwatched_tunnels(fleet: Fleet, host: Host) -> Iterator[Watched]:
     for probe in _remote_probes(host):
         if probe["address"] not in watched:
             peer = fleet.test_hosts.get(probe["address"], "")
-            yield Watched(host=host.name, peer=peer, kind="tunnel", name=probe["address"], reason=host.why("watch"))
+            yield Watched(host=host.name, peer=peer, kind="tunnel", name=probe["address"], reason=host.why_missing("watch"))
 
 
 def _unknown_entries(host: Host) -> Iterator[Watched]:
@@ -170,7 +170,7 @@ def _unknown_entries(host: Host) -> Iterator[Watched]:
     for group in host.groups:
         kinds += _KINDS_OF_GROUP.get(group, ())
     for kind in dict.fromkeys(kinds):
-        yield Watched(host=host.name, peer="", kind=kind, name="", reason=host.why("watch"))
+        yield Watched(host=host.name, peer="", kind=kind, name="", reason=host.why_missing("watch"))
 
 
 # --- which host the lost pings have in common

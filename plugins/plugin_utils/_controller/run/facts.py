@@ -196,7 +196,7 @@ class LoadedFacts:
 
     def _timeline(self) -> list[TimelineRow]:
         """Return the outages seen during a watch, or an empty list if no host was watched."""
-        was_watched = any(host.state("watch") in ("known", "partial") for host in self.hosts)
+        was_watched = any(host.collection_state("watch") in ("known", "partial") for host in self.hosts)
         return timeline.rows(fleet.watched(self.hosts, self.topology)) if was_watched else []
 
     def _crashes(self) -> Iterator[str]:

@@ -50,7 +50,7 @@ def test_inside(addresses: list[list[str]], network: str) -> None:
     ]
     every = [(host.name, address) for host, own in zip(hosts, addresses, strict=True) for address in own]
     wanted = [(name, address) for name, address in every if ":" not in network and address != "?" and inside(address, network)]
-    found = Fleet(hosts, Topology()).inside(network)
+    found = Fleet(hosts, Topology()).addresses_in(network)
     assert [(one.host.name, one.address) for one in found] == wanted
     assert found == sorted(found, key=lambda one: one.position)
 

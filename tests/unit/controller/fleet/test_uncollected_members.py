@@ -54,7 +54,7 @@ def test_the_leader_confirms_synced_followers(hosts, synced, expected, monkeypat
 @pytest.mark.parametrize(("field", "value"), [("up", False), ("state", "joining")])
 def test_the_ring_confirms_only_working_nodes(hosts, field, value, monkeypatch):
     fleet = only(hosts, "cas1")
-    [other] = [node for node in fleet.hosts[0].cassandra["ring"] if not fleet.named(node["address"])]
+    [other] = [node for node in fleet.hosts[0].cassandra["ring"] if not fleet.name_by_address(node["address"])]
     monkeypatch.setitem(other, field, value)
     assert unconfirmed_members(fleet, "cassandra", ["cas2"]) == ["cas2"]
     assert unconfirmed_members(fleet, "cassandra", []) == [other["address"]]

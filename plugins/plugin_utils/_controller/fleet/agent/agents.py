@@ -50,7 +50,7 @@ def build_agents(fleet: Fleet) -> Built[Iterable[FleetAgent]]:
     memberships = zone_memberships(fleet)
     settings = FleetSettings(fleet)
     agents = [_agent_entry(fleet, host, memberships.get(host.name), settings.compare(host)) for host in fleet.agents]
-    return agents, about(evidence=["agent.host_id", "agent.config"], shared=fleet.shared("topology.rest"))
+    return agents, about(evidence=["agent.host_id", "agent.config"], shared=fleet.topology_evidence("topology.rest"))
 
 
 @fleet_fact("agent_settings")
@@ -68,7 +68,7 @@ def build_agent_settings(fleet: Fleet) -> Built[Iterable[AgentSettings]]:
             max_flow_count=setting(host, "max_flow_count"),
             flows=host.datapath["flows"],
             taken_udp_ports=_taken_udp_ports(host),
-            reason=host.reason("agent") or "the agent's settings could not be read from mn-conf or a file",
+            reason=host.collection_error("agent") or "the agent's settings could not be read from mn-conf or a file",
         )
         entries.append(entry)
     return entries, about(evidence=["agent.settings", "agent.config", "overlay.datapath", "underlay.sockets"])
@@ -81,8 +81,8 @@ def _why_unknown(fleet: Fleet, host: Host) -> str | None:
     """Return why data about an agent is missing, joining the host's reason and the topology's; None if there is no reason."""
     reasons = []
     if not host.host_id and host.facts["agent"] is None:
-        reasons = [host.why("agent")]
-    elif host.agent["config"] is None and (reason := host.why_command("agent", "agent.config")):
+        reasons = [host.why_missing("agent")]
+    elif host.agent["config"] is None and (reason := host.command_error("agent", "agent.config")):
         reasons = [reason]
     topology = fleet.topology
     if not (topology.hosts.was_read and topology.zone_members.was_read and topology.zones.was_read):
@@ -118,8 +118,8 @@ def _agent_entry(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: Z
 
 def _id_from_nsdb(fleet: Fleet, host: Host) -> str | None:
     """Return the host ID that NSDB has for this host's name, or None if there is none or another host claims it too."""
-    for host_id in fleet.identities.get(host.name, ()):
-        if fleet.member(host_id):
+    for host_id in fleet.ids_by_name.get(host.name, ()):
+        if fleet.name_by_host_id(host_id):
             return host_id
     return None
 
@@ -158,7 +158,7 @@ def _taken_udp_ports(host: Host) -> list[str] | None:
     vtep_port = setting(host, "vxlan_vtep_udp_port") or _DEFAULT_VTEP_UDP_PORT
     taken = [f"{port} ({', '.join(owners[port])})" for port in (overlay_port, vtep_port) if port in owners]
     # Only root can see who owns a port.
-    return certain(taken, is_complete=host.state("sockets") == "known")
+    return certain(taken, is_complete=host.collection_state("sockets") == "known")
 
 
 def tunnel_udp_port(host: Host) -> int:
@@ -209,7 +209,7 @@ def _start_entry(host: Host) -> AgentStart:
         uptime_s=agent["uptime_s"],
         stage=stage,
         zookeeper_servers=host.agent_config["zookeeper_servers"] if stage == "connecting" else None,
-        reason=None if stage else host.reason("agent") or None,
+        reason=None if stage else host.collection_error("agent") or None,
     )
 
 
@@ -232,8 +232,8 @@ def _has_ports_to_add(host: Host) -> bool:
 
     A single missing port does not indicate a start-up.
     """
-    if host.port_names is None:
+    if host.datapath_port_names is None:
         return False
     if not host.tunnel_ports:
         return True
-    return bool(host.taps) and host.port_names.isdisjoint(host.taps)
+    return bool(host.taps) and host.datapath_port_names.isdisjoint(host.taps)

@@ -80,7 +80,7 @@ def build_bindings(
     fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates
 ) -> Built[Iterable[Binding] | None]:
     """List the port bindings on inventory hosts, except those of VMs in a transitional state; null if no topology was read."""
-    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
+    source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
         return None, source
     return _bindings(fleet, purposes, vm_lookup, transitional_states), source
@@ -89,7 +89,7 @@ def build_bindings(
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[BoundPort] | None]:
     """List the port bindings on inventory hosts, compared with those of the whole cloud; null if no topology was read."""
-    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
+    source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
     stable_bindings = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
@@ -116,7 +116,7 @@ def _bindings(fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitiona
         is_unattached = binding.link_exists is False or binding.carrier is False
         is_vm_tap = binding.purpose == "vm" and not binding.is_veth and not binding.meant_tap
         if is_unattached and is_vm_tap:
-            binding = _with_vm_state(binding, fleet.by_name[nsdb_binding.host], vm_lookup.of(nsdb_binding))
+            binding = _with_vm_state(binding, fleet.by_name[nsdb_binding.host], vm_lookup.vm_state(nsdb_binding))
         yield binding
 
 
@@ -127,7 +127,7 @@ def _with_vm_state(binding: Binding, host: Host, state: VmState | None) -> Bindi
         state: None if libvirt shows no VM for the port. That is conclusive only if the host listed all its VMs.
     """
     if state is None:
-        return binding if shows_all_vms(host) else replace(binding, guest_explains=None, reason=host.why("libvirt"))
+        return binding if shows_all_vms(host) else replace(binding, guest_explains=None, reason=host.why_missing("libvirt"))
     if state.condition == "unknown":
         return replace(binding, guest_explains=None, reason=f"a VM {state.text}")
     return replace(binding, guest_explains=state.explains_tap)
@@ -160,7 +160,7 @@ def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) ->
         expected_tap=tap_name(nsdb_binding.port),
         guest_explains=False,
         in_datapath=in_datapath,
-        reason=host.why("datapath") if in_datapath is None else None,
+        reason=host.why_missing("datapath") if in_datapath is None else None,
     )
     if link is not None:
         binding.link_exists = True
@@ -172,7 +172,7 @@ def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) ->
         binding.link_exists = False
         binding.meant_tap = _find_intended_tap(fleet, host, nsdb_binding) if purpose == "vm" else None
     else:
-        binding.reason = host.why("links")
+        binding.reason = host.why_missing("links")
     return binding
 
 
@@ -265,7 +265,7 @@ class _CloudBindings:
         host_id = binding.host_id
         host = self._fleet.by_name[binding.host]
         other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
-        dead_hosts = set(filter(self._fleet.is_dead, other_hosts))
+        dead_hosts = set(filter(self._fleet.is_agent_dead, other_hosts))
         listing_hosts = self._host_lists.hosts_with(port_id, host_id)
         entry = BoundPort(
             host=host.name,
@@ -291,7 +291,7 @@ class _CloudBindings:
 
     def _host_name(self, host_id: str) -> str:
         """Return a host's inventory name, or else its name in NSDB, or else its ID."""
-        return self._fleet.member(host_id) or self._nsdb_names.get(host_id) or host_id
+        return self._fleet.name_by_host_id(host_id) or self._nsdb_names.get(host_id) or host_id
 
     def _other_ports(self, host_id: str, interface: str, port_id: str) -> list[str] | None:
         """Return the other ports bound to the same interface, or None if there are none and the list of bindings is incomplete."""
@@ -325,7 +325,7 @@ class _CloudBindings:
     def _why_unknown(self, host: Host, host_id: str, entry: BoundPort) -> str | None:
         """Return the first reason why a value in the entry is unknown, or None if nothing is missing."""
         if entry.interface_up is None:
-            return host.why("links")
+            return host.why_missing("links")
         if entry.active_told is None:
             return self._fleet.topology.origin.reason or f"{self._fleet.topology.origin.source_name} does not list this port"
         if not self._is_complete:

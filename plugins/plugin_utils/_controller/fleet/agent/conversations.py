@@ -29,7 +29,7 @@ class Conversation(Struct, frozen=True):
     Attributes:
         replay: A representative flow, with the result of simulating it.
         sent: That flow's first packet, after NAT.
-        egress: The inventory name of the host that delivers the packet; empty if that host is not in the inventory.
+        egress_host: The inventory name of the host that delivers the packet; empty if that host is not in the inventory.
         replies: The sampled flows in the opposite direction, on any host.
         completed: The number of connections whose SYN was answered.
         failed: The number of connections whose SYN is known to be unanswered.
@@ -37,7 +37,7 @@ class Conversation(Struct, frozen=True):
 
     replay: FlowReplay
     sent: Packet
-    egress: str
+    egress_host: str
     replies: Sequence[FlowReplay]
     completed: int = 0
     failed: int = 0
@@ -101,7 +101,7 @@ def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Convers
     """Build a conversation for each forwarded TCP or UDP flow, with its replies from the flow samples of all hosts."""
     flows = [replay for replay in replays if replay.flow.received.protocol in (TCP, UDP)]
     by_ends = group_by(flows, lambda replay: _protocol_and_addresses(replay.flow.received))
-    live_hosts = {binding.host for binding in fleet.bindings if not fleet.is_dead(binding.host_id)}
+    live_hosts = {binding.host for binding in fleet.bindings if not fleet.is_agent_dead(binding.host_id)}
     # A missing reply proves nothing unless all flows were sampled. An empty name is a live host outside the inventory.
     sees_all_flows = "" not in live_hosts and all(has_whole_sample(fleet, host) for host in fleet.agents)
     conversations = []
@@ -116,7 +116,7 @@ def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Convers
         )
         reverse_flows = by_ends.get(_protocol_and_addresses(sent.reply()), [])
         replies = [other for other in reverse_flows if _is_reply(other, replay, sent)]
-        conversation = Conversation(replay, sent, fleet.member(egress_id), replies)
+        conversation = Conversation(replay, sent, fleet.name_by_host_id(egress_id), replies)
         conversations.append(_with_handshake_counts(conversation, has_no_reply=sees_all_flows and not reverse_flows))
     return conversations
 
@@ -164,7 +164,7 @@ def build_new_connections(fleet: Fleet, conversations: list[Conversation]) -> Bu
     def is_counted(conversation: Conversation) -> bool:
         """Return whether a VM opened the conversation, and it is representative of the cloud's traffic."""
         # A connection within one host needs no flow state, so it proves little unless the cloud has no other host.
-        is_representative = conversation.egress != conversation.host or len(fleet.topology.hosts) == 1
+        is_representative = conversation.egress_host != conversation.host or len(fleet.topology.hosts) == 1
         return conversation.is_request and is_representative and not fleet.topology.port(conversation.port_id).is_uplink
 
     by_host = group_by(filter(is_counted, conversations), lambda conversation: conversation.host)

@@ -36,7 +36,7 @@ def build_port_flaps(fleet: Fleet) -> Built[Iterable[PortFlaps] | None]:
     if topology.history is None and topology.bindings.was_read:
         return None, about("not_applicable", "ZooKeeper's transaction log was not read")
     flaps = _port_flaps(fleet, topology.history) if topology.history else None
-    return flaps, fleet.about_list(topology.bindings)
+    return flaps, fleet.provenance_of(topology.bindings)
 
 
 def _port_flaps(fleet: Fleet, history: History[Topology]) -> Iterator[PortFlaps]:

@@ -109,7 +109,7 @@ class FlowReplay(Struct, frozen=True):
         """
         return " ".join([self.flow.port_id, self.flow.received.destination, *self.decision])
 
-    def carries(self, traffic: str) -> bool:
+    def matches_traffic_key(self, traffic: str) -> bool:
         """Return whether this flow has the ingress port, destination and service in another flow's `traffic` key.
 
         The termination in the middle of the key is ignored, because the topology may have changed since.
@@ -161,7 +161,7 @@ def _has_no_working_agent(fleet: Fleet, host: Host) -> bool:
 
     Such an agent leaves stale flows behind, but its failure is reported as a cause of its own.
     """
-    return host.agent["running"] is False or fleet.is_dead(host.host_id or "") or has_stopped(host)
+    return host.agent["running"] is False or fleet.is_agent_dead(host.host_id or "") or has_stopped(host)
 
 
 def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -> InstalledFlow:
@@ -182,8 +182,8 @@ def _to_installed_flow(sampled: SampledFlow, port_id: str, output: str | None) -
 
 def with_sample_provenance(fleet: Fleet, fact: T) -> Built[T | None]:
     """Return (fact, provenance) for a fleet fact derived from flow samples. The fact becomes None if no agent's sample was read."""
-    if fleet.agents and all(host.state("flow_sample") == "unknown" for host in fleet.agents):
-        return None, about("unknown", fleet.agents[0].why("flow_sample"))
+    if fleet.agents and all(host.collection_state("flow_sample") == "unknown" for host in fleet.agents):
+        return None, about("unknown", fleet.agents[0].why_missing("flow_sample"))
     return fact, about(evidence=[COMMAND])
 
 
@@ -223,9 +223,9 @@ def _agreement_entry(host: Host, replays: Sequence[FlowReplay]) -> RevalidatedFl
     `confirmed` counts the flows that forward IPv4 packets as simulated. It is None if the sample or the datapath was not read in full.
     """
     for subsystem in ("flow_sample", "datapath"):
-        lacks_data = host.state(subsystem) == "unknown" or not host.is_complete(subsystem)
-        if lacks_data and host.state("flow_sample") != "not_applicable":
-            return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why(subsystem))
+        lacks_data = host.collection_state(subsystem) == "unknown" or not host.is_complete(subsystem)
+        if lacks_data and host.collection_state("flow_sample") != "not_applicable":
+            return RevalidatedFlows(host=host.name, confirmed=None, reason=host.why_missing(subsystem))
     forwarding = (replay for replay in replays if replay.flow.sent and replay.flow.sent.ether_type == IPV4)
     return RevalidatedFlows(host=host.name, confirmed=sum(replay.verdict == "agrees" for replay in forwarding))
 

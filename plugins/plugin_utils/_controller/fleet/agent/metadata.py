@@ -67,7 +67,7 @@ def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
             _add_interface(proxy, host)
             _add_services(proxy, host)
         elif enabled is None:
-            proxy.reason = host.reason("agent") or "the agent's own settings could not be read from mn-conf"
+            proxy.reason = host.collection_error("agent") or "the agent's own settings could not be read from mn-conf"
         proxy.nova_probe_lost = has_single_timeout and proxy.nova_result == "timeout"
         proxies.append(proxy)
     return proxies, about(evidence=_EVIDENCE)
@@ -127,10 +127,10 @@ def _add_interface(proxy: MetadataProxy, host: Host) -> None:
         return
     proxy.link_exists = True
     proxy.link_up = link["admin_up"]
-    if host.state("addresses") == "known":
+    if host.collection_state("addresses") == "known":
         proxy.has_address = any(assigned["address"] == ADDRESS and assigned["link"] == INTERFACE for assigned in host.addresses)
     proxy.new_packets = new_packets(host)
-    if host.state("neighbours") == "known":
+    if host.collection_state("neighbours") == "known":
         # To answer a VM, the host has to resolve its address on this interface.
         has_answered = any(neighbour["link"] == INTERFACE for neighbour in host.neighbours)
         proxy.unanswered = 0 if has_answered else link["rx_packets"]

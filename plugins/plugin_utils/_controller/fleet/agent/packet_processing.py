@@ -74,8 +74,8 @@ def _processing_entry(host: Host) -> PacketProcessing:
 
     The activity is None if the datapath was not read, or if a confirmation round got no counter deltas and the metrics show nothing.
     """
-    if host.state("datapath") == "unknown":
-        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why("datapath"))
+    if host.collection_state("datapath") == "unknown":
+        return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why_missing("datapath"))
     observation = _observe(host)
     if observation.activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")

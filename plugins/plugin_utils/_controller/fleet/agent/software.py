@@ -107,9 +107,9 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
     """List the trace requests in the API (5.x); null if none were reported."""
     traces = fleet.topology.traces
     reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} was not queried for traces"
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     if traces.was_read:
-        now = fleet.readers_time_s
+        now = fleet.topology_reader_time_s
         tracers = [_tracer(trace, now) for trace in traces.values()]
         return tracers, about("known", reason, (), shared)
     # Traces are requested together with the ports, so an API that returned only the ports has no traces.
@@ -120,9 +120,9 @@ def build_traces(fleet: Fleet) -> Built[Iterable[Tracer] | None]:
 
 def _why_missing(host: Host, command_id: str) -> str:
     """Return why a command's data is missing from the host's agent facts, or "" if no reason was recorded."""
-    if host.state("agent") not in ("known", "partial"):
-        return host.why("agent")
-    return host.why_command("agent", command_id)
+    if host.collection_state("agent") not in ("known", "partial"):
+        return host.why_missing("agent")
+    return host.command_error("agent", command_id)
 
 
 # --- versions
@@ -274,7 +274,7 @@ def _log_level(host: Host, program: str, levels: _ConfiguredLevels) -> LogLevel:
     if mn_conf_error and levels.in_file not in _VERBOSE_LEVELS:
         return replace(entry, level=None, told=None, reason=mn_conf_error)
     if not levels.was_read:
-        return replace(entry, told=None, reason=host.why("agent"))
+        return replace(entry, told=None, reason=host.why_missing("agent"))
     return replace(entry, told=bool(levels.in_file))
 
 

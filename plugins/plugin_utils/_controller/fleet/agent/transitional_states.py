@@ -60,7 +60,7 @@ def transitional_states(fleet: Fleet) -> TransitionalStates:
 @fleet_fact("transits")
 def build_transitional_states(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[TransitionalState]]:
     """List the ports of the VMs that are in a transitional state."""
-    return list(transitional_states.values()), about(evidence=["underlay.ip_link"], shared=fleet.shared("topology.rest"))
+    return list(transitional_states.values()), about(evidence=["underlay.ip_link"], shared=fleet.topology_evidence("topology.rest"))
 
 
 def has_just_migrated(topology: Topology, port: Port, host: Host) -> bool:
@@ -104,7 +104,7 @@ def _states_from_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
     presumed.
     """
     topology = fleet.topology
-    ports = {(fleet.member(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
+    ports = {(fleet.name_by_host_id(port.host_id), port.interface): port for port in topology.ports.values() if port.host_id}
     attached_taps = Counter(name for host in fleet.agents for name, tap in host.taps.items() if tap["carrier"])
     for host in fleet.agents:
         domain_states = states_by_tap(host)
@@ -187,7 +187,7 @@ def _outage_s(fleet: Fleet, port: Port) -> int | None:
 
     During an incoming migration, the VM's QEMU process is at least as old as the youngest one on the host, which gives a further bound.
     """
-    host = fleet.by_name.get(fleet.member(port.host_id or ""))
+    host = fleet.by_name.get(fleet.name_by_host_id(port.host_id or ""))
     qemu_ages_s = []
     if host and states_by_tap(host).get(port.interface) == ("paused", "migration"):
         qemu_ages_s = [process["age_s"] or 0 for process in host.facts["processes"] or () if process["program"] == "qemu"]
@@ -197,7 +197,7 @@ def _outage_s(fleet: Fleet, port: Port) -> int | None:
 def _transitional_state(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> TransitionalState:
     """Build the entry for a port whose VM has been in this activity for at least `seconds` (None if unknown)."""
     return TransitionalState(
-        host=fleet.member(port.host_id or ""),
+        host=fleet.name_by_host_id(port.host_id or ""),
         interface=port.interface or "",
         key=port.id,
         server=names.port(fleet.topology, port.id).name,

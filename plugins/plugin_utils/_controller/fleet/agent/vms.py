@@ -51,7 +51,7 @@ class VmLookup:
     def __init__(self, fleet: Fleet) -> None:
         self._fleet = fleet
 
-    def of(self, binding: NsdbBinding) -> VmState | None:
+    def vm_state(self, binding: NsdbBinding) -> VmState | None:
         """Return the state of the VM behind a binding on an inventory host, or None if libvirt shows no such VM.
 
         A VM that no longer runs on this host may have moved. Its state then also depends on which other hosts run it, and on which hosts
@@ -115,7 +115,7 @@ class VmLookup:
 
 def shows_all_vms(host: Host) -> bool:
     """Return whether the host listed all its libvirt domains, or is known to have no such list."""
-    return host.state("libvirt") in ("known", "not_applicable")
+    return host.collection_state("libvirt") in ("known", "not_applicable")
 
 
 def vm_condition_of_tap(host: Host, tap: str | None) -> str:
@@ -129,7 +129,7 @@ def stopped_taps(host: Host) -> set[str]:
     libvirt = host.facts["libvirt"]
     stopped = [domain for domain in libvirt["domains"] if domain["state"] == "stopped"] if libvirt else []
     taps = {interface["tap"] for domain in stopped for interface in domain["interfaces"] if interface["tap"]}
-    return taps.difference(host.port_names or ())
+    return taps.difference(host.datapath_port_names or ())
 
 
 @intermediate("vm_lookup")
@@ -143,7 +143,7 @@ def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
     """List the libvirt VM behind each bound port that has one; null without libvirt or a topology."""
     evidence = ("vm.libvirt",)
     responsive = [host for host in fleet.agents if host.links is not None or host.facts["libvirt"]]
-    if responsive and all(host.state("libvirt") == "not_applicable" for host in responsive):
+    if responsive and all(host.collection_state("libvirt") == "not_applicable" for host in responsive):
         return None, about("not_applicable", "no host showed libvirt")
     if not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, evidence)
@@ -153,7 +153,7 @@ def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
 @fleet_fact("vm_copies")
 def build_vm_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[VmCopy] | None]:
     """List the extra copies of VMs that also run where their ports are bound; null if no topology was read."""
-    source = fleet.about_list(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
+    source = fleet.provenance_of(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
     return _find_copies(fleet, vm_lookup, transitional_states), source
@@ -206,11 +206,11 @@ def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transitio
         host = fleet.by_name.get(binding.host)
         if host is None or binding.port in transitional_states:
             continue
-        state = vm_lookup.of(binding)
+        state = vm_lookup.vm_state(binding)
         if state is not None:
             yield _bound_vm(binding, state)
         elif binding.interface.startswith("tap") and not shows_all_vms(host):
-            yield BoundVm(host=host.name, interface=binding.interface, key=binding.port, reason=host.why("libvirt"))
+            yield BoundVm(host=host.name, interface=binding.interface, key=binding.port, reason=host.why_missing("libvirt"))
 
 
 def _bound_vm(binding: NsdbBinding, state: VmState) -> BoundVm:

@@ -46,7 +46,7 @@ class FleetSettings:
 
         A comparison is None in the result if either side is unknown.
         """
-        servers = sorted(host.servers("zookeeper"))
+        servers = sorted(host.configured_servers("zookeeper"))
         root_key = host.agent_config["root_key"]
         settings = ZookeeperSettings(
             zookeeper_servers=servers or None,
@@ -60,14 +60,14 @@ class FleetSettings:
         if None not in (root_key, self._common_root_key):
             settings.same_root_key = root_key == self._common_root_key
         if servers and self._ensemble:
-            owners = {server: self._fleet.whose(host_of(server), host.name) for server in servers}
+            owners = {server: self._fleet.resolve_host(host_of(server), host.name) for server in servers}
             settings.foreign_servers = self._foreign_servers(host, owners)
             settings.one_server = len(servers) == 1 and self._is_member(owners[servers[0]])
         return settings
 
     def _most_common_servers(self) -> tuple[str, ...]:
         """Return the sorted server list that most agents have, or (). A tie goes to the list with the most ensemble members."""
-        server_lists = (tuple(sorted(host.servers("zookeeper"))) for host in self._fleet.agents)
+        server_lists = (tuple(sorted(host.configured_servers("zookeeper"))) for host in self._fleet.agents)
         counts = Counter(filter(None, server_lists))
         return max(counts, key=lambda servers: (counts[servers], self._count_members(servers), servers), default=())
 
@@ -81,10 +81,10 @@ class FleetSettings:
             return False
         if address in self._ensemble:
             return True
-        owner = self._fleet.by_name.get(self._fleet.named(address))
+        owner = self._fleet.by_name.get(self._fleet.name_by_address(address))
         if owner is None:
             return False
-        return owner.is_in("zookeeper") or owner.name in map(self._fleet.named, self._ensemble)
+        return owner.is_in("zookeeper") or owner.name in map(self._fleet.name_by_address, self._ensemble)
 
     def _uses_common_servers(self, host: Host, servers: list[str]) -> bool | None:
         """Return whether all the host's ZooKeeper servers are in the list that most agents use, under any name or address.
@@ -100,7 +100,7 @@ class FleetSettings:
         common = self._resolve(self._common_servers)
         if configured <= common:
             return True
-        if any(self._fleet.whose(name) is None for name, _port in configured ^ common):
+        if any(self._fleet.resolve_host(name) is None for name, _port in configured ^ common):
             return None
         return False
 
@@ -114,7 +114,7 @@ class FleetSettings:
         for server in servers:
             address = host_of(server)
             port = server.rpartition(":")[2]
-            resolved.add((self._fleet.whose(address, client) or address, port))
+            resolved.add((self._fleet.resolve_host(address, client) or address, port))
         return resolved
 
     def _foreign_servers(self, host: Host, owners: dict[str, str | None]) -> list[str]:

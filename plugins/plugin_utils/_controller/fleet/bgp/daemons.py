@@ -40,7 +40,7 @@ def daemons_of(host: Host) -> list[Daemon] | None:
 
 def why_daemons_are_unknown(host: Host) -> str:
     """Return the reason to report for a host for which daemons_of() returns None."""
-    return "the agent's BGP namespaces cannot be seen, as in a container" if host.facts["bgp"] else host.why("bgp")
+    return "the agent's BGP namespaces cannot be seen, as in a container" if host.facts["bgp"] else host.why_missing("bgp")
 
 
 def _hides_namespaces(host: Host, visible_daemons: list[Daemon]) -> bool:
@@ -167,7 +167,7 @@ def ports_of(fleet: Fleet, host: Host, daemon: Daemon) -> dict[str, Port]:
     """
     addresses = set(map(without_prefix_length, daemon["addresses"] or ()))
     ports = [port for port in fleet.topology.router_ports if without_prefix_length(port.address) in addresses]
-    bound_here = [port for port in ports if fleet.member(port.host_id or "") == host.name]
+    bound_here = [port for port in ports if fleet.name_by_host_id(port.host_id or "") == host.name]
     candidates = bound_here or ports
     if len({port.device_id for port in candidates}) > 1:
         return {}

@@ -51,7 +51,7 @@ def build_outside(fleet: Fleet, router_bindings: list[Binding]) -> Built[Outside
 
 def _is_bound_elsewhere(fleet: Fleet, port_ids: set[str]) -> bool:
     """Return whether any of these ports is bound to a host that is outside the inventory and not known to be dead."""
-    return any(not binding.host and binding.port in port_ids and not fleet.is_dead(binding.host_id) for binding in fleet.bindings)
+    return any(not binding.host and binding.port in port_ids and not fleet.is_agent_dead(binding.host_id) for binding in fleet.bindings)
 
 
 def _has_static_default(fleet: Fleet, routers: set[str]) -> bool:
@@ -69,7 +69,7 @@ def _add_traffic(outside: Outside, fleet: Fleet, uplinks: list[Binding]) -> None
     for uplink in uplinks:
         host = fleet.by_name[uplink.host]
         if uplink.link_exists is None:
-            outside.reason = f"{host.name}: {host.why('links')}"
+            outside.reason = f"{host.name}: {host.why_missing('links')}"
             return
         link = (host.links or {}).get(uplink.interface)
         if link:

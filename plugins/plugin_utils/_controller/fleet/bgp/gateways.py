@@ -57,7 +57,7 @@ def build_gateways(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[G
     for host in fleet.in_group("gateway"):
         uplink_count = None if uplinks is None else uplinks[host.name]
         gateways.append(_gateway_entry(fleet, host, uplink_count))
-    return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.shared("topology.rest"))
+    return gateways, about(evidence=["bgp.namespaces", "bgp.summary"], shared=fleet.topology_evidence("topology.rest"))
 
 
 @fleet_fact("bgp")

@@ -16,7 +16,7 @@ from ...topology.model import Port
 from ..agent.bindings import Binding
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
-from ..hosts import Host, is_shared
+from ..hosts import Host, is_host_internal_address
 from ..index import Fleet
 from ..underlay.packet_filter import verdict_of
 from ..underlay.packet_matches import FirstPacket
@@ -57,7 +57,7 @@ _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
 @fleet_fact("host_uplinks")
 def build_host_uplinks(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[HostUplink] | None]:
     """List the uplinks whose next hop is their own host; null if no topology was read."""
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     if not fleet.topology.ports.was_read or not fleet.topology.bindings.was_read:
         return None, about("unknown", fleet.topology.origin.reason, _EVIDENCE, shared)
     return list(_host_uplinks(fleet, router_bindings)), about(evidence=_EVIDENCE, shared=shared)
@@ -102,7 +102,7 @@ def _ends_on_host(host: Host, interface: str, port: Port, is_next_hop: bool) -> 
     if bridge and len(bridge_ports) > 1:
         return False
     host_side = bridge or far_end["name"]
-    return any(source.link == host_side and ip.is_in_range(source.address, port.network or "") for source in host.sources)
+    return any(source.link == host_side and ip.is_in_range(source.address, port.network or "") for source in host.source_addresses)
 
 
 def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route], floating_ips: list[str]) -> HostUplink:
@@ -125,10 +125,10 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
         unanswered_on=unanswered.link,
         unanswered_in_use=unanswered.is_floating_ip,
     )
-    if not routes and host.state("routes") != "known":
-        return replace(uplink, networks=None, reason=host.why("routes"))
+    if not routes and host.collection_state("routes") != "known":
+        return replace(uplink, networks=None, reason=host.why_missing("routes"))
     if not host.lists_all("firewall"):
-        return replace(uplink, reason=host.why("firewall"))
+        return replace(uplink, reason=host.why_missing("firewall"))
     uplink.outbound_rule, uplink.inbound_rule = _find_blocking_rules(host, routes)
     return uplink
 
@@ -178,11 +178,11 @@ def _links_with_enclosing_subnet(host: Host, route: Route) -> list[str]:
     if network is None:
         return []
     links = []
-    for source in host.sources:
+    for source in host.source_addresses:
         if source.prefix_length >= network.prefixlen or source.link == route["link"]:
             continue
         subnet = f"{source.address}/{source.prefix_length}"
-        if ip.is_in_network(subnet, str(network.network)) and not is_shared(host, source.address, source.link):
+        if ip.is_in_network(subnet, str(network.network)) and not is_host_internal_address(host, source.address, source.link):
             links.append(source.link)
     return links
 

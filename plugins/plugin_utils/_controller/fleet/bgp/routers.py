@@ -102,7 +102,7 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
             _add_announcements(router, host, daemon, wanted)
             _add_peer_mismatches(router, fleet, host, daemon)
             routers.append(router)
-    return routers, about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
+    return routers, about(evidence=_EVIDENCE, shared=fleet.topology_evidence("topology.rest"))
 
 
 def _router_entry(fleet: Fleet, host: Host, daemon: Daemon) -> BgpRouter:
@@ -297,7 +297,7 @@ def _as_numbers_of_inventory_peers(fleet: Fleet, host: Host, daemon: Daemon) -> 
     """
     as_numbers = {}
     for peer in daemon["peers"] or ():
-        peer_host = fleet.by_name.get(fleet.named(peer["address"]))
+        peer_host = fleet.by_name.get(fleet.name_by_address(peer["address"]))
         if peer_host is None or peer["state"] in WORKING_STATES:
             continue
         peer_as_numbers = _local_as_numbers_towards(fleet, peer_host, host)
@@ -312,7 +312,7 @@ def _local_as_numbers_towards(fleet: Fleet, host: Host, neighbour: Host) -> set[
     as_numbers = set()
     for daemon in daemons_of(host) or ():
         for session in daemon["sessions"] or ():
-            if fleet.named(session["address"]) == neighbour.name:
+            if fleet.name_by_address(session["address"]) == neighbour.name:
                 as_numbers.add(session["local_as"])
     return as_numbers
 

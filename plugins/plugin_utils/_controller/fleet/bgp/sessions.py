@@ -67,8 +67,8 @@ def _session_entries(fleet: Fleet, host: Host) -> Iterator[BgpPeer]:
 
 def _why_no_summary(host: Host) -> str:
     """Return why a daemon's BGP summary is missing: the host's collection error if it has one, or else a generic text."""
-    if host.state("bgp") != "known" and host.reason("bgp"):
-        return host.reason("bgp")
+    if host.collection_state("bgp") != "known" and host.collection_error("bgp"):
+        return host.collection_error("bgp")
     return "its daemon did not report its sessions"
 
 
@@ -96,7 +96,7 @@ def _session_entry(fleet: Fleet, host: Host, daemon: Daemon, peer: Peer) -> BgpP
         down_for=_downtime(peer),
     )
     if not host.is_in("gateway") and peer["address"]:
-        entry.peer = fleet.named(peer["address"])
+        entry.peer = fleet.name_by_address(peer["address"])
         entry.key = _plain_router_key(entry)
     down_reason = down_reasons.find_down_reason(host, daemon, peer)
     if down_reason:

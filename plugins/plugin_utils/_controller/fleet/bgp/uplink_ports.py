@@ -43,7 +43,7 @@ _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 @fleet_fact("uplink_ports")
 def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[UplinkPort]]:
     """List the router ports bound to gateways, and the gateways that have none. Without a topology, the values are null."""
-    source = about(evidence=["bgp.addresses"], shared=fleet.shared("topology.rest"))
+    source = about(evidence=["bgp.addresses"], shared=fleet.topology_evidence("topology.rest"))
     gateways = fleet.in_group("gateway")
     topology = fleet.topology
     if not (topology.ports.was_read and topology.routers.was_read):
@@ -63,7 +63,7 @@ class _RouterPorts:
         self._fleet = fleet
         self._by_id = {port.id: port for port in fleet.topology.router_ports}
         self._free = _free_ports(fleet, bindings)
-        self._alive_by_host = {fleet.member(host.id): host.alive for host in fleet.topology.hosts.values()}
+        self._alive_by_host = {fleet.name_by_host_id(host.id): host.alive for host in fleet.topology.hosts.values()}
 
     def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
         """Yield an entry for each of a gateway's bound uplinks, and one more if a binding is or may be missing.

@@ -77,11 +77,11 @@ def build_uplink_traffic(fleet: Fleet, conversations: list[Conversation]) -> Bui
     if not any(host.facts["flow_sample"] for host in fleet.agents):
         return with_sample_provenance(fleet, [])
     # A packet that leaves through an uplink has that router port's MAC address as its source.
-    by_exit = group_by(conversations, lambda conversation: (conversation.egress, conversation.sent.source_mac))
+    by_exit = group_by(conversations, lambda conversation: (conversation.egress_host, conversation.sent.source_mac))
     return_paths = FlowState(fleet.topology).return_paths
     entries = []
     for uplinks in fleet.topology.uplinks.values():
-        gateways = {port: host for port in uplinks if port.is_active and (host := fleet.member(port.host_id or ""))}
+        gateways = {port: host for port in uplinks if port.is_active and (host := fleet.name_by_host_id(port.host_id or ""))}
         traffic = {port: by_exit.get((host, port.mac or ""), []) for port, host in gateways.items()}
         for uplink, via_uplink in traffic.items():
             via_others = [conversation for port in traffic if port is not uplink for conversation in traffic[port]]
@@ -115,7 +115,7 @@ def _traffic_entry(
         via_others: The sampled conversations that leave through the router's other active uplinks.
         gateways: The inventory names of the hosts with an active uplink of this router.
     """
-    host = fleet.by_name[fleet.member(uplink.host_id or "")]
+    host = fleet.by_name[fleet.name_by_host_id(uplink.host_id or "")]
     worst_first = sorted(via_uplink, key=lambda conversation: -conversation.failed)
     comparable = list(filterfalse(_is_dropped_on_return, via_uplink))
     requests, _responses = _by_direction(comparable)
@@ -138,7 +138,7 @@ def _traffic_entry(
         is_worse=has_control and address_p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
         shows_dropped_replies=all(has_conclusive_sample(fleet, fleet.by_name[gateway]) for gateway in gateways),
         loses_some=_has_partial_loss(via_uplink, via_others),
-        working=sorted({conversation.egress for conversation in succeeding}),
+        working=sorted({conversation.egress_host for conversation in succeeding}),
         p_value=min(address_p_value, _p_value_by_connection(comparable, via_others)),
         sample_hosts=list(dict.fromkeys([*gateways, *(conversation.host for conversation in worst_first)])),
         sample_addresses=addresses_of(worst_first),

@@ -103,7 +103,7 @@ def _combine_views(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
     seed_lists = {frozenset(host.cassandra_config["seeds"] or ()) for host in viewers}
     ring: list[RingNode] = []
     for address, rows in sorted(rows_by_address.items()):
-        name = fleet.named(address)
+        name = fleet.name_by_address(address)
         server = fleet.by_name.get(name)
         states = sorted({str(row.member["state"]) for row in rows if row.member["state"]})
         other_schema = has_other_schema.get(address)
@@ -154,9 +154,9 @@ def _credible_down_reports(
         missing_for = sorted(complete_viewers - {row.viewer for row in rows})
         down_reports[address] = _DownReports(down_for, missing_for)
         if 2 * len(down_for + missing_for) > viewer_count:
-            isolated_hosts.add(fleet.named(address))
+            isolated_hosts.add(fleet.name_by_address(address))
     for address, report in down_reports.items():
-        if fleet.named(address) not in isolated_hosts:
+        if fleet.name_by_address(address) not in isolated_hosts:
             down_reports[address] = report.without(isolated_hosts)
     return down_reports
 
@@ -188,7 +188,7 @@ def _unseen_node(host: Host) -> RingNode:
     """Build a placeholder entry for a Cassandra host, for when no node listed the ring."""
     reason = "no node reported the state of the ring"
     if host.facts["cassandra"] is None:
-        reason = host.why("cassandra")
+        reason = host.why_missing("cassandra")
     return RingNode(host=host.name, key="", rejects_tables=False, reason=reason)
 
 
@@ -215,7 +215,7 @@ def _config_entry(fleet: Fleet, host: Host, common_name: str | None, is_only_nod
     config = host.cassandra["config"]
     entry = CassandraConfig(host=host.name, config=config, common_cluster_name=common_name)
     if config is None:
-        return replace(entry, reason=host.why("cassandra"))
+        return replace(entry, reason=host.why_missing("cassandra"))
     if config["cluster_name"] is not None:
         entry.same_cluster = config["cluster_name"] == common_name
     if config["seeds"] is not None:
@@ -234,7 +234,7 @@ def _may_be_in_inventory(fleet: Fleet, seed: str, is_only_node: bool) -> bool:
     """
     if is_only_node and ip.is_loopback(seed):
         return True
-    return bool(fleet.named(seed)) or not ip.is_address(seed)
+    return bool(fleet.name_by_address(seed)) or not ip.is_address(seed)
 
 
 def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool | None:
@@ -242,11 +242,11 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
     if not listen_address or listen_address == "localhost":
         return True
     if not ip.is_address(listen_address):
-        return True if fleet.named(listen_address) == host.name else None
+        return True if fleet.name_by_address(listen_address) == host.name else None
     addresses = {assigned["address"] for assigned in host.facts["addresses"] or ()}
     return certain(listen_address in addresses, host.lists_all("addresses"))
 
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:
     """Return whether an agent on another host is configured to use Cassandra."""
-    return any(host.servers("cassandra") for host in fleet.agents if host is not node)
+    return any(host.configured_servers("cassandra") for host in fleet.agents if host is not node)

@@ -71,7 +71,7 @@ def build_egress_probes(fleet: Fleet, gateway_pairs: list[GatewayPair] | None) -
 
 def _hosts_in_test(fleet: Fleet) -> list[Host]:
     """Return the agent hosts on which the connectivity test was attempted, whether or not it produced results."""
-    return [host for host in fleet.agents if "connectivity" in host.about and host.state("connectivity") != "not_applicable"]
+    return [host for host in fleet.agents if "connectivity" in host.about and host.collection_state("connectivity") != "not_applicable"]
 
 
 def _probed_agent(host: Host) -> ProbedAgent:
@@ -81,7 +81,7 @@ def _probed_agent(host: Host) -> ProbedAgent:
     """
     test = host.facts["connectivity"]
     if test is None:
-        return ProbedAgent(host=host.name, reason=host.why("connectivity"))
+        return ProbedAgent(host=host.name, reason=host.why_missing("connectivity"))
     first, second = test["endpoints"][:2]
     local_probe = next((probe for probe in test["probes"] or () if probe["address"] == first["address"]), None)
     forward_ms = local_probe["times"]["routed_udp_ms"] if local_probe else None
@@ -195,12 +195,12 @@ class ProbeNetwork(Struct, kw_only=True):
 @fleet_fact("test_networks")
 def build_test_networks(fleet: Fleet) -> Built[list[ProbeNetwork] | None]:
     """List the virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     if fleet.topology.is_part:
         return None, about("unknown", fleet.topology.origin.reason, shared=shared)
     if not fleet.topology.chains.was_read:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)
-    now_s = fleet.readers_time_s
+    now_s = fleet.topology_reader_time_s
     networks = []
     for test_chain in fleet.topology.test_chains:
         if match := _CHAIN_NAME.fullmatch(test_chain.name or ""):

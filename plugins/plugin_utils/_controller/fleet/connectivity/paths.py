@@ -184,4 +184,4 @@ def pattern_of_loss(batch: Batch) -> Loss:
 
 def why_unfinished(host: Host) -> str:
     """Return the reason why a host's results from the connectivity test are missing or incomplete."""
-    return host.reason("connectivity") or "a test endpoint ended before the test did"
+    return host.collection_error("connectivity") or "a test endpoint ended before the test did"

@@ -69,7 +69,7 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
     """Return an entry for each server that a client host is configured for or has probed, with the result of connecting to it."""
     attempts = [attempt for attempt in host.nsdb[service] or () if _may_use(fleet, host, service, attempt["server"])]
     results = {attempt["server"]: cast("_Result | None", attempt["result"]) for attempt in attempts}
-    servers = list(dict.fromkeys([*host.servers(service), *results]))
+    servers = list(dict.fromkeys([*host.configured_servers(service), *results]))
     if not servers:
         # Without the agent's server list, we don't know which Cassandra servers it should have reached.
         if service == "cassandra":
@@ -80,7 +80,7 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
     reason = _why_not_tried(host, service)
     connections: list[ServerConnection] = []
     for server in servers:
-        peer = fleet.named(host_of(server))
+        peer = fleet.name_by_address(host_of(server))
         connection = ServerConnection(
             host=host.name,
             peer=peer,
@@ -107,8 +107,8 @@ def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:
     In older records, a client also probed the servers in other hosts' configurations. Such a server counts only if it is an inventory host,
     or if the client's own server list is unknown.
     """
-    configured = host.servers(service)
-    return not configured or server in configured or bool(fleet.named(host_of(server)))
+    configured = host.configured_servers(service)
+    return not configured or server in configured or bool(fleet.name_by_address(host_of(server)))
 
 
 def _why_not_tried(host: Host, service: _Service) -> str | None:
@@ -116,7 +116,7 @@ def _why_not_tried(host: Host, service: _Service) -> str | None:
     if host.nsdb[service] is not None:
         return None
     if host.facts["nsdb"] is None:
-        return host.why("nsdb")
+        return host.why_missing("nsdb")
     return "connections are tried in the second round"
 
 

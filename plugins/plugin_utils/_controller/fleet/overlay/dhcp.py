@@ -37,7 +37,7 @@ _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host;
 @fleet_fact("announced_mtus")
 def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[AnnouncedMtu]]:
     """List, for each compute host, the MTU that DHCP gives its VMs and the largest packet that fits its tunnels."""
-    shared = [*fleet.shared(_SUBNETS), *fleet.shared("topology.rest")]
+    shared = [*fleet.topology_evidence(_SUBNETS), *fleet.topology_evidence("topology.rest")]
     source = about(evidence=["agent.settings", "underlay.ip_link"], shared=shared)
     endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
     bridges_by_host = _bridges_by_host(fleet)
@@ -117,7 +117,7 @@ def _bridges_by_host(fleet: Fleet) -> dict[str, set[str]] | None:
         return None
     bridges: dict[str, set[str]] = {}
     for port in ports.values():
-        name = fleet.member(port.host_id or "")
+        name = fleet.name_by_host_id(port.host_id or "")
         if name and port.kind == "bridge":
             bridges.setdefault(name, set()).add(port.device_id)
     return bridges
@@ -157,6 +157,6 @@ def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers |
     if not has_all_subnets:
         return "the DHCP settings of some bridges were not read"
     if _default_mtu(host, endpoint) is None:
-        cause = host.reason("agent") or "dhcp_mtu is not configured"
+        cause = host.collection_error("agent") or "dhcp_mtu is not configured"
         return f"the agent's DHCP MTU is unknown: {cause}"
     return None

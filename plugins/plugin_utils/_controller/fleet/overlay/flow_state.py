@@ -51,15 +51,15 @@ def build_flow_state(
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
     # These gateways drop replies because nobody sends them the state, which intent verification already reports.
-    uninformed = {fleet.member(host_id or "") for host_id in FlowState(fleet.topology).uninformed}
+    uninformed = {fleet.name_by_host_id(host_id or "") for host_id in FlowState(fleet.topology).uninformed}
     entries = []
     for host, host_requests in group_by(requests, lambda request: request.host).items():
         by_peer = defaultdict(list)
         for request in host_requests:
-            reply_hosts = {request.egress, *(reply.host.name for reply in request.replies)}
+            reply_hosts = {request.egress_host, *(reply.host.name for reply in request.replies)}
             for peer in reply_hosts - {host, "", *uninformed}:
                 by_peer[peer].append(request)
-        gets_no_replies = _gets_no_replies([request for request in host_requests if request.egress != host])
+        gets_no_replies = _gets_no_replies([request for request in host_requests if request.egress_host != host])
         sender_ports = [binding.port for binding in bindings[host]]
         entries += [_delivery_entry(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, sender_ports) for peer in sorted(by_peer)]
     _mark_working_tunnels(entries, tunnel_traffic or ())

@@ -99,7 +99,7 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
         addresses = {member.host_id: member.address for member in zone.members.known if member.address}
         host_ids = sorted(addresses, key=lambda host_id: (names.get(host_id) or "", host_id))
         for host_id, peer_ids in sample(host_ids).items():
-            name = fleet.member(host_id)
+            name = fleet.name_by_host_id(host_id)
             if name:
                 plan[name] = [addresses[peer_id] for peer_id in peer_ids]
     return plan
@@ -161,7 +161,7 @@ def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: 
             planned = {address: owners.get(address, "") for address in slice_addresses}
         for address in dict.fromkeys([*planned, *results.small, *results.full_size]):
             if address not in outsiders:
-                peer = planned.get(address) or fleet.named(str(address))
+                peer = planned.get(address) or fleet.name_by_address(str(address))
                 yield _pair_entry(fleet, host, endpoint, peer, address, results)
 
 
@@ -239,9 +239,9 @@ def _why_not_probed(host: Host, address: str | None, results: _ProbeResults) -> 
     if has_small and has_full_size:
         return None
     pinged_only_others = bool(results.small) and not has_small and not has_full_size
-    if pinged_only_others and host.state("probes") == "known":
+    if pinged_only_others and host.collection_state("probes") == "known":
         return "hosts from different runs did not probe each other"
-    return host.why("probes")
+    return host.why_missing("probes")
 
 
 def _lost_packets(ping: Ping | PingRun | None) -> bool:

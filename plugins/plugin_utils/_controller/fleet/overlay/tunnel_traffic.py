@@ -235,7 +235,7 @@ def count_tunnel_packets(
         probed_paths: The results of the connectivity test, whose pairs also count as tested; None without a test.
         conversations: The sampled flows with their replies, which show whether connections through a tunnel succeed.
     """
-    hosts_with_flows = [host for host in fleet.agents if host.state("tunnels") in ("known", "partial")]
+    hosts_with_flows = [host for host in fleet.agents if host.collection_state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
         return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
@@ -251,7 +251,7 @@ def count_tunnel_packets(
     if ratios.has_lossy_host():
         for entry in entries:
             entry.best_ratio = ratios.best(entry)
-    source = about(evidence=_EVIDENCE, shared=fleet.shared("topology.rest"))
+    source = about(evidence=_EVIDENCE, shared=fleet.topology_evidence("topology.rest"))
     return TunnelCounts(entries, [_coverage(fleet, endpoints, tested)], source)
 
 
@@ -269,7 +269,7 @@ def _why_not_applicable(fleet: Fleet, hosts_with_flows: list[Host]) -> str:
 
 
 def _hosts_with_unknown_flows(fleet: Fleet) -> list[Host]:
-    return [host for host in fleet.agents if host.state("tunnels") == "unknown"]
+    return [host for host in fleet.agents if host.collection_state("tunnels") == "unknown"]
 
 
 def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host], conversations: list[Conversation]) -> _TrafficIndex:
@@ -350,7 +350,7 @@ def _received_by_sender(fleet: Fleet, host: Host, hosts_by_address: Mapping[str,
     """
     received: dict[str, _Received] = {}
     for flows in host.tunnel_flows("from"):
-        senders = hosts_by_address.get(flows["address"]) or [fleet.named(flows["address"])]
+        senders = hosts_by_address.get(flows["address"]) or [fleet.name_by_address(flows["address"])]
         for sender in senders:
             received[sender] = received.get(sender, _NOTHING_RECEIVED).plus(flows)
     return received
@@ -366,7 +366,7 @@ def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[Tunnel
     for flows in host.tunnel_flows("to"):
         delta = flows["delta"] or _NO_DELTA
         address = flows["address"]
-        peer = index.owner_by_address.get(address) or fleet.named(address)
+        peer = index.owner_by_address.get(address) or fleet.name_by_address(address)
         has_failures = any(attempt.failed for attempt in index.unanswered.get((host.name, peer), ()))
         if not delta["active"] and not has_failures:
             continue
@@ -448,7 +448,7 @@ def _discount_stopped_vms(entry: TunnelTraffic, receiver: Host, index: _TrafficI
     """
     if not shows_all_vms(receiver):
         entry.for_stopped_guest = None
-        entry.reason = receiver.why("libvirt")
+        entry.reason = receiver.why_missing("libvirt")
         return
     stopped_keys = index.stopped_keys[receiver.name]
     if not stopped_keys:
@@ -518,7 +518,7 @@ def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timin
 def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | None, index: _TrafficIndex) -> str:
     """Return the reason why the receiver's counters prove neither arrival nor loss of a sender's tunnel packets."""
     if receiver.name not in index.received:
-        return receiver.why("tunnels")
+        return receiver.why_missing("tunnels")
     if timing is None or not timing.overlaps:
         return f"{receiver.name} was sampled at a different time"
     if timing.covers_last_packet or not received.intact:
@@ -573,7 +573,7 @@ def _coverage(fleet: Fleet, endpoints: list[Endpoint], tested: set[tuple[str, st
         coverage.tested = min(coverage.tested, pairs)
         coverage.untested = pairs - coverage.tested
     if unread:
-        coverage.reason = unread[0].why("tunnels")
+        coverage.reason = unread[0].why_missing("tunnels")
     elif not zones:
         coverage.reason = fleet.topology.origin.reason
     return coverage

@@ -78,7 +78,7 @@ def build_tunnel_endpoints(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Ite
     If no topology was read, each agent host has one entry. Its values are null, unless the host's interface towards NSDB has a smaller MTU
     than most in its network: then the entry describes that interface.
     """
-    return endpoints, fleet.about_list(fleet.topology.zone_members, "underlay.ip_addr", "underlay.ip_link")
+    return endpoints, fleet.provenance_of(fleet.topology.zone_members, "underlay.ip_addr", "underlay.ip_link")
 
 
 @fleet_fact("tunnel_ports")
@@ -92,7 +92,7 @@ def build_tunnel_ports(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterabl
     ports = []
     for host in fleet.agents:
         ports += [_tunnel_port(host, tunnel_type) for tunnel_type in sorted(types_by_host.get(host.name, all_types))]
-    return ports, about(evidence=["overlay.datapath"], shared=fleet.shared("topology.rest"))
+    return ports, about(evidence=["overlay.datapath"], shared=fleet.topology_evidence("topology.rest"))
 
 
 @intermediate("endpoint_by_host")
@@ -125,7 +125,7 @@ def endpoints_of(fleet: Fleet) -> list[Endpoint]:
     zones = overlay_zones(fleet)
     members_by_zone: dict[str, list[_Member]] = {}
     for nsdb_member in nsdb_members.known:
-        host = fleet.by_name.get(fleet.member(nsdb_member.host_id))
+        host = fleet.by_name.get(fleet.name_by_host_id(nsdb_member.host_id))
         zone = zones.get(nsdb_member.zone_id)
         if host is not None and zone is not None:
             members_by_zone.setdefault(zone.id, []).append(_build_member(fleet, host, zone, nsdb_member))
@@ -154,7 +154,7 @@ def _build_member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember)
     tunnel_address = nsdb_member.address or ""
     addresses = host.addresses
     assigned = next((address for address in addresses if address["address"] == tunnel_address), None)
-    owner = fleet.named(tunnel_address)
+    owner = fleet.name_by_address(tunnel_address)
     zone_type = cast(Literal["gre", "vxlan"], zone.type)
     endpoint = Endpoint(
         host=host.name,
@@ -186,13 +186,13 @@ def _why_endpoint_unknown(host: Host, assigned: Address | None) -> str | None:
         assigned: The tunnel address's entry in the host's address list; None if it was not found there.
     """
     if host.facts["addresses"] is None:
-        return host.why("addresses")
+        return host.why_missing("addresses")
     if host.links is None:
-        return host.why("links")
+        return host.why_missing("links")
     if assigned is not None:
         return None
     if not host.is_complete("addresses"):
-        return host.why("addresses")
+        return host.why_missing("addresses")
     return "the host does not have its tunnel address"
 
 
@@ -212,7 +212,7 @@ def _tunnel_interface(host: Host, address: Address) -> str | None:
 def _interface_towards_zookeeper(host: Host) -> str | None:
     """Return the outgoing interface for the first of the agent's ZooKeeper servers that has an IPv4 address and a route, or None."""
     table = RouteTable.of(host)
-    addresses = map(ip.host_of, host.servers("zookeeper"))
+    addresses = map(ip.host_of, host.configured_servers("zookeeper"))
     for address in filter(ip.is_ipv4_address, addresses):
         route = table.lookup(address)
         if route and route["link"]:
@@ -340,7 +340,7 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
         name=name,
         zone_type=tunnel_type,
         present=present,
-        reason=host.why("datapath") if present is None else None,
+        reason=host.why_missing("datapath") if present is None else None,
         has_machines=host.is_in("compute"),
         port=host.tunnel_ports.get(name),
     )
@@ -348,7 +348,7 @@ def _tunnel_port(host: Host, tunnel_type: str) -> TunnelPort:
 
 def is_in_datapath(host: Host, name: str) -> bool | None:
     """Return whether the host's datapath has a port of this name, or None if a missing or truncated port list leaves that open."""
-    port_names = host.port_names
+    port_names = host.datapath_port_names
     if port_names is None:
         return None
     return certain(name in port_names, host.is_complete("datapath"))

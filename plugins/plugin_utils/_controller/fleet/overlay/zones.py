@@ -69,7 +69,7 @@ _MAX_NEW_MEMBERS = 30  # with more, the command would be too long to paste
 def build_overlay(fleet: Fleet) -> Built[Overlay | None]:
     """Count the tunnel zones, and suggest a command that creates one if none is of type gre or vxlan."""
     zones = fleet.topology.zones
-    source = fleet.about_list(fleet.topology.zone_members)
+    source = fleet.provenance_of(fleet.topology.zone_members)
     overlay = [zone for zone in zones.values() if zone.type in _OVERLAY_TYPES]
     may_be_truncated = not overlay and not fleet.knows_zones("topology.rest")
     if not zones.was_read or may_be_truncated:
@@ -97,10 +97,10 @@ def _underlay_address(fleet: Fleet, agent: NsdbHost) -> str | None:
     addresses = routable_addresses(agent)
     if len(addresses) == 1:
         return addresses[0]
-    host = fleet.by_name.get(fleet.member(agent.id))
+    host = fleet.by_name.get(fleet.name_by_host_id(agent.id))
     if host is None:
         return None
-    for server in host.servers("zookeeper"):
+    for server in host.configured_servers("zookeeper"):
         source_address = source_towards(host, ip.host_of(server))
         if source_address:
             return source_address
@@ -113,11 +113,11 @@ def tunnel_address_candidates(fleet: Fleet, host: Host, member_addresses: Iterab
     Addresses in a member's subnet are preferred. A host in a rack of its own has none. Then all of its IPv4 addresses qualify, except those
     in a subnet that other agents are also on, and evidently do not use for tunnels.
     """
-    in_member_subnets = set(filter(None, (host.address_beside(address or "") for address in member_addresses)))
+    in_member_subnets = set(filter(None, (host.address_in_subnet_of(address or "") for address in member_addresses)))
     if in_member_subnets:
         return in_member_subnets
-    others = (agent for agent in fleet.topology.hosts.values() if fleet.member(agent.id) != host.name)
-    in_other_networks = {host.address_beside(address) for agent in others for address in agent.addresses}
+    others = (agent for agent in fleet.topology.hosts.values() if fleet.name_by_host_id(agent.id) != host.name)
+    in_other_networks = {host.address_in_subnet_of(address) for agent in others for address in agent.addresses}
     return {assigned.address for assigned in host.own_addresses if ip.is_ipv4_address(assigned.address)} - in_other_networks
 
 
@@ -152,7 +152,7 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
     overlay = overlay_zones(fleet)
     memberships = {}
     for host in fleet.agents:
-        host_ids = fleet.identities.get(host.name, ())
+        host_ids = fleet.ids_by_name.get(host.name, ())
         zones = [overlay[member.zone_id] for host_id in host_ids for member in memberships_by_id.get(host_id, ())]
         if zones:
             types = sorted({str(zone.type) for zone in zones})
@@ -184,7 +184,7 @@ def _likely_membership(fleet: Fleet, host: Host) -> tuple[str | None, str | None
     overlay = overlay_zones(fleet)
     members = [member for member in fleet.topology.zone_members.known if member.zone_id in overlay]
     taken = {member.address for member in members}
-    in_member_subnets = {(member.zone_id, host.address_beside(member.address or "")) for member in members}
+    in_member_subnets = {(member.zone_id, host.address_in_subnet_of(member.address or "")) for member in members}
     choices = [(zone, address) for zone, address in in_member_subnets if address and address not in taken]
     if len(choices) == 1:
         return choices[0]
@@ -204,7 +204,7 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     Hosts with ports on the same virtual bridge must reach each other, and a gateway must reach hosts with VMs. Of two separated groups, the
     one whose zones have fewer hosts is reported.
     """
-    source = about(shared=fleet.shared("topology.rest"))
+    source = about(shared=fleet.topology_evidence("topology.rest"))
     zones_by_host = _zones_by_host(fleet)
     if zones_by_host is None:
         return [ZoneReachability(host=host.name, reason=fleet.topology.origin.reason) for host in fleet.agents], source
@@ -231,7 +231,7 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
 def _find_membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:
     """Return the host's first membership in any of these tunnel zones, or None."""
     for member in fleet.topology.zone_members.known:
-        if member.zone_id in zone_ids and fleet.member(member.host_id) == host.name:
+        if member.zone_id in zone_ids and fleet.name_by_host_id(member.host_id) == host.name:
             return member
     return None
 
@@ -261,7 +261,7 @@ def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
         return None
     zones = {}
     for host in fleet.agents:
-        unique_ids = list(filter(fleet.member, fleet.identities.get(host.name, ())))
+        unique_ids = list(filter(fleet.name_by_host_id, fleet.ids_by_name.get(host.name, ())))
         if unique_ids:
             zones[host.name] = frozenset(member.zone_id for host_id in unique_ids for member in memberships_by_id.get(host_id, ()))
     for host_id, name in agents_outside_run(fleet).items():
@@ -303,7 +303,7 @@ def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterabl
     bridges: dict[str | None, dict[_Zones, set[str]]] = {}
     outside_run = agents_outside_run(fleet)
     for port in fleet.topology.ports.values():
-        name = fleet.member(port.host_id or "") or outside_run.get(port.host_id or "", "")
+        name = fleet.name_by_host_id(port.host_id or "") or outside_run.get(port.host_id or "", "")
         zones = zones_by_host.get(name)
         if port.kind == "bridge" and zones:
             hosts_by_zones = bridges.setdefault(port.device_id, {})
@@ -364,7 +364,7 @@ else:
 @fleet_fact("vteps")
 def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
     """List the hardware VTEPs; null if the cloud may have some but the API did not list them."""
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     vteps = fleet.topology.vteps
     if vteps.was_read:
         host = fleet.topology.origin.vteps_host

@@ -40,7 +40,7 @@ def build_full_networks(fleet: Fleet) -> Built[Iterable[FullNetworks] | None]:
     for neutron in (topology.neutrons_own, topology.neutron):  # prefer Neutron's own lists to MidoNet's copy
         has_pools = any(subnet.pools for subnet in neutron.subnets.values())
         if has_pools and neutron.ports.was_read and not topology.is_part:
-            return _full_networks(neutron), about(shared=fleet.shared("topology.rest"))
+            return _full_networks(neutron), about(shared=fleet.topology_evidence("topology.rest"))
     return None, about("not_applicable", "the record has no allocation pools")
 
 

@@ -314,7 +314,7 @@ class _Comparison:
         nsdb_ports = fleet.topology.ports
         if not nsdb_ports.was_read or not fleet.knows_hosts("topology.rest"):
             return
-        bound_to = {port.id: fleet.member(port.host_id or "") for port in nsdb_ports.values()}
+        bound_to = {port.id: fleet.name_by_host_id(port.host_id or "") for port in nsdb_ports.values()}
         outside_inventory = _hosts_outside_inventory(fleet)
         for port in ports:
             vm_host = self._vm_host(port.id)
@@ -385,7 +385,7 @@ def _hosts_by_active_link(fleet: Fleet) -> dict[str, str]:
 
 def _hosts_outside_inventory(fleet: Fleet) -> set[str]:
     """Return the names, without domain, of the hosts in NSDB that match no inventory host."""
-    return {short_name(host.name or "") for host in fleet.topology.hosts.values() if not fleet.member(host.id)}
+    return {short_name(host.name or "") for host in fleet.topology.hosts.values() if not fleet.name_by_host_id(host.id)}
 
 
 def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory: set[str]) -> str:
@@ -395,7 +395,7 @@ def _bound_host_without_tap(fleet: Fleet, port: NeutronObject, outside_inventory
         outside_inventory: The short names of NSDB's hosts that are not in the inventory. They are assumed not to have the tap.
     """
     name: str = port.host or ""
-    host = fleet.by_name.get(fleet.named(name) or fleet.named(short_name(name)))
+    host = fleet.by_name.get(fleet.name_by_address(name) or fleet.name_by_address(short_name(name)))
     if host is None:
         return name if short_name(name) in outside_inventory else ""
     # During a migration both hosts have the tap.

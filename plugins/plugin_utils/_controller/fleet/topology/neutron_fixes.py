@@ -44,7 +44,7 @@ class Fixes:
         self._neutron = neutron
         self._copy = copy = topology.neutron
         self._vm_host = vm_host
-        self._hosts = {fleet.member(host.id): host for host in fleet.topology.hosts.values()}
+        self._hosts = {fleet.name_by_host_id(host.id): host for host in fleet.topology.hosts.values()}
         self._copied_ids = {*copy.networks, *copy.security_groups}
         self._gateways = {router.id: router.gateway_port_id for router in copy.routers.values()}
         self._missing_routers = {router.id for router in neutron.routers.values() if copy.routers} - self._gateways.keys()

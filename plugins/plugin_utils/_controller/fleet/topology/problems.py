@@ -111,7 +111,7 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
         return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
-    return entries or [BrokenNode(kind="", key="", name="")], about(shared=fleet.shared(_RULES))
+    return entries or [BrokenNode(kind="", key="", name="")], about(shared=fleet.topology_evidence(_RULES))
 
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
@@ -131,8 +131,8 @@ def _shared_evidence(fleet: Fleet) -> list[Entry]:
 
     The copy has a command of its own only if the topology was read through the API.
     """
-    neutron_copy = [] if fleet.has_read_nsdb else fleet.shared("topology.neutron_copy")
-    return [*fleet.shared(_RULES), *neutron_copy]
+    neutron_copy = [] if fleet.has_read_nsdb else fleet.topology_evidence("topology.neutron_copy")
+    return [*fleet.topology_evidence(_RULES), *neutron_copy]
 
 
 def _about_missing_ports(fleet: Fleet) -> Entry:

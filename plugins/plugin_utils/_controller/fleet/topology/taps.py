@@ -52,7 +52,7 @@ def build_taps(fleet: Fleet, transitional_states: TransitionalStates) -> Built[I
 
     An agent host that did not list its interfaces gets one entry with null values.
     """
-    source = fleet.about_list(fleet.topology.bindings, "underlay.ip_link")
+    source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
     stable_taps = (tap for tap in _tap_entries(fleet) if tap.key not in transitional_states)
@@ -63,7 +63,7 @@ def build_taps(fleet: Fleet, transitional_states: TransitionalStates) -> Built[I
 def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
     """List the bridge ports that are bound to inventory hosts; null if the ports were not read."""
     ports = fleet.topology.ports
-    shared = fleet.shared("topology.rest")
+    shared = fleet.topology_evidence("topology.rest")
     if not ports.was_read:
         reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} did not list ports"
         return None, about("unknown", reason, (), shared)
@@ -85,7 +85,7 @@ def _tap_entries(fleet: Fleet) -> Iterator[Tap]:
     for host in fleet.agents:
         taps = host.taps
         if not taps and host.links is None:
-            yield Tap(host=host.name, reason=host.why("links"))
+            yield Tap(host=host.name, reason=host.why_missing("links"))
         for name, link in sorted(taps.items()):
             if name in bindings:
                 to_this_host = (binding for binding in bindings[name] if binding.host == host.name)
@@ -128,13 +128,13 @@ def _tap_entry(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Ta
 
     tap.changed = last_write(fleet.topology, binding.port, "port")
     bound_host = fleet.by_name.get(binding.host)
-    if not tap.bound or fleet.is_dead(binding.host_id):
+    if not tap.bound or fleet.is_agent_dead(binding.host_id):
         tap.works_there = False
     elif bound_host is None:
         tap.reason = f"the port is bound to {binding.host_id}, which was not collected"
     else:
         tap.works_there = _has_vm_attached(bound_host, link["name"])
-        tap.reason = bound_host.why("links") if tap.works_there is None else None
+        tap.reason = bound_host.why_missing("links") if tap.works_there is None else None
     return tap
 
 
@@ -156,7 +156,7 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
     """
     neutron_ports = fleet.topology.neutrons_own.ports or fleet.topology.neutron.ports
     for port in fleet.topology.ports.values():
-        host = fleet.by_name.get(fleet.member(port.host_id or ""))
+        host = fleet.by_name.get(fleet.name_by_host_id(port.host_id or ""))
         interface = port.interface
         if port.kind != "bridge" or host is None or not interface:
             continue
@@ -179,7 +179,7 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
                 names.port(fleet.topology, port.id).name if has_vm else _fallback_vm_name(neutron_port.addresses, host.link(interface))
             )
             if entry.attached is None:
-                entry.reason = host.why("links")
+                entry.reason = host.why_missing("links")
         yield entry
 
 

@@ -61,7 +61,7 @@ def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built
     """List the virtual routers with their uplink hosts, BGP settings and default route; null if no topology was read."""
     routers = fleet.topology.routers
     if not routers.was_read:
-        return None, fleet.about_list(fleet.topology.routers)
+        return None, fleet.provenance_of(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
     hosts_by_router = _uplink_hosts_by_router(fleet, binding_by_port)
     learners_by_asn = default_route_learners(fleet)
@@ -87,14 +87,14 @@ def build_virtual_routers(fleet: Fleet, router_bindings: list[Binding]) -> Built
         if entry.has_default is None:
             entry.reason = fleet.topology.origin.reason or "its routes were not listed"
         entries.append(entry)
-    return entries, fleet.about_list(fleet.topology.routers)
+    return entries, fleet.provenance_of(fleet.topology.routers)
 
 
 @fleet_fact("virtual_ports")
 def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[Iterable[VirtualPort] | None]:
     """List the ports of virtual routers with their bindings and state; null if no topology was read."""
     if not fleet.topology.ports.was_read:
-        return None, fleet.about_list(fleet.topology.routers)
+        return None, fleet.provenance_of(fleet.topology.routers)
     binding_by_port = {binding.key: binding for binding in router_bindings}
     entries = []
     for port in fleet.topology.router_ports:
@@ -112,7 +112,7 @@ def build_virtual_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[I
             changed=last_write(fleet.topology, port.id, "port"),
         )
         entries.append(entry)
-    return entries, fleet.about_list(fleet.topology.routers)
+    return entries, fleet.provenance_of(fleet.topology.routers)
 
 
 def _uplink_hosts_by_router(fleet: Fleet, binding_by_port: Mapping[str, Binding]) -> dict[str | None, set[str]]:

@@ -85,7 +85,7 @@ def _is_stopped(topology: Topology, vm: Vm, stopped_vm_taps: Collection[str], li
 def _live_vm_ids(fleet: Fleet) -> set[str | None] | None:
     """Return the UUIDs of all VMs that libvirt runs, or None if a host that could run VMs has not listed them."""
     computes = fleet.in_group("compute")
-    if uncollected_hosts(fleet.topology, fleet.by_id) or {host.state("libvirt") for host in computes} != {"known"}:
+    if uncollected_hosts(fleet.topology, fleet.by_id) or {host.collection_state("libvirt") for host in computes} != {"known"}:
         return None
     listings = filter(None, (host.facts["libvirt"] for host in computes))
     return {domain["uuid"] for libvirt in listings for domain in libvirt["domains"] if not has_ended(domain)}
@@ -102,7 +102,7 @@ def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
         return [host.name for host in fleet.agents]
     if all(binding.host for binding in fleet.bindings):
         return []
-    identified = set(map(fleet.member, fleet.by_id))
+    identified = set(map(fleet.name_by_host_id, fleet.by_id))
     return [host.name for host in fleet.agents if host.name not in identified]
 
 
@@ -122,10 +122,10 @@ def _attachment(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding, idle_ho
     link = host.link(binding.interface)
     if link and link["carrier"]:
         port = fleet.topology.ports.get(binding.port)
-        is_active = port is not None and port.active is not False and not fleet.is_dead(binding.host_id)
+        is_active = port is not None and port.active is not False and not fleet.is_agent_dead(binding.host_id)
         if is_active and is_in_datapath(host, binding.interface):
             return "plugged"
-    state = vm_lookup.of(binding)
+    state = vm_lookup.vm_state(binding)
     if state is None or state.outcome == "fail":
         return "unproven"
     if has_ended(state.domain):
@@ -167,7 +167,7 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
         vm = Vm(
             port=port.id,
             name=names.port(topology, port.id).name,
-            host=fleet.member(port.host_id or ""),
+            host=fleet.name_by_host_id(port.host_id or ""),
             interface=port.interface or "",
             network_id=port.device_id,
             network=port.device.name or port.device_id,

@@ -49,7 +49,7 @@ def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
 def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
     """List the hosts that serve time to the fleet with no source but their own clock, as in a network without outside access."""
     sources = {host.clock["source"] for host in fleet.hosts}
-    followed = {fleet.named(str(source)) for source in sources}
+    followed = {fleet.name_by_address(str(source)) for source in sources}
     servers = [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
     return servers, about(evidence=["underlay.time_daemon"])
 
@@ -75,7 +75,7 @@ def _clock_offset(host: Host, median: _MedianSkew | None, common_utc_offset_s: i
     """
     clock = host.facts["clock"]
     if clock is None:
-        return ClockOffset(host=host.name, common_utc_offset_s=common_utc_offset_s, reason=host.why("clock"))
+        return ClockOffset(host=host.name, common_utc_offset_s=common_utc_offset_s, reason=host.why_missing("clock"))
     offset = ClockOffset(
         host=host.name, clock=clock, utc_offset_s=clock["utc_offset_s"], common_utc_offset_s=common_utc_offset_s, timezone=clock["timezone"]
     )

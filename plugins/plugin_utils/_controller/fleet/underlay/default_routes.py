@@ -52,7 +52,7 @@ def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     """
     routes = host.facts["routes"]
     if routes is None:
-        return DefaultRoute(host=host.name, default_expected=not host.is_plain_router, reason=host.why("routes"))
+        return DefaultRoute(host=host.name, default_expected=not host.is_plain_router, reason=host.why_missing("routes"))
     defaults = list(filter(is_default, routes))
     early_rules = list(filter(_precedes_main_table, host.routing_rules))
     count = len(defaults) + sum(map(_count_defaults, early_rules))
@@ -90,7 +90,7 @@ def _why_incomplete(host: Host, early_rules: list[RoutingRule]) -> str | None:
         early_rules: The policy routing rules whose tables are consulted before the main table.
     """
     if not host.is_complete("routes"):
-        return host.why("routes")
+        return host.why_missing("routes")
     if any(rule["routes"] is None for rule in early_rules):
         return UNKNOWN_TABLES
     return None

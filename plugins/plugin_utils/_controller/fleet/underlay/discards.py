@@ -98,9 +98,9 @@ def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collectio
         return [_counter_entry(host, delta) for delta in deltas]
     if host.stack["discards"] is not None:
         return [DiscardCounter(host=host.name, counter="", sampled_twice=True, dropped=0, ratio=0.0)]
-    if host.state("stack") == "known":
+    if host.collection_state("stack") == "known":
         return [DiscardCounter(host=host.name, counter="", sampled_twice=False)]
-    return [DiscardCounter(host=host.name, counter="", reason=host.why("stack"))]
+    return [DiscardCounter(host=host.name, counter="", reason=host.why_missing("stack"))]
 
 
 def _counter_entry(host: Host, delta: _Delta) -> DiscardCounter:
@@ -160,7 +160,7 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
 def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
     """Return whether an interface is a VM's tap, or a container's veth: one that is in the datapath and has no other known use."""
     name = link["name"]
-    is_container = link["kind"] == "veth" and name in (host.port_names or ()) and name not in link_uses
+    is_container = link["kind"] == "veth" and name in (host.datapath_port_names or ()) and name not in link_uses
     return is_container or name in host.taps
 
 

@@ -15,7 +15,7 @@ from .....module_utils._host.underlay.ip_neigh import Neighbour
 from ...network import ip
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, PairEntry, about
-from ..hosts import Host, OwnAddress, is_shared
+from ..hosts import Host, OwnAddress, is_host_internal_address
 from ..index import Fleet
 from .links import LinkUses
 
@@ -132,7 +132,7 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     assignments: list[OwnAddress] = []
     for host in fleet.hosts:
         if not host.lists_all("addresses"):
-            yield HeldAddress(host=host.name, peer="", key="", reason=host.why("addresses"))
+            yield HeldAddress(host=host.name, peer="", key="", reason=host.why_missing("addresses"))
         assignments += _assignments(host)
     holders: dict[str, list[str]] = {}
     for assignment in assignments:
@@ -279,7 +279,7 @@ def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Ite
 def _nothing_shared(host: Host) -> Identity:
     """Return the placeholder entry for a host without duplicates, marked as unknown if not even its host name was collected."""
     if not host.hostname:
-        return Identity(host=host.name, what="", value="", reason=host.why("host"))
+        return Identity(host=host.name, what="", value="", reason=host.why_missing("host"))
     return Identity(host=host.name, what="", value="", others=[])
 
 
@@ -306,7 +306,7 @@ def _foreign_macs(fleet: Fleet) -> dict[str, str]:
             if not mac or mac in known_macs:
                 continue
             already_found = mac_by_address.get(address) == mac
-            if already_found or is_shared(host, address, neighbour["link"] or ""):
+            if already_found or is_host_internal_address(host, address, neighbour["link"] or ""):
                 continue
             addresses_by_mac.setdefault(mac, set()).add(address)
             # A stale entry may belong to a NIC that has since been replaced.

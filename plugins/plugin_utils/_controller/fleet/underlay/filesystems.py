@@ -34,7 +34,7 @@ def _used_filesystems(host: Host) -> list[UsedFilesystem]:
     filesystems = host.facts["filesystems"]
     if filesystems is None:
         services = {service for _directory, service in _written_directories(host)}
-        return [UsedFilesystem(host=host.name, used_for=sorted(services), reason=host.why("filesystems"))]
+        return [UsedFilesystem(host=host.name, used_for=sorted(services), reason=host.why_missing("filesystems"))]
     by_mount = {filesystem["mount"]: filesystem for filesystem in filesystems}
     services_by_mount: dict[str, set[str]] = {}
     unlocated: dict[str, UsedFilesystem] = {}

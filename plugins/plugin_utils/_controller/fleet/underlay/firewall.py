@@ -102,7 +102,7 @@ def build_firewall_ports(
             # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
             for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
                 ports.append(min(map(firewall.evaluate, servers), key=_rank))
-    return ports, about(evidence=["underlay.firewall"], shared=fleet.shared("topology.rest"))
+    return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
 
 
 def _rank(port: FirewallPort) -> int:
@@ -191,10 +191,10 @@ class _HostFirewall:
             return service.doubt
         # The ingress address and interface are unknown if the host listed only some of them.
         if not host.is_complete("addresses"):
-            return host.why("addresses")
+            return host.why_missing("addresses")
         # The verdict depends on the source and destination addresses.
         if port.verdict == "undecidable" and host.facts["addresses"] is None:
-            return host.why("addresses")
+            return host.why_missing("addresses")
         return ""
 
 
@@ -208,13 +208,13 @@ def _new_packets(firewall: Firewall, rule: str) -> int | None:
 def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     """Return the reason why the host's firewall rules are missing or incomplete, or None if all of them are known."""
     if firewall is None:
-        return host.why("firewall")
+        return host.why_missing("firewall")
     has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
     if firewall["loaded"] is False and has_nftables and firewall["nftables"] is None:
         return "the host has nftables rules, but nft is not installed or could not list them"
     # A truncated rule may decide what happens to packets that the others don't match.
     if not host.is_complete("firewall"):
-        return host.why("firewall")
+        return host.why_missing("firewall")
     return None
 
 

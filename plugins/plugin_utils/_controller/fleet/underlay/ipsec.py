@@ -30,15 +30,15 @@ def build_tunnel_policies(
     fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_peers: Mapping[str, list[str]]
 ) -> Built[Iterable[TunnelPolicies]]:
     """List the tunnels that IPsec policies block or protect at only one end, for each agent host where policies are collected."""
-    collected = [host for host in fleet.agents if host.state("ipsec") != "not_applicable"]
+    collected = [host for host in fleet.agents if host.collection_state("ipsec") != "not_applicable"]
     policies = [_policies_entry(fleet, host, probed_peers.get(host.name, []), endpoint_by_host) for host in collected]
     return policies, about(evidence=["underlay.ipsec"])
 
 
 def _policies_entry(fleet: Fleet, host: Host, peer_names: list[str], endpoints: Mapping[str, Endpoint]) -> TunnelPolicies:
     """Find the peers whose tunnel packets the host's IPsec policies block, or protect although the peer's policies do not."""
-    if host.state("ipsec") != "known":
-        return TunnelPolicies(host=host.name, reason=host.why("ipsec"))
+    if host.collection_state("ipsec") != "known":
+        return TunnelPolicies(host=host.name, reason=host.why_missing("ipsec"))
     peers = [fleet.by_name[name] for name in peer_names] if host.facts["ipsec"] else []
     blocked = []
     one_sided = []
@@ -46,7 +46,7 @@ def _policies_entry(fleet: Fleet, host: Host, peer_names: list[str], endpoints: 
         host_actions = _tunnel_actions(host, peer, endpoints)
         if "block" in host_actions:
             blocked.append(peer.name)
-        elif "protect" in host_actions and peer.state("ipsec") == "known" and "protect" not in _tunnel_actions(peer, host, endpoints):
+        elif "protect" in host_actions and peer.collection_state("ipsec") == "known" and "protect" not in _tunnel_actions(peer, host, endpoints):
             one_sided.append(peer.name)
     return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided)
 

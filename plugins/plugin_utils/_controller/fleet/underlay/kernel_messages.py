@@ -89,7 +89,7 @@ def _kernel_problems(host: Host) -> KernelProblems:
     """Summarise the recent OOM kills, crashes, packet losses and other known problems in one host's kernel log."""
     log = host.facts["kernel_log"]
     if log is None:
-        return KernelProblems(host=host.name, log_read=False, reason=host.why("kernel_log"))
+        return KernelProblems(host=host.name, log_read=False, reason=host.why_missing("kernel_log"))
     events = _relevant_events(host, log["events"])
     kills = list(filter(_is_oom_kill, events))
     problems = [event for event in events if event["signature"] in _PROBLEM_TEXTS]

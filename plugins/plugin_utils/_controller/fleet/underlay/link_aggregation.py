@@ -53,7 +53,7 @@ def _aggregates_of(host: Host, link_uses: LinkUses) -> Iterator[LinkAggregate]:
         link_uses: What each of the host's interfaces carries, such as tunnels.
     """
     if host.facts["bonds"] is None:
-        yield LinkAggregate(host=host.name, reason=host.why("bonds"))
+        yield LinkAggregate(host=host.name, reason=host.why_missing("bonds"))
     bonds = {bond["name"]: bond for bond in host.facts["bonds"] or ()}
     members_by_master = _members_by_master(host)
     for name in sorted(bonds.keys() | members_by_master.keys()):

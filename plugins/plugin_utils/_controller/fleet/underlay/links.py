@@ -70,7 +70,7 @@ def build_neighbours(fleet: Fleet, route_lookups: RouteLookups) -> Built[Iterabl
 
 def _route_provenance(fleet: Fleet, *evidence: str) -> Entry:
     """Cite the sources of a routing fact: the commands with these IDs, and the topology, which names the tunnel peers."""
-    return about(evidence=evidence, shared=fleet.shared("topology.rest"))
+    return about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
 @intermediate("route_lookups")
@@ -144,9 +144,9 @@ def _probers_by_host(probed_peers: Mapping[str, list[str]]) -> dict[str, list[st
 def _server_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
     """Yield the ZooKeeper and Cassandra servers that the host is configured to use."""
     for service in ("zookeeper", "cassandra"):
-        for server in host.servers(service):
+        for server in host.configured_servers(service):
             address = host_of(server)
-            yield Target(address, service, fleet.named(address))
+            yield Target(address, service, fleet.name_by_address(address))
 
 
 def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
@@ -155,7 +155,7 @@ def _flow_targets(fleet: Fleet, host: Host) -> Iterator[Target]:
     Unlike the members of a tunnel zone, these peers are known without the API.
     """
     for destination in host.tunnel_flows("to"):
-        peer = fleet.named(destination["address"])
+        peer = fleet.name_by_address(destination["address"])
         if peer:
             yield Target(destination["address"], "tunnel", peer)
 
@@ -180,7 +180,7 @@ def _used_links(host: Host, routes: list[RouteTo], endpoint: Endpoint | None, up
         uplinks: The names of the host's uplink interfaces.
     """
     if host.links is None:
-        yield UsedLink(host=host.name, reason=host.why("links"))
+        yield UsedLink(host=host.name, reason=host.why_missing("links"))
         return
     uses: dict[str, set[str]] = {}
     for name, purpose in _direct_uses(host, routes, endpoint, uplinks):

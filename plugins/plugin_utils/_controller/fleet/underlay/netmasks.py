@@ -55,9 +55,9 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
     next_hop_users: Counter[str] = Counter()
     for host in fleet.hosts:
         if host.links is None:
-            yield Netmask(host=host.name, reason=host.why("links"))
+            yield Netmask(host=host.name, reason=host.why_missing("links"))
         elif host.facts["addresses"] is None:
-            yield Netmask(host=host.name, reason=host.why("addresses"))
+            yield Netmask(host=host.name, reason=host.why_missing("addresses"))
         addresses += _used_addresses(host, link_uses.get(host.name, {}))
         next_hop_users.update(set(map(_describe_next_hop, host.routes)))
     usage = _SubnetUsage(addresses, next_hop_users)
@@ -71,7 +71,7 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
             prefix_length=used.prefix_length,
             common_prefix_length=usage.common_prefix_length(used),
             odd_routes=usage.odd_routes(used, link_uses[host.name]) if knows_routes else None,
-            reason=None if knows_routes else host.why("routes"),
+            reason=None if knows_routes else host.why_missing("routes"),
         )
 
 

@@ -44,7 +44,7 @@ def build_cards(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Built[Iterab
     by_main_use: dict[str, list[Nic]] = defaultdict(list)
     for host in fleet.hosts:
         if host.links is None:
-            nics.append(Nic(host=host.name, reason=host.why("links")))
+            nics.append(Nic(host=host.name, reason=host.why_missing("links")))
         for name, uses in _lowest_links(host, link_uses.get(host.name, {})).items():
             nic = _build_nic(host, name, uses)
             nics.append(nic)
@@ -116,9 +116,9 @@ def _build_nic(host: Host, name: str, uses: set[str]) -> Nic:
     elif host.lists_all("link_settings"):
         nic.reports_speed = nic.half_duplex = False  # ethtool only lists physical interfaces
     else:
-        nic.reason = host.why("link_settings")
+        nic.reason = host.why_missing("link_settings")
     if carrier_changes is None:
-        nic.reason = host.why("stack")
+        nic.reason = host.why_missing("stack")
     return nic
 
 
@@ -127,7 +127,7 @@ def _carrier_changes(host: Host, name: str) -> int | None:
     for changes in host.stack["carrier_changes"] or ():
         if changes["link"] == name and changes["delta"]:
             return changes["delta"]
-    return 0 if host.state("stack") == "known" else None
+    return 0 if host.collection_state("stack") == "known" else None
 
 
 def _link_losses(host: Host, name: str) -> list[Event]:

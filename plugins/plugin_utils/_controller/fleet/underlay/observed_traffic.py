@@ -122,7 +122,7 @@ class Traffic:
         """Record a ZooKeeper server's connection attempts to its peers, and which of its ports have live sessions."""
         zookeeper = host.zookeeper
         for connection in zookeeper["peers"] or ():
-            peer = self._fleet.named(host_of(connection["server"]))
+            peer = self._fleet.name_by_address(host_of(connection["server"]))
             self._add_connection(host.name, peer, connection["server"], connection["result"])
         if zookeeper["clients"]:
             self._live_sessions[host.name, f"tcp/{zookeeper_port(host)}"] = f"{len(zookeeper['clients'])} clients are still connected"

@@ -70,7 +70,7 @@ class RouteFinder:
         self._host = host
         self._traffic = traffic
         self._table = RouteTable.of(host)
-        self._own_addresses = {source.address for source in host.sources}
+        self._own_addresses = {source.address for source in host.source_addresses}
         # If the list of routes was truncated, the best match may be missing from it.
         self._has_all_routes = host.lists_all("routes")
         self._tunnel_source = ""
@@ -133,7 +133,7 @@ class RouteFinder:
             measured=UNMEASURED,
         )
         if not self._has_all_routes:
-            route_to.reason = self._host.why("routes")
+            route_to.reason = self._host.why_missing("routes")
         elif not is_certain:
             route_to.reason = UNKNOWN_TABLES
         elif route is None:
@@ -160,7 +160,7 @@ def _required_link(host: Host, endpoint: Endpoint) -> str | None:
 
     The result is None if any interface will do, as when the address is on lo.
     """
-    for source in host.sources:
+    for source in host.source_addresses:
         if source.address == endpoint.address and source.link == endpoint.link:
             return source.link
     return None
@@ -194,7 +194,7 @@ def next_hops(host: Host, routes: Iterable[RouteTo], get_actual_macs: Callable[[
             link=route.link,
             purpose="gateway" if route.gateway else route.purpose,
             listed=False if has_whole_table else None,
-            reason=None if has_whole_table else host.why("neighbours"),
+            reason=None if has_whole_table else host.why_missing("neighbours"),
         )
         neighbour = neighbours.get(address)
         if neighbour:

@@ -43,7 +43,7 @@ class PeerLists:
         self._outside_run = agents_outside_run(fleet)
         self._zones = overlay_zones(fleet)
         self._members = [member for member in fleet.topology.zone_members.known if member.zone_id in self._zones]
-        self._memberships = group_by(self._members, lambda member: fleet.member(member.host_id))
+        self._memberships = group_by(self._members, lambda member: fleet.name_by_host_id(member.host_id))
         self._by_zones: dict[frozenset[str], tuple[Peers, tuple[str, ...]]] = {}
 
     def of_tunnels(self, host: Host, zone_type: str | None) -> tuple[Peers, tuple[str, ...]]:
@@ -69,7 +69,7 @@ class PeerLists:
         The result's `gap` names the members, other than the host itself, that have no known address.
         """
         by_server = {server: self.resolve(server) for server in servers}
-        unknown = [server for server, addresses in by_server.items() if not addresses and self._fleet.whose(server, host.name) != host.name]
+        unknown = [server for server, addresses in by_server.items() if not addresses and self._fleet.resolve_host(server, host.name) != host.name]
         members = [address for addresses in by_server.values() for address in addresses]
         return Peers(_sorted_addresses(members), _describe_unresolved(unknown))
 
@@ -97,7 +97,7 @@ class PeerLists:
         fleet = self._fleet
         by_client = {host.name: _sources_of_host(host, network) for host in fleet.hosts if host.is_in(*groups)}
         for agent in fleet.topology.hosts.values():
-            name = fleet.member(agent.id) or agent.name or agent.id
+            name = fleet.name_by_host_id(agent.id) or agent.name or agent.id
             by_client[name] = by_client.get(name) or _sources_of_agent(agent, network)
         unknown = [name for name, addresses in by_client.items() if not addresses]
         gaps = [_describe_unresolved(unknown), *self._gaps_of_limited_run(groups)]

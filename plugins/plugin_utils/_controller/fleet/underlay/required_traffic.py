@@ -69,7 +69,7 @@ class RequiredTraffic(Struct):
 
 def networks_of(host: Host) -> Iterator[tuple[str, str]]:
     """Yield ("address/length", interface) for each of the host's IPv4 addresses, except loopback and link-local ones."""
-    for source in host.sources:
+    for source in host.source_addresses:
         if not source.address.startswith(("127.", "169.254.")):
             yield f"{source.address}/{source.prefix_length}", source.link
 
@@ -212,7 +212,7 @@ def _gossip_service(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator
     """
     nodes = [node for node in fleet.hosts if node.is_in("cassandra")]
     members = [member for node in nodes for member in node.cassandra["ring"] or ()]  # every node's view of the ring
-    down_addresses = {member["address"] for member in members if member["up"] is False and fleet.named(member["address"]) == host.name}
+    down_addresses = {member["address"] for member in members if member["up"] is False and fleet.name_by_address(member["address"]) == host.name}
     if len(members) == len(host.cassandra["ring"] or ()):  # no other node reported its view, as under --limit
         down_addresses |= _address_if_isolated(host)
     if down_addresses and host.cassandra["running"]:
@@ -231,14 +231,14 @@ def _address_if_isolated(host: Host) -> set[str]:
 
 def _traffic_from_peers(fleet: Fleet, host: Host, name: str, packet: FirstPacket, peers: Peers) -> RequiredTraffic:
     """Return the traffic that every other member of an ensemble or a ring sends to the host."""
-    senders = {fleet.named(address) or address: address for address in peers.addresses}
+    senders = {fleet.name_by_address(address) or address: address for address in peers.addresses}
     senders.pop(host.name, None)
     return RequiredTraffic(name, packet, senders, peers=peers)
 
 
 def _configured_addresses(fleet: Fleet, service: str, peer_lists: PeerLists) -> set[str]:
     """Return the server names and addresses that any host has configured for an NSDB service, and what they resolve to."""
-    servers = {server for host in fleet.hosts for server in host.servers(service)}
+    servers = {server for host in fleet.hosts for server in host.configured_servers(service)}
     names = set(map(host_of, servers))
     return names.union(*map(peer_lists.resolve, names))
 
@@ -276,7 +276,7 @@ def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: S
     """Return the first address, in fleet order, that another host in the groups has in one of the networks, or ""."""
     candidates: list[FleetAddress] = []
     for network in networks:
-        for candidate in fleet.inside(network):
+        for candidate in fleet.addresses_in(network):
             if candidate.host is not host and candidate.host.is_in(*groups):
                 candidates.append(candidate)
                 break
@@ -306,7 +306,7 @@ def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTra
     """
     for name, default_port in DEFAULT_CLIENT_PORTS.items():
         by_port: dict[int, list[RequiredTraffic]] = {}
-        for server in host.servers(name):
+        for server in host.configured_servers(name):
             address, port = _split_server(server, default_port)
             if one_per_port and port in by_port:
                 continue

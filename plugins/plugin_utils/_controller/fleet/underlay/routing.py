@@ -36,7 +36,7 @@ def egress(host: Host, destination: str) -> Egress:
     """
     number = ip.ipv4(destination)
     default = None
-    for source in host.sources:
+    for source in host.source_addresses:
         if number is not None and ip.prefix(number, source.prefix_length) == ip.prefix(source.number, source.prefix_length):
             return Egress(source.address, source.link)
         if source.has_default_route:
@@ -54,7 +54,7 @@ def source_towards(host: Host, destination: str) -> str | None:
     route = RouteTable.of(host).lookup(destination)
     if route is None:
         return None
-    return route["source"] or host.address_beside(route["gateway"] or destination)
+    return route["source"] or host.address_in_subnet_of(route["gateway"] or destination)
 
 
 def routable_addresses(agent: NsdbHost) -> list[str]:
@@ -258,12 +258,12 @@ class UsualRoutes:
             (destination, gateway), or (None, None) if the address is on link. If no address is given or no specific route covers it, the
             destination is "default", and the gateway is None unless a usable one is known.
         """
-        if host.address_beside(address):
+        if host.address_in_subnet_of(address):
             return None, None
         default_gateway = None
         for destination, gateway in self._most_common_first:
             # The gateway must be on one of the host's networks, and must not be the host itself.
-            is_usable = host.address_beside(gateway) not in (None, gateway)
+            is_usable = host.address_in_subnet_of(gateway) not in (None, gateway)
             if is_usable and ip.is_in_network(destination, address):
                 return destination, gateway
             if is_usable and destination == "default":

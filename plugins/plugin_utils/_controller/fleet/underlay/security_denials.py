@@ -56,11 +56,11 @@ def _summarise_denials(host: Host, system: System) -> SecurityDenials:
     """
     security = host.facts["security"]
     if security is None:
-        return SecurityDenials(host=host.name, system=system, programs=[], log_read=False, reason=host.why("security"))
+        return SecurityDenials(host=host.name, system=system, programs=[], log_read=False, reason=host.why_missing("security"))
     mode = _mode(security, system)
     is_enforcing = mode in ("enforcing", "enabled")
     # Without logs the result is unknown, unless nothing is enforced.
-    is_complete = security[system] is not None and (host.state("security") == "known" or not is_enforcing)
+    is_complete = security[system] is not None and (host.collection_state("security") == "known" or not is_enforcing)
     enforced = []
     only_logged = []
     programs: set[str] = set()
@@ -80,7 +80,7 @@ def _summarise_denials(host: Host, system: System) -> SecurityDenials:
         noted=certain(only_logged, is_complete),
         programs=sorted(programs),
         log_read=bool(enforced) or is_complete,
-        reason=None if is_complete else host.why("security"),
+        reason=None if is_complete else host.why_missing("security"),
     )
 
 

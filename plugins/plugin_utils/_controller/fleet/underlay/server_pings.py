@@ -93,7 +93,7 @@ def _used_servers(fleet: Fleet, host: Host, parameters: RoundTwo, api_addresses:
     if host.is_agent:
         configured += api_addresses
     addresses = dict.fromkeys(map(ip.host_of, configured))
-    return [address for address in addresses if fleet.named(address) != host.name and not ip.is_loopback(address)]
+    return [address for address in addresses if fleet.name_by_address(address) != host.name and not ip.is_loopback(address)]
 
 
 def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
@@ -102,7 +102,7 @@ def _payload_bytes(fleet: Fleet, client: str, addresses: list[str]) -> int:
     The MTU is clamped to between 576 and 1500 bytes.
     """
     mtus = [_USUAL_MTU]
-    for name in (client, *map(fleet.named, addresses)):
+    for name in (client, *map(fleet.name_by_address, addresses)):
         if name in fleet.by_name:
             mtus += _mtus(fleet.by_name[name])
     return max(_MIN_MTU, min(mtus)) - PING_HEADERS
@@ -132,16 +132,16 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built
     paths: list[ServerPath] = []
     for host in fleet.hosts:
         paths += [_server_path(fleet, host, ping) for ping in host.facts["server_pings"] or ()]
-        if host.state("server_pings") == "unknown":
+        if host.collection_state("server_pings") == "unknown":
             for address in round_two.get(host.name, {}).get("server_addresses", ()):
-                paths.append(ServerPath(host=host.name, peer=fleet.named(address), address=address, reason=host.why("server_pings")))
+                paths.append(ServerPath(host=host.name, peer=fleet.name_by_address(address), address=address, reason=host.why_missing("server_pings")))
     return paths, about(evidence=[_COMMAND_ID])
 
 
 def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
     """Build the entry for a host's pings to one server, with the packet loss and whether the server's firewall explains it."""
     address = ping["peer"] or ""
-    path = ServerPath(host=host.name, peer=fleet.named(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"])
+    path = ServerPath(host=host.name, peer=fleet.name_by_address(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"])
     sent = ping["sent"]
     if sent is not None and ping["received"] is not None:
         path.lost = max(0, sent - ping["received"])
@@ -168,7 +168,7 @@ def build_tunnel_pairs(
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
     pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else pinged_pairs
-    return list(pairs), about(evidence=evidence, shared=fleet.shared("topology.rest"))
+    return list(pairs), about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
 def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterable[ServerPath], traffic: Traffic) -> Iterator[TunnelPair]:
@@ -194,7 +194,7 @@ def _build_ping_filter_test(
     Pings count as filtered between two subnets if no ping between them was answered, although a server responds to TCP connections across
     them. If servers respond to TCP but no ping at all was answered, pings count as filtered for every pair.
     """
-    networks = ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.sources})
+    networks = ip.Networks({ip.subnet(source.address, source.prefix_length) for host in fleet.hosts for source in host.source_addresses})
 
     def subnets_of(probe: TunnelPair | ServerPath) -> frozenset[str]:
         """Return the subnets of a ping's source and destination; fewer than two if they are the same or unknown."""

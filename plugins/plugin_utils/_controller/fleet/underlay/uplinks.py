@@ -50,7 +50,7 @@ def names_by_host(fleet: Fleet, purposes: Purposes) -> dict[str, list[str]]:
 
 def _datapath_uplinks(host: Host) -> list[str]:
     """Infer a host's uplinks without NSDB: the datapath ports that lead off the host and are neither taps nor MidoNet's own."""
-    candidates = [name for name in host.port_names or () if not name.startswith(_NON_UPLINK_PREFIXES)]
+    candidates = [name for name in host.datapath_port_names or () if not name.startswith(_NON_UPLINK_PREFIXES)]
     return sorted(name for name in candidates if host.link(name) and leads_off_host(host, name))
 
 
@@ -69,7 +69,7 @@ def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[
         uplink.common_mtu = common_mtu
         uplink.uplinks = len(mtus)
     evidence = ["underlay.ip_link", "overlay.datapath", "underlay.link_settings"]
-    return uplinks, about(evidence=evidence, shared=fleet.shared("topology.rest"))
+    return uplinks, about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
 def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
@@ -78,8 +78,8 @@ def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplin
         # An interface that does not exist is a different fault.
         if not gateway.lacks_link(name):
             yield _build_uplink(gateway, name)
-    if not fleet.topology.bindings.was_read and gateway.port_names is None:
-        yield Uplink(host=gateway.name, reason=f"{fleet.topology.origin.reason}; {gateway.why('datapath')}")
+    if not fleet.topology.bindings.was_read and gateway.datapath_port_names is None:
+        yield Uplink(host=gateway.name, reason=f"{fleet.topology.origin.reason}; {gateway.why_missing('datapath')}")
 
 
 def _build_uplink(gateway: Host, name: str) -> Uplink:
@@ -89,11 +89,11 @@ def _build_uplink(gateway: Host, name: str) -> Uplink:
     """
     link = gateway.link(name)
     if link is None:
-        return Uplink(host=gateway.name, name=name, reason=gateway.why("links"))
+        return Uplink(host=gateway.name, name=name, reason=gateway.why_missing("links"))
     uplink = Uplink(host=gateway.name, name=name, mtu=link["mtu"])
     all_settings = gateway.facts["link_settings"]
     if all_settings is None:
-        uplink.reason = gateway.why("link_settings")
+        uplink.reason = gateway.why_missing("link_settings")
     elif gateway.is_complete("link_settings"):
         with_lro = {settings["name"] for settings in all_settings if settings["large_receive_offload"]}
         uplink.merging_links = sorted(_with_lower_links(gateway, name) & with_lro)

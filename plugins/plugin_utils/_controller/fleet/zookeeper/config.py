@@ -110,7 +110,7 @@ def _server_line(fleet: Fleet, host: Host, server: Server) -> _ServerLine:
     """Normalise a server.N line of the host's zoo.cfg, replacing its name or address by the inventory name where possible."""
     return _ServerLine(
         id=str(server["id"]),
-        host=fleet.whose(server["host"], host.name) or server["host"],
+        host=fleet.resolve_host(server["host"], host.name) or server["host"],
         peer_port=str(server["peer_port"]),
         election_port=str(server["election_port"]),
         observer=server["observer"],
@@ -144,7 +144,7 @@ def _ensemble_server(fleet: Fleet, host: Host, majority_list: _ServerList | None
         # If two servers share an ID, the one listed under it is correct.
         entry.my_id_taken = id_counts[my_id] > 1 and not _is_listed_under_own_id(fleet, host)
     if lines is None:
-        return replace(entry, reason=host.why("zookeeper"))
+        return replace(entry, reason=host.why_missing("zookeeper"))
     if not lines:
         # A standalone server needs no ID.
         return replace(entry, voters=1, my_id_listed=True, my_id_taken=False)
@@ -188,7 +188,7 @@ def _server_ids(lines: _ServerList | None) -> list[str] | None:
 def _is_listed_under_own_id(fleet: Fleet, host: Host) -> bool:
     """Return whether the host's zoo.cfg assigns the ID in its myid file to this host."""
     server = own_line(host)
-    return server is not None and fleet.whose(server["host"], host.name) == host.name
+    return server is not None and fleet.resolve_host(server["host"], host.name) == host.name
 
 
 def _is_same_list(fleet: Fleet, lines: _ServerList | None, majority_list: _ServerList | None) -> bool | None:
@@ -212,4 +212,4 @@ def _differ_only_in_unresolved_name(fleet: Fleet, line: _ServerLine, other: _Ser
     """Return whether two server.N lines are equal apart from their hosts, at least one of which could not be resolved."""
     if replace(line, host=other.host) != other:
         return False
-    return None in (fleet.whose(line.host), fleet.whose(other.host))
+    return None in (fleet.resolve_host(line.host), fleet.resolve_host(other.host))

@@ -119,7 +119,7 @@ def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
             host=host.name,
             refuses_clients=host.zookeeper["requires_authentication"] and are_refused,  # None if unknown
             all_refuse=bool(are_refused) and len(authenticating) == len(servers),
-            reason=None if host.zookeeper["config"] else host.why("zookeeper"),
+            reason=None if host.zookeeper["config"] else host.why_missing("zookeeper"),
         )
         for host in servers
     ]
@@ -183,14 +183,14 @@ def _reported_state(fleet: Fleet, host: Host) -> EnsembleState:
         mode=zookeeper["mode"],
         serving=zookeeper["serving"],
         read_only=zookeeper["read_only"],
-        reason=host.why("zookeeper") if is_incomplete else None,
+        reason=host.why_missing("zookeeper") if is_incomplete else None,
     )
 
 
 def _servers_with_sessions(fleet: Fleet) -> set[str]:
     """Return the inventory names of the ZooKeeper servers to which any host has an established connection."""
     sessions = (session for host in fleet.hosts for session in host.nsdb["sessions"] or ())
-    return {fleet.named(ip.host_of(session["server"])) for session in sessions}
+    return {fleet.name_by_address(ip.host_of(session["server"])) for session in sessions}
 
 
 def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> EnsembleState | None:
@@ -255,7 +255,7 @@ def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: 
         if _leader_confirms_all_voters(ensemble):
             ensemble.has_quorum = True
     if possible_leaders:
-        ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why('zookeeper')}"
+        ensemble.reason = f"{', '.join(possible_leaders)}: {fleet.by_name[possible_leaders[0]].why_missing('zookeeper')}"
     return ensemble
 
 
@@ -318,7 +318,7 @@ def _is_own_line(fleet: Fleet, host: Host, server: Server) -> bool:
     if server["id"] == host.zookeeper_config["my_id"]:
         return True
     address = server["host"]
-    return fleet.named(address) == host.name or ip.is_loopback(address) or address in ("0.0.0.0", "::")
+    return fleet.name_by_address(address) == host.name or ip.is_loopback(address) or address in ("0.0.0.0", "::")
 
 
 def election_address(server: Server) -> str:
@@ -352,7 +352,7 @@ def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
     keyed by its address and port.
     """
     by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
-    return {fleet.named(ip.host_of(server)) or server: str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
+    return {fleet.name_by_address(ip.host_of(server)) or server: str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:
@@ -369,7 +369,7 @@ def _build_voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
         voter.closed_for = sorted(failures)
         voter.closed_count = len(failures)
     if voter.running is None:
-        voter.reason = host.why("zookeeper")
+        voter.reason = host.why_missing("zookeeper")
     elif not result_by_witness:
         voter.reason = "no connected voter tested it"
     return voter

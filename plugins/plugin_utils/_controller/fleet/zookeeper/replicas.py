@@ -107,7 +107,7 @@ def _uncompared_replica(host: Host) -> Replica:
     queried, it records that no comparison applies.
     """
     if host.zookeeper["serving"] is None and not host.zookeeper["tls_only"]:
-        return Replica(host=host.name, reason=host.why("zookeeper"))
+        return Replica(host=host.name, reason=host.why_missing("zookeeper"))
     return Replica(host=host.name, sampled_twice=False, comparable=False)
 
 

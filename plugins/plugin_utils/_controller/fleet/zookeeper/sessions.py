@@ -109,7 +109,7 @@ def _summarise_sessions(fleet: Fleet, servers: list[Host]) -> ZookeeperSessions:
         example = fleet.by_name[min(counts)]
         sessions.clients = None
         sessions.without = None
-        sessions.reason = f"{example.name}: {example.why('nsdb')}"
+        sessions.reason = f"{example.name}: {example.why_missing('nsdb')}"
     if refusals:
         message = next(iter(refusals.values()))
         sessions.refusal = f"{', '.join(sorted(refusals))} said: {message}"
@@ -150,7 +150,7 @@ def _gather_connections(fleet: Fleet, servers: list[Host]) -> _Connections:
     unresponsive = []
     outside_inventory: set[str] = set()
     for host in servers:
-        outside_inventory.update(server["host"] for server in configured_servers(host) if not fleet.named(server["host"]))
+        outside_inventory.update(server["host"] for server in configured_servers(host) if not fleet.name_by_address(server["host"]))
         addresses = _client_addresses(host)
         if addresses is None:
             unresponsive.append(host)
@@ -183,19 +183,19 @@ def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
         entry.reason = _why_connection_may_be_unseen(host, connections)
         entry.is_client = None if entry.reason else False
     if agent["running"] is None:
-        entry.reason = host.why("agent")
+        entry.reason = host.why_missing("agent")
     return entry
 
 
 def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str | None:
     """Explain why a host that is in no client list may still be connected to ZooKeeper, or return None if it cannot be."""
     if not host.lists_all("addresses"):
-        return host.why("addresses")
+        return host.why_missing("addresses")
     if connections.unresponsive_servers:
         names = ", ".join(server.name for server in connections.unresponsive_servers)
         first = connections.unresponsive_servers[0]
         if first.facts["zookeeper"] is None:
-            return f"{names} did not list clients: {first.why('zookeeper')}"
+            return f"{names} did not list clients: {first.why_missing('zookeeper')}"
         return f"{names} did not list clients"
     if connections.servers_outside_inventory:
         return f"it may be a client of {', '.join(connections.servers_outside_inventory)}, which was not collected"
@@ -220,13 +220,13 @@ def _connection_load(fleet: Fleet, host: Host) -> ZookeeperLoad:
     clients = zookeeper["clients"]
     if clients:
         busiest = max(clients, key=lambda client: (client["connections"], client["address"]))
-        load.peer = fleet.named(busiest["address"])
+        load.peer = fleet.name_by_address(busiest["address"])
         load.client = busiest["address"]
         load.connections = busiest["connections"]
     elif clients is not None:
         load.connections = 0
     if host.facts["zookeeper"] is None:
-        load.reason = host.why("zookeeper")
+        load.reason = host.why_missing("zookeeper")
     elif load.connections is None or limit is None:
         load.reason = "the server did not report its connections and limits"
     else:

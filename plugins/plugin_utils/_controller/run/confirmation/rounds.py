@@ -147,7 +147,7 @@ class ConfirmationRound:
     def has_caught_up_with(self, flow: Finding) -> bool:
         """Return whether a flow that seemed wrong agrees with this round's snapshot, and so was merely newer than the previous one."""
         traffic = flow.values.get("traffic", "")
-        matching_replays = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.carries(traffic))
+        matching_replays = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.matches_traffic_key(traffic))
         return {replay.verdict for replay in matching_replays} == {"agrees"}
 
     @cached_property

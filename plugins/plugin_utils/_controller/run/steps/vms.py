@@ -322,7 +322,7 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
         if host is None or host not in fleet.by_name or fleet.by_name[host].links is None:
             evidence.append(PortEvidence(vm, host, gateways, None, None, ()))
             continue
-        state = vm_lookup.of(bindings[vm["port"]]) if vm["port"] in bindings else None
+        state = vm_lookup.vm_state(bindings[vm["port"]]) if vm["port"] in bindings else None
         results = read_tool_results(record.outputs(host), [vm], {})
         probes = [probe for probe in results.vm_probes if probe.tap == vm["interface"]]
         evidence.append(PortEvidence(vm, host, gateways, fleet.by_name[host].facts, state, probes))
