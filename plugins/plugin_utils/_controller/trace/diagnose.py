@@ -34,8 +34,8 @@ def diagnose_trace(
 ) -> TraceResult:
     """Find where packets between two endpoints, or their replies, are lost, using the hosts' evidence and the virtual topology.
 
-    Traffic is only simulated if its destination has no tap or uplink, if it returns to the sender's own port, or if the service specifies
-    more than a protocol and a port. Missing evidence gives the outcome "unknown" rather than an exception.
+    Traffic is simulated but not measured if its destination has no tap or uplink, if it returns to the sender's own port, or if the
+    service specifies more than a protocol and a port. Missing evidence gives the outcome "unknown" rather than an exception.
 
     Args:
         facts: The facts of the hosts that responded, by inventory name.
@@ -44,15 +44,17 @@ def diagnose_trace(
         tools: The results of the opt-in tools, by inventory name.
         link_rule: Evaluates the firewall rules on taps. If None, they are ignored.
     """
+    source_endpoint, _source_host = source
+    destination_endpoint, _destination_host = destination
     sources, destinations = find_attachments(topology, facts, *source), find_attachments(topology, facts, *destination)
     if not sources or not destinations:
-        return unknown_result(phrase("trace_answer.no_uplink"), ())
-    simulator = PathSimulator(topology, source[0], destination[0])
+        return unknown_result(phrase("trace_answer.no_uplink"), observations=())
+    simulator = PathSimulator(topology, source_endpoint, destination_endpoint)
     context = TraceContext(topology, simulator, _host_names_by_id(topology, facts), tools or {}, link_rule)
     forward_paths = [Measurements(Direction.FORWARD, *pair, service, context) for pair in product(sources, destinations)]
     return_paths = [Measurements(Direction.RETURN, *pair, service, context) for pair in product(destinations, sources)]
-    returns_to_sender = source[0]["port"] == destination[0]["port"]
-    if not has_attachment(destination[0]) or returns_to_sender or service.is_narrower_than_port:
+    returns_to_sender = source_endpoint["port"] == destination_endpoint["port"]
+    if not has_attachment(destination_endpoint) or returns_to_sender or service.is_narrower_than_port:
         return diagnose_by_topology(forward_paths[0])
 
     measured_result = conclude(localize_loss(forward_paths, return_paths))

@@ -42,7 +42,7 @@ class Traffic(Struct, frozen=True):
 
     @property
     def is_assumed(self) -> bool:
-        """Whether a protocol or port had to be assumed."""
+        """Whether the service lacks a protocol or port, so that the simulation uses a default for it."""
         return self.simulated != self.service
 
 
@@ -79,7 +79,7 @@ class Expectation(Struct, frozen=True):
 
     @property
     def rule_drops_request(self) -> bool:
-        """Whether a rule drops the request, so that other traffic may pass."""
+        """Whether a filter rule drops the simulated request. If so, another protocol or port might still get through."""
         request = self.answer.round_trip.request
         if self.explanation is None or self.loses_reply or request is None:
             return False
@@ -92,7 +92,7 @@ class PathSimulator(Struct, frozen=True, dict=True):
     topology: Topology
     source: ResolvedEndpoint
     destination: ResolvedEndpoint
-    _known: dict[Traffic, Expectation] = field(default_factory=dict)
+    _cache: dict[Traffic, Expectation] = field(default_factory=dict)
 
     @cached_property
     def _explainer(self) -> DropExplainer:
@@ -100,11 +100,11 @@ class PathSimulator(Struct, frozen=True, dict=True):
 
     def simulate(self, traffic: Traffic) -> Expectation:
         """Simulate a round trip of this traffic, or return the cached result."""
-        if traffic not in self._known:
+        if traffic not in self._cache:
             question = build_question(self.topology, self.source, self.destination, traffic)
             answer = traceroute.ask(self.topology, question, explainer=self._explainer)
-            self._known[traffic] = Expectation(traffic, answer, traceroute.narrate(self.topology, answer.round_trip))
-        return self._known[traffic]
+            self._cache[traffic] = Expectation(traffic, answer, traceroute.narrate(self.topology, answer.round_trip))
+        return self._cache[traffic]
 
 
 def build_question(topology: Topology, source: ResolvedEndpoint, destination: ResolvedEndpoint, traffic: Traffic) -> Question:
@@ -114,11 +114,11 @@ def build_question(topology: Topology, source: ResolvedEndpoint, destination: Re
         sender = replace(sender, address=sender.target_address)
     receiver = _to_endpoint(topology, destination, traffic.outside, traffic.target_address)
     if receiver.kind == "vm" and not receiver.target_address:
-        receiver = replace(receiver, target_address=_address_unknown_to_neutron(topology, source, destination))
+        receiver = replace(receiver, target_address=_secondary_target_address(topology, source, destination))
     return Question(sender, receiver, traffic.simulated)
 
 
-def _address_unknown_to_neutron(topology: Topology, source: ResolvedEndpoint, vm: ResolvedEndpoint) -> str | None:
+def _secondary_target_address(topology: Topology, source: ResolvedEndpoint, vm: ResolvedEndpoint) -> str | None:
     """Choose the address at which `source` reaches a VM that has a shared (VRRP) or elastic (non-Neutron floating) address.
 
     A source on the same network or router uses the private address, and any other prefers the public one. For an ordinary VM, return None,
@@ -149,6 +149,7 @@ def _to_endpoint(topology: Topology, endpoint: ResolvedEndpoint, default_outside
     chosen_address = next((candidate for candidate in (target_address, endpoint["asked"]) if candidate in addresses), None)
     if endpoint["kind"] == "vm":
         return _to_vm(topology, endpoint, chosen_address)
+    # What remains is a cloud address that no VM has. Given as ADDRESS@VM, it carries the port of the VM that it should lead to.
     port = topology.ports.get(endpoint["port"])
     should_lead_to_vm = port is not None and not port.peer_id
     if should_lead_to_vm:

@@ -16,7 +16,7 @@ from ..topology import audit, intent
 from ..topology.model import NameDirectory, Topology
 from ..topology.traceroute import Answer, DropExplainer, Reachability, RoundTrip, ask
 from .endpoints.pairs import choose_pair
-from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_secondary_address, may_lie_beyond, resolve_vm
+from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_secondary_address, may_name_unread_port, resolve_vm
 from .expected import Traffic, build_question
 from .vm_prerequisites import simulate_prerequisites
 
@@ -32,8 +32,8 @@ class UserQuery(Struct, frozen=True):
 
     def with_vm_ids(self, directory: NameDirectory) -> UserQuery:
         """Return a copy with the VM names resolved to UUIDs, which NSDB can be searched for."""
-        free_names = filter(None, map(extract_vm_name, self.names))
-        return replace(self, vm_ids=tuple(uuid for name in free_names for uuid in directory.vms_named(name)))
+        vm_names = filter(None, map(extract_vm_name, self.names))
+        return replace(self, vm_ids=tuple(uuid for name in vm_names for uuid in directory.vms_named(name)))
 
 
 def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
@@ -55,7 +55,7 @@ def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropEx
 
     For one name, the VM's basic connectivity is simulated; for two, the connection between them.
     """
-    if any(may_lie_beyond(part, name) or _may_be_secondary_address(part, name) for name in user_query.names):
+    if any(may_name_unread_port(part, name) or _may_be_secondary_address(part, name) for name in user_query.names):
         return False
     try:
         ports_by_vm = [resolve_vm(part, name) for name in user_query.names]
@@ -96,6 +96,7 @@ def _may_be_secondary_address(part: Topology, name: str) -> bool:
         return False
     except EndpointNotFound:
         return is_ipv4_address(name.strip())
+    # Without Neutron, an address that seems to be external may be one that an unread NAT rule translates to a VM.
     may_be_elastic = endpoints[0]["outside"] and is_ipv4_address(name.strip()) and not part.neutron.ports
     return may_be_elastic or any(has_secondary_address(part, endpoint) for endpoint in endpoints)
 

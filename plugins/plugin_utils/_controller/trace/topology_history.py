@@ -103,7 +103,8 @@ def _describe_breaking_change(window: HistoryWindow, earlier: Answer, later: Ans
     if later.verdict is Reachability.UNKNOWN:
         return later.summary
     found = find_edit(Versions(window.then, window.now, own_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)
-    events = window.events_behind(found.edit if found else Edit("", ""), earlier.question)
+    unidentified_edit = Edit("", "")
+    events = window.events_behind(found.edit if found else unidentified_edit, earlier.question)
     return "; ".join(event.text for event in events) or later.summary
 
 

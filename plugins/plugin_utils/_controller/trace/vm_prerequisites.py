@@ -30,7 +30,7 @@ class VmPrerequisites(Struct, frozen=True):
         gateway: The next hop towards the outside. It is not pinged, because a tenant's rules may forbid that.
         egress: The results for sample packets of each egress rule that allows any remote address.
         ingress: The same for ingress rules, by the VM's public address.
-        named: The services that the user or a rule names individually, rather than as part of a port range.
+        explicit_services: The services that the user or a rule names individually, rather than as part of a port range.
     """
 
     dhcp: Answer | None
@@ -38,7 +38,7 @@ class VmPrerequisites(Struct, frozen=True):
     metadata: Answer | None
     egress: dict[Service, Answer]
     ingress: dict[str, dict[Service, Answer]]
-    named: set[Service]
+    explicit_services: set[Service]
 
     @property
     def published(self) -> list[tuple[str, Service]]:
@@ -47,7 +47,7 @@ class VmPrerequisites(Struct, frozen=True):
         for by_service in self.ingress.values():
             for service, answer in by_service.items():
                 arrival = answer.round_trip.arrival
-                if arrival and service in self.named and (service == PING or service.protocol == TCP):
+                if arrival and service in self.explicit_services and (service == PING or service.protocol == TCP):
                     found.append((arrival.packet.destination, service))
         return found
 
@@ -75,7 +75,8 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
     def simulate(question: Question) -> Answer:
         return ask(topology, question, explainer=explainer)
 
-    has_no_lease = bool(vm["role"]) or is_neutrons_own(topology.neutron.ports.get(vm["port"]))  # a shared address, or a DHCP agent
+    is_shared_address = bool(vm["role"])
+    has_no_lease = is_shared_address or is_neutrons_own(topology.neutron.ports.get(vm["port"]))  # such as a DHCP agent's port
     outbound = _open_services(topology, vm, "egress")
     inbound = _open_services(topology, vm, "ingress") if service == ANY else [Traffic(service).simulated]
     return VmPrerequisites(
@@ -86,7 +87,7 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
         ingress={
             address: {sample: simulate(from_outside(address, sample)) for sample in inbound} for address in _public_addresses(topology, vm)
         },
-        named=_named_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
+        explicit_services=_explicit_services(group_rules(topology, vm, "ingress") or ()) if service == ANY else {service},
     )
 
 
@@ -102,7 +103,7 @@ def group_rules(topology: Topology, vm: ResolvedEndpoint, direction: str) -> lis
 def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> list[Service]:
     """Return sample services that the port's security groups allow for any remote address, in "ingress" or "egress".
 
-    If they allow none, return a ping, which still shows how far packets get.
+    If they allow none, return a ping, which still shows how far packets get. If no security groups apply, return common services.
     """
     rules = group_rules(topology, vm, direction)
     if rules is None:
@@ -115,7 +116,7 @@ def _open_services(topology: Topology, vm: ResolvedEndpoint, direction: str) -> 
     return sorted(services, key=lambda service: (service.protocol, service.port or 0)) or [PING]
 
 
-def _named_services(rules: Iterable[GroupRule]) -> set[Service]:
+def _explicit_services(rules: Iterable[GroupRule]) -> set[Service]:
     """Return sample services for the rules that allow a single port or ICMP, as opposed to a range of ports."""
     services: set[Service] = set()
     for rule in rules:
@@ -131,7 +132,8 @@ def _sample_services(rule: GroupRule) -> list[Service]:
     Other traffic gets no sample, because it is not expected to pass NAT.
     """
     usual = [service for service in _USUAL_SERVICES if security_groups.covers(rule, service)]
-    service = Service(security_groups.protocol_number(rule), next(iter(security_groups.bounds_of(rule)), None))
+    first_port = next(iter(security_groups.bounds_of(rule)), None)
+    service = Service(security_groups.protocol_number(rule), first_port)
     if usual or service.protocol not in (TCP, UDP):
         return usual
     return [Traffic(service).simulated]

@@ -80,7 +80,7 @@ class _Destinations:
 
     def allowed_from(self, *clients: str) -> Connections:
         """Return the connections that the destinations' ingress rules allow from every one of these source addresses."""
-        return reduce(and_, map(self._allowed.of, clients))
+        return reduce(and_, map(self._allowed.for_client, clients))
 
 
 class NeutronIntents:

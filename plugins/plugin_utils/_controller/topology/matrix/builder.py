@@ -216,7 +216,7 @@ class _MatrixBuilder:
             The other half: the connections that reach the fan-out from each VM in `incoming`.
         """
         disposition = incoming[0].branch.disposition  # all branches into one fan-out have the same disposition
-        sender_addresses = self._space.client.within(frozenset(member.branch.seen_as for member in incoming))
+        sender_addresses = self._space.client.within(frozenset(member.branch.source_after_nat for member in incoming))
         accepted = list(self._results_by_receiver(disposition, _without_outside(fan_out.by_location)))
         for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
             for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
@@ -239,7 +239,7 @@ class _MatrixBuilder:
             classes[vm_branch.branch.connections & destination_addresses].append(vm_branch)
         for connections, members in classes.items():
             vms = [member.vm for member in members]
-            seen_as = [str(member.branch.seen_as) for member in members]
+            seen_as = [str(member.branch.source_after_nat) for member in members]
             for result, part in self._split_by_result(disposition, connections, connections):
                 for block in self._formatter.blocks(self._without_gaps(part, destination_addresses), all_servers=destination_addresses):
                     yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}

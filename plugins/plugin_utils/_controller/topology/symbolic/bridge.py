@@ -34,7 +34,7 @@ def split_by_neighbour(flow: Flow) -> list[Flow]:
         part = flow.only(connections)
         if part:
             destination = flow.state.destination if was_translated_since else address
-            flows.append(part.rewrite(destination=destination, destination_mac=neighbour.mac, learned_port=neighbour.holder))
+            flows.append(part.rewrite(destination=destination, destination_mac=neighbour.mac, learned_port=neighbour.answering_port))
     return flows
 
 

@@ -36,7 +36,7 @@ class Filter:
         self._context = context
         self._device = device
         self._nothing = context.space.nothing
-        self._entered: dict[str, Connections] = {}
+        self._connections_by_entered_chain: dict[str, Connections] = {}
         self._accepted: list[Flow] = []
         self._decisions: list[tuple[CompiledRule, Flow]] = []
         self.dropped: list[tuple[Rule, Connections]] = []
@@ -79,12 +79,12 @@ class Filter:
         Args:
             depth: The number of nested jumps that led to this chain.
         """
-        entered_before = self._entered.get(chain)
+        entered_before = self._connections_by_entered_chain.get(chain)
         skipping = []
         if entered_before is None:
-            self._entered[chain] = flow.connections
+            self._connections_by_entered_chain[chain] = flow.connections
         else:
-            self._entered[chain] |= flow.connections
+            self._connections_by_entered_chain[chain] |= flow.connections
             skipping = [flow.only(entered_before)]
             flow = flow.without(entered_before)
         try:
@@ -114,7 +114,7 @@ class Filter:
             returned: The flows that have left this chain through a return action. Extended in place.
             depth: The number of nested jumps that led to this chain.
         """
-        if compiled.asks_for_direction and not flow.state.direction_was_asked:
+        if compiled.tests_flow_direction and not flow.state.direction_was_asked:
             flow = flow.rewrite(direction_was_asked=True)
         matched = compiled.matcher.matched(flow.state)
         for reason, connections in matched.unknown:

@@ -51,13 +51,13 @@ class Context:
         self.members = cache(partial(balancer.members_up, topology))
         self.has_effect = cache(self._has_effect)
         self.cannot_be_loaded = cache(lambda device: bool(topology.missing_chains(device) or topology.missing_groups(device)))
-        self.for_port_itself = cache(self._for_port_itself)
-        self.is_fixed_drop = cache(partial(_is_fixed_drop, topology))
+        self.addressed_to_port = cache(self._addressed_to_port)
+        self.is_built_in_drop = cache(partial(_is_built_in_drop, topology))
         self.filters_arp = cache(partial(_filters_arp, topology))
         # States are compared by the identity of their expressions, so equal expressions must be the same object.
         self.transport_field = cache(partial(TransportField, space))
         self.picked_port = cache(partial(PickedPort, space))
-        self.if_trackable = Piecewise(space, {True: space.trackable, False: ~space.trackable})
+        self.true_if_trackable = Piecewise(space, {True: space.trackable, False: ~space.trackable})
 
     def _has_effect(self, chain: str) -> bool:
         """Return whether the chain with this UUID has a rule that can affect packets. A chain that cannot be compiled is assumed to."""
@@ -66,11 +66,11 @@ class Context:
         except NotSimulated:
             return True
 
-    def _for_port_itself(self, port: Port, destination: Address) -> Connections:
+    def _addressed_to_port(self, port: Port, destination: Address) -> Connections:
         """Return the connections whose current destination is one of a router port's own addresses."""
         return self.within_any(destination, list(filter(None, own_addresses(self.topology, port))))
 
-    def request(self, source: Address, destination: Address, **fields: Any) -> State:
+    def request_headers(self, source: Address, destination: Address, **fields: Any) -> State:
         """Build the symbolic headers of a request from `source` to `destination`, with any protocol and any ports.
 
         Args:
@@ -93,10 +93,10 @@ class Context:
             source_port=self.transport_field(request.destination_port.port, ECHO_REPLY),
             destination_port=self.transport_field(request.source_port.port, 0),
             protocol=request.protocol,
-            is_return=self.if_trackable if request.direction_was_asked else False,
+            is_return=self.true_if_trackable if request.direction_was_asked else False,
             direction_was_asked=True,  # irrelevant for replies; a constant lets otherwise equal states be merged
             bindings=request.bindings,
-            choices=request.choices,
+            choices_used=request.choices_used,
         )
 
     def with_source(self, flow: Flow, source: Socket) -> Flow:
@@ -108,22 +108,22 @@ class Context:
         port = self.transport_field(destination.port, flow.state.destination_port.icmp)
         return flow.rewrite(destination=destination.address, destination_port=port, destination_rewritten=True)
 
-    def choose(self, flow: Flow, options: Sequence[T]) -> list[tuple[T, Flow]]:
-        """Split a flow among options that MidoNet picks from at random, and return (option, its part of the flow) for each.
+    def explore_options(self, flow: Flow, options: Sequence[T]) -> list[tuple[T, Flow]]:
+        """Explore every option where MidoNet would pick one, and return (option, the flow under that pick) for each.
 
-        Each random choice on a path uses up one of the variables in Space.choices.
+        The pick is modelled as an extra variable of the packet set. Each pick among several options uses up one of Space.choices.
 
         Raises:
             NotSimulated: No variable is left, or there are too many options.
         """
         if len(options) < 2:
             return [(option, flow) for option in options]
-        choices_used = flow.state.choices
+        choices_used = flow.state.choices_used
         if choices_used == len(self.space.choices):
             raise NotSimulated("the path has too many random choices")
-        return flow.rewrite(choices=choices_used + 1).split_by(self.space.choices[choices_used], options)
+        return flow.rewrite(choices_used=choices_used + 1).split_by(self.space.choices[choices_used], options)
 
-    def unannounced(self, edge: str, address: Address) -> Connections:
+    def where_unannounced(self, edge: str, address: Address) -> Connections:
         """Return the connections whose `address` an edge router should announce through BGP but does not.
 
         The upstream routers have no route to such an address. The set is empty if they are assumed to route everything, or if no
@@ -173,7 +173,7 @@ class Context:
         return routers
 
     @cached_property
-    def named_devices(self) -> set[str | None]:
+    def tested_for_traversal(self) -> set[str | None]:
         """The UUIDs of the ports and devices that appear in any rule's "traversed device" condition."""
         return {rule.condition.traversed_device for rule in self.topology.rules.known}
 
@@ -209,7 +209,7 @@ class Context:
             yield from port.filters if port.peer_id else [port.out_filter]
 
 
-def _is_fixed_drop(topology: Topology, rule: Rule) -> bool:
+def _is_built_in_drop(topology: Topology, rule: Rule) -> bool:
     """Return whether a drop rule is one that MidoNet creates for every Neutron port or router, rather than one that a user chose.
 
     These are the anti-spoofing rules, the default deny of security groups, and the drops that accompany a router's SNAT.

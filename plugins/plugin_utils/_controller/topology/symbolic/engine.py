@@ -21,7 +21,7 @@ from .context import Context
 from .expressions import PickedPort, Piecewise
 from .flow import Flow, Socket, State
 from .neighbours import ResolvedMac
-from .reach import OUTSIDE, Branch, Disposition, FanOut, SenderReachability, of_client
+from .reach import OUTSIDE, Branch, Disposition, FanOut, SenderReachability, evaluate_for_client
 from .round_trip import ReplyLeg, RequestLeg
 from .sets import AddressVariable, Connections
 from .space import Space
@@ -52,14 +52,14 @@ class Engine:
         The source address is fixed, so the resulting sets do not depend on Space.client.
 
         Args:
-            among: Follow only these connections. None means all.
+            among: Follow only these connections. None means all; only then do the cached device summaries include pings to routers.
         """
         self.space.collect_garbage()
         gateways_with_state = self._context.flow_state.gateways_informed_by(vm.port_id)
-        request = self._context.request(
-            vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, informed=gateways_with_state
+        request = self._context.request_headers(
+            vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, gateways_with_state=gateways_with_state
         )
-        requests = _Requests(self._context, request, vm.port_id, partial(self._summary, pings_routers=among is None))
+        requests = _Requests(self._context, request, vm.port_id, partial(self._summary, include_router_pings=among is None))
         flow = Flow(self.space.everything if among is None else among, request)
         requests.attempt(partial(hosts.send_from_vm, requests), vm, flow)
         return requests.reach()
@@ -67,17 +67,17 @@ class Engine:
     def reach_from_outside(self, edge: str, among: Connections | None = None) -> SenderReachability:
         """Compute how and where every connection from outside the cloud ends, if it enters at one of an edge router's active uplinks.
 
-        The uplink is modelled as a random choice.
+        Every active uplink is explored. In the resulting sets, the variable Space.uplink identifies the one that was used.
 
         Args:
             edge: The UUID of the edge router.
-            among: Follow only these connections. None means all.
+            among: Follow only these connections. None means all; only then do the cached device summaries include pings to routers.
         """
-        request = self._context.request(self.space.client, self.space.server)
-        requests = _Requests(self._context, request, OUTSIDE, partial(self._summary, pings_routers=among is None))
+        request = self._context.request_headers(self.space.client, self.space.server)
+        requests = _Requests(self._context, request, OUTSIDE, partial(self._summary, include_router_pings=among is None))
         uplinks = sorted(filter(is_plugged, self.topology.uplinks.get(edge, [])), key=lambda port: port.id)
         flow = Flow(self.outside_addresses, request)
-        requests.attempt(requests.enter_by_one_of, uplinks, flow if among is None else flow.only(among))
+        requests.attempt(requests.enter_by_each_uplink, uplinks, flow if among is None else flow.only(among))
         return requests.reach()
 
     def port_filter(self, port: Port, is_inbound: bool, local: str | AddressVariable, mac: str) -> Filter:
@@ -90,7 +90,7 @@ class Engine:
             mac: The VM's MAC address.
         """
         space = self.space
-        build_request = self._context.request
+        build_request = self._context.request_headers
         remote = space.server if is_inbound else space.client
         if isinstance(local, str) and not is_ipv4(local):
             remote = space.remote_ipv6
@@ -180,31 +180,31 @@ class _Requests(RequestLeg):
         return SenderReachability(self.space, (Branch(connections, *key) for key, connections in self._branches.items()))
 
     def record(
-        self, disposition: Disposition, connections: Connections, location: str, fan_out: FanOut | None = None, seen_as: str | None = None
+        self, disposition: Disposition, connections: Connections, location: str, fan_out: FanOut | None = None, source_after_nat: str | None = None
     ) -> None:
         """Record how and where some connections end, merging them with earlier connections that ended in the same way.
 
         Args:
             location: The receiver, the dropping rule or the reason (see Disposition). Empty if `fan_out` supplies the locations.
             fan_out: The shared results beyond a device, if the connections were followed only as far as that device.
-            seen_as: The sender's address at that device after any NAT, or None if it is not a single address.
+            source_after_nat: The sender's address at that device after any NAT, or None if it is not a single address.
         """
         if connections:
-            key = disposition, location, fan_out, seen_as
+            key = disposition, location, fan_out, source_after_nat
             self._branches[key] = self._branches.get(key, connections) | connections
 
     def replies_from(self, receiver: str, request: State) -> ReplyLeg:
         """Create the leg that follows replies from `receiver` (a UUID or OUTSIDE) back to this sender."""
         return _Replies(self, receiver)
 
-    def enter_by_one_of(self, uplinks: list[Port], flow: Flow) -> None:
-        """Send external traffic into the cloud, split among the uplinks as a random choice.
+    def enter_by_each_uplink(self, uplinks: list[Port], flow: Flow) -> None:
+        """Send external traffic into the cloud through every uplink in turn, because the upstream routers may pick any of them.
 
-        Each part also carries the set of gateways that get its flow state from its uplink.
+        Each copy is marked with its uplink (Space.uplink), and with the gateways to which that uplink sends connection and NAT state.
         """
-        for uplink, chosen in flow.split_by(self.space.uplink, uplinks):
+        for uplink, via_uplink in flow.split_by(self.space.uplink, uplinks):
             gateways_with_state = self.context.flow_state.gateways_informed_by(uplink.id)
-            self.attempt(partial(hosts.send_from_outside, self), uplink, chosen.rewrite(informed=gateways_with_state))
+            self.attempt(partial(hosts.send_from_outside, self), uplink, via_uplink.rewrite(gateways_with_state=gateways_with_state))
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:
         """Forward requests through a device, reusing the summary that all senders share if paths fan out there.
@@ -246,20 +246,20 @@ class _Requests(RequestLeg):
         if state.devices_entered + summary.depth >= MAX_DEVICES:
             return flow
         # The sender's address after any NAT, or None if it is still a variable.
-        seen_as = state.source if isinstance(state.source, str) else None
-        unsettled = flow.only(_after_snat(state, summary.unsettled).united.of(seen_as))
-        settled = flow.connections - unsettled.connections
+        source_after_nat = state.source if isinstance(state.source, str) else None
+        per_sender = flow.only(_after_snat(state, summary.per_sender).at_any_location.for_client(source_after_nat))
+        summarised = flow.connections - per_sender.connections
         for disposition, fan_out in summary.by_disposition.items():
-            self.record(disposition, settled, "", _after_snat(state, fan_out), seen_as)
+            self.record(disposition, summarised, location="", fan_out=_after_snat(state, fan_out), source_after_nat=source_after_nat)
         # The summary follows replies only as far as this device. From here, they need this sender's NAT bindings.
         for reply, fan_out in summary.returning.items():
             returning = _after_snat(state, fan_out)
-            with_reply = settled & of_client(self.space, seen_as, returning.clients)
+            with_reply = summarised & evaluate_for_client(self.space, source_after_nat, returning.clients)
             if with_reply:
-                replies = _Replies(self, "", returning, seen_as)
+                replies = _Replies(self, receiver="", fan_out=returning, source_after_nat=source_after_nat)
                 resumed = Flow(with_reply - self.space.one_way, as_reply_to(self.context, state, reply))
                 replies.attempt(partial(replies.resume, state), device, resumed)
-        return unsettled
+        return per_sender
 
     def _state_of_any_client(self, device: Bridge | Router, flow: Flow) -> State:
         """Return the flow's state without the details of this sender, as the key for a device summary that many senders share.
@@ -279,22 +279,22 @@ def _after_snat(state: State, fan_out: FanOut) -> FanOut:
 class _Replies(ReplyLeg):
     """The leg that carries replies to the sender, either from one receiver or from a summarised device."""
 
-    def __init__(self, requests: _Requests, receiver: str, fan_out: FanOut | None = None, seen_as: str | None = None) -> None:
+    def __init__(self, requests: _Requests, receiver: str, fan_out: FanOut | None = None, source_after_nat: str | None = None) -> None:
         """Prepare to follow the replies to `requests`.
 
         Args:
             receiver: The UUID of the replying port or router, or OUTSIDE. Empty if the replies come from a device's shared summary.
             fan_out: For a summary, the connections whose replies get back to its device, by receiver.
-            seen_as: For a summary, the sender's address at its device after any NAT.
+            source_after_nat: For a summary, the sender's address at its device after any NAT.
         """
         super().__init__(requests, receiver)
         self._requests = requests
         self._fan_out = fan_out
-        self._seen_as = seen_as
+        self._source_after_nat = source_after_nat
 
     def record(self, disposition: Disposition, connections: Connections, location: str) -> None:
         """Add the outcome of some replies to the results of the sender's requests."""
-        self._requests.record(disposition, connections, location, self._fan_out, self._seen_as)
+        self._requests.record(disposition, connections, location, self._fan_out, self._source_after_nat)
 
     def resume(self, request: State, device: Bridge | Router, flow: Flow) -> None:
         """Continue following replies from the device at which a shared summary left them.
@@ -307,7 +307,7 @@ class _Replies(ReplyLeg):
         """
         mac = flow.state.destination_mac
         if isinstance(mac, ResolvedMac):
-            flow = self.resolve(mac.table, flow.state.destination, flow)
+            flow = self.resolve_arp(mac.table, flow.state.destination, flow)
         elif mac is None and isinstance(device, Bridge):
             flow = flow.rewrite(destination_mac=request.source_mac)
         self.attempt(self.cross, device, flow)
@@ -315,4 +315,4 @@ class _Replies(ReplyLeg):
     def deliver(self, port: Port, flow: Flow) -> None:
         """Record connections as ANSWERED if their replies reach the original sender, from the address and port that it sent to."""
         if hosts.receiver_at(self.topology, port, flow.state) == self._requests.sender:
-            self.record(Disposition.ANSWERED, self.expected(flow), self.receiver)
+            self.record(Disposition.ANSWERED, self.accepted_by_client(flow), self.receiver)

@@ -112,12 +112,15 @@ class PickedPort(Expression):
     def __init__(self, space: Space, ports: range) -> None:
         super().__init__()
         self._space = space
-        self._first = ports.start
+        self._first_port = ports.start
         self._in_range = space.snat_port.within(ports)
 
     def _build(self, values: Values) -> Connections:
-        """Return the connections for which the port that SNAT picks is one of `values`."""
-        return self._clamp(self._space.snat_port.within(values), self._first in values)
+        """Return the connections for which the port that SNAT picks is one of `values`.
+
+        The variable Space.snat_port covers all 16-bit numbers, so those outside the rule's port range count as the range's first port.
+        """
+        return self._treat_out_of_range_as_first_port(self._space.snat_port.within(values), includes_first_port=self._first_port in values)
 
     @cached_property
     def as_client_port(self) -> Callable[[Connections], Connections]:
@@ -126,11 +129,14 @@ class PickedPort(Expression):
         Each of the 16 bits of Space.client_port is replaced with that bit of Space.snat_port or, where that variable is out of range, with
         that bit of the range's first port.
         """
-        first_port_bits = f"{self._first:016b}"
-        bits = [self._clamp(Connections(bit), digit == "1") for bit, digit in zip(self._space.snat_port.bits, first_port_bits, strict=True)]
+        first_port_bits = f"{self._first_port:016b}"
+        bits = [
+            self._treat_out_of_range_as_first_port(Connections(bit), includes_first_port=digit == "1")
+            for bit, digit in zip(self._space.snat_port.bits, first_port_bits, strict=True)
+        ]
         return self._space.client_port.substitution(bits)
 
-    def _clamp(self, connections: Connections, includes_first_port: bool) -> Connections:
+    def _treat_out_of_range_as_first_port(self, connections: Connections, includes_first_port: bool) -> Connections:
         """Adjust a set so that values of Space.snat_port outside SNAT's port range behave like the range's first port.
 
         Args:

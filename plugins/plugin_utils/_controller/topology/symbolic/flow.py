@@ -59,9 +59,9 @@ class State(Struct, frozen=True):
         learned_port: The port that sent the ARP reply for destination_mac. The bridge prefers this port to its MAC table.
         passed: The UUIDs of the ports and devices traversed so far, if any rule tests for them.
         direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
-        informed: For a request, the gateways that get its flow state only through the sender's port (FlowState.gateways_informed_by).
+        gateways_with_state: For a request, the gateways that get its flow state only through the sender's port.
         lacks_state: Whether this is a reply that entered at a gateway without the connection's flow state.
-        choices: How many variables of Space.choices the path has used so far.
+        choices_used: How many variables of Space.choices the path has used so far.
     """
 
     source: Address
@@ -82,10 +82,10 @@ class State(Struct, frozen=True):
     direction_was_asked: bool = False
     is_made_by_router: bool = False
     bindings: tuple[Binding, ...] = ()
-    informed: frozenset[str | None] = frozenset()
+    gateways_with_state: frozenset[str | None] = frozenset()
     lacks_state: bool = False
     devices_entered: int = 0
-    choices: int = 0
+    choices_used: int = 0
     vlan: None = None
     tos: int = 0
     quoted_source: None = None
@@ -133,13 +133,13 @@ class Flow(Struct, frozen=True):
         return Flow(self.connections, replace(self.state, **fields))
 
     def split_by(self, choice: Variable, options: Sequence[T]) -> list[tuple[T, Flow]]:
-        """Split the flow among options that MidoNet picks from at random, such as equal routes or pool members.
+        """Split the flow to explore every option that could be picked, such as each equal route or pool member.
 
         Args:
             choice: The variable that models the pick. Value n selects option n, and all surplus values select the last option.
 
         Returns:
-            For each option, (option, the part of the flow that takes it).
+            For each option, (option, the flow restricted to the values of `choice` that select it).
 
         Raises:
             NotSimulated: There are more options than the variable has values.

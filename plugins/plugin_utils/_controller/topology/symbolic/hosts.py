@@ -65,13 +65,13 @@ def _send_after_arp(leg: Leg, gateway: str, port: Port, flow: Flow) -> None:
     )
     bridge = leg.topology.bridges.resolve(port.device_id)
     table = leg.context.neighbour_table(bridge)
-    if table.shadows_others(port):
-        table = leg.context.neighbour_table(bridge, port)
+    if table.has_overlapping_address_pairs(port):
+        table = leg.context.neighbour_table(bridge, port)  # leaves out the sender, which does not answer its own request
     requests: list[Flow] = []
     for admitted in leg.admit(port, arp):
         requests += leg.run_filters(bridge.id, [bridge.in_filter], admitted)
     delivered = leg.space.union(request.connections - _with_dropped_arp(leg, table, request) for request in requests)
-    leg.attempt(leg.enter, port, leg.resolve(table, next_hop, flow.only(delivered)))
+    leg.attempt(leg.enter, port, leg.resolve_arp(table, next_hop, flow.only(delivered)))
 
 
 def _with_dropped_arp(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections:
@@ -80,11 +80,11 @@ def _with_dropped_arp(leg: Leg, table: NeighbourTable, arp: Flow) -> Connections
     bridge = table.bridge
     if not leg.context.filters_arp(bridge):
         return dropped
-    for connections, holder in table.holders(arp.state.destination):
+    for connections, answering_port in table.answering_ports(arp.state.destination):
         flooded = leg.run_filters(bridge.id, [bridge.out_filter], arp.only(connections))
         delivered: list[Flow] = []
         for part in flooded:
-            delivered += leg.run_filters(bridge.id, [holder.out_filter], part.rewrite(out_port=holder.id))
+            delivered += leg.run_filters(bridge.id, [answering_port.out_filter], part.rewrite(out_port=answering_port.id))
         dropped |= connections - leg.space.union(copy.connections for copy in delivered)
     return dropped
 
@@ -98,7 +98,7 @@ def send_from_outside(leg: Leg, port: Port, flow: Flow) -> None:
     if port.is_uplink:
         destination = flow.state.destination
         to_uplink_itself = leg.context.within_any(destination, [port.address] if port.address else [])
-        flow = flow.without(leg.context.unannounced(port.device_id, destination) - to_uplink_itself)
+        flow = flow.without(leg.context.where_unannounced(port.device_id, destination) - to_uplink_itself)
     leg.attempt(leg.enter, port, flow.rewrite(first_port=port.id, source_mac=REMOTE_MAC, destination_mac=port.mac))
 
 
@@ -137,10 +137,10 @@ def _reply_from_outside(leg: Leg, egress: Port, reply: Flow, request: State) -> 
     """
     addressed_to = partial(leg.context.within_any, reply.state.destination)
     for number, path in enumerate(leg.context.flow_state.return_paths.get(egress.id, ()), 1):
-        attracted = addressed_to(path.prefixes) - addressed_to([egress.network] if egress.network else [])
-        diverted = reply.only(attracted & leg.space.return_path.equal_to(number))
+        routable_via_uplink = addressed_to(path.prefixes) - addressed_to([egress.network] if egress.network else [])
+        diverted = reply.only(routable_via_uplink & leg.space.return_path.equal_to(number))
         reply = reply.without(diverted.connections)
-        if not path.shares_state and path.uplink.host_id not in request.informed:
+        if not path.shares_state and path.uplink.host_id not in request.gateways_with_state:
             diverted = diverted.rewrite(is_return=False, bindings=(), lacks_state=True)
         leg.attempt(partial(send_from_outside, leg), path.uplink, diverted)
     send_from_outside(leg, egress, reply)
@@ -150,7 +150,7 @@ def _replies_via_gateways(leg: Leg, port: Port, reply: Flow) -> Iterator[Flow]:
     """Yield the replies that the VM on `port` routes through a virtual router, addressed to that router's MAC address."""
     bridge = leg.topology.bridges.resolve(port.device_id)
     for address, part in _split_by_subnet(leg, port, reply):
-        for gateway, routed in _split_by_gateway(leg, Endpoint("vm", "", address, port.id), part).items():
+        for gateway, routed in _split_by_gateway(leg, Endpoint("vm", label="", address=address, port=port.id), part).items():
             router_port = bridge.router_port_with(gateway)
             if router_port and routed:
                 yield Flow(routed, reply.state).rewrite(destination_mac=router_port.mac)

@@ -100,6 +100,7 @@ class Leg(ABC):
     def _accepted_by_receiver(self, port: Port, flow: Flow) -> Flow:
         """Return the part of a flow that the VM or host behind a bound port accepts. An inactive port accepts nothing."""
         prefixes = accepted_destinations(self.topology, port, str(flow.state.destination_mac)) if port.is_active else []
+        # None means that any destination address is accepted.
         return flow if prefixes is None else flow.only(self.context.within_any(flow.state.destination, prefixes))
 
     def run_filters(self, device: str, chains: Iterable[str | None], flow: Flow) -> list[Flow]:
@@ -121,11 +122,11 @@ class Leg(ABC):
             self.record(Disposition.UNKNOWN, connections, reason)
         for rule, connections in result.dropped:
             # FILTERED means deliberate filtering, which excludes Neutron's built-in drops and replies that only lack flow state.
-            if not self.context.is_fixed_drop(rule) and not flow.state.lacks_state:
+            if not self.context.is_built_in_drop(rule) and not flow.state.lacks_state:
                 self.record(Disposition.FILTERED, connections, rule.id)
         return result.passed
 
-    def resolve(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
+    def resolve_arp(self, table: NeighbourTable, next_hop: Address, flow: Flow) -> Flow:
         """Return the part of a flow whose next hop answers ARP, with the destination MAC address set from the answer.
 
         If the bridge has ports that Neutron does not know, an unknown host might answer, so the rest is recorded as UNKNOWN. Raises
@@ -134,9 +135,9 @@ class Leg(ABC):
         if isinstance(next_hop, str):
             neighbour = table.find(next_hop)
             mac = neighbour.mac if neighbour else None
-            holder = neighbour.holder if neighbour else None
+            answering_port = neighbour.answering_port if neighbour else None
             answered = flow if mac else flow.only(self.space.nothing)
-            answered = answered.rewrite(destination_mac=mac, learned_port=holder)
+            answered = answered.rewrite(destination_mac=mac, learned_port=answering_port)
         else:
             resolved = table.resolve(next_hop)
             answered = flow.only(resolved.answered).rewrite(destination_mac=resolved)
@@ -146,7 +147,7 @@ class Leg(ABC):
 
     def _mark_traversed(self, uuid: str, flow: Flow) -> Flow:
         """Add a port or device to the flow's history, but only if some rule tests whether packets have traversed it."""
-        return flow.rewrite(passed=flow.state.passed | {uuid}) if uuid in self.context.named_devices else flow
+        return flow.rewrite(passed=flow.state.passed | {uuid}) if uuid in self.context.tested_for_traversal else flow
 
 
 def _can_pass(port: Port, flow: Flow) -> bool:

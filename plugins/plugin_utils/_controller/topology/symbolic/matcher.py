@@ -62,9 +62,9 @@ class Matcher:
         unknown = []
         for match in self._matches:
             admitted = self._allowed_by_fragment_policy(match, state)
-            passing, reason = self._apply_tests(match, state, admitted)
-            if reason:
-                unknown.append((reason, passing - matching))
+            passing, why_unknown = self._apply_tests(match, state, admitted)
+            if why_unknown:
+                unknown.append((why_unknown, passing - matching))
                 undecidable |= passing
             matched_by_rule = admitted - passing if match.is_inverted else passing
             if matched_by_rule is not self._space.nothing:
@@ -77,7 +77,7 @@ class Matcher:
         """Return the connections that a condition's fragment policy applies to."""
         if state.ether_type == ARP:  # an ARP request is unfragmented, even if it is sent for a fragment
             return self._space.all_if(match.fragment_policy != "nonheader")
-        return self._space.admitted_by_policy[match.fragment_policy]
+        return self._space.by_fragment_policy[match.fragment_policy]
 
     def _apply_tests(self, match: Match, state: State, passing: Connections) -> tuple[Connections, str]:
         """Narrow `passing` by each header test of one condition.
@@ -91,7 +91,7 @@ class Matcher:
                 values = test.values(self._topology)
                 if isinstance(field, Expression):
                     passing = passing - field.within(values) if test.is_inverted else passing & field.within(values)
-                elif (field in values) == test.is_inverted:
+                elif (field in values) == test.is_inverted:  # a constant header fails the test for every connection
                     return self._space.nothing, ""
         except (NotSimulated, MalformedAddress) as error:
             return passing, why_not_simulated(error)

@@ -17,7 +17,8 @@ def apply(context: Context, device: str, compiled: CompiledRule, flow: Flow) -> 
     Connections that the rule cannot translate are left out. `device` is the UUID of the device that the flow is in. Raises NotSimulated.
     """
     rule = compiled.rule
-    if rule.type not in TRANSLATED_FIELD:
+    is_reverse_nat = rule.type not in TRANSLATED_FIELD
+    if is_reverse_nat:
         return reverse(context, rule.type, device, flow)
     require_targets(rule)
     if is_static(rule):
@@ -48,18 +49,19 @@ def _apply_static(compiled: CompiledRule, flow: Flow) -> list[Flow]:
 def _apply_dynamic(context: Context, device: str, rule: Rule, flow: Flow) -> list[Flow]:
     """Translate a flow by a dynamic NAT rule, and store the bindings that its replies need.
 
-    The agent picks at random, so the result has one flow for each NAT target and, for DNAT, for each of the target's ports. Raises
-    NotSimulated.
+    Every pick that the agent could make is explored: the result has one flow for each NAT target and, for DNAT, for each of the target's
+    ports. Raises NotSimulated.
     """
     translated = []
-    for target, chosen in context.choose(flow, rule.nat_targets):
-        if target.addresses != target.first_address:
+    for target, via_target in context.explore_options(flow, rule.nat_targets):
+        is_address_range = target.addresses != target.first_address
+        if is_address_range:
             raise NotSimulated(f"NAT rule {rule.id} picks from a range of addresses, which is not modelled")
         if rule.type == "snat":
             source = Socket(target.first_address, context.picked_port(ports_of(target)))
-            translated.append(_add_binding(context.with_source(chosen, source), "rev_snat", device, flow.state.source_socket))
+            translated.append(_add_binding(context.with_source(via_target, source), "rev_snat", device, flow.state.source_socket))
             continue
-        for port, to_port in context.choose(chosen, ports_of(target)):
+        for port, to_port in context.explore_options(via_target, ports_of(target)):
             translated.append(apply_dynamic_dnat(context, device, to_port, Socket(target.first_address, port)))
     return translated
 

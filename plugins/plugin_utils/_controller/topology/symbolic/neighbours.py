@@ -26,11 +26,11 @@ class Neighbour(Struct, frozen=True):
     """An answer to an ARP request.
 
     Attributes:
-        holder: The port of the VM that answers, where the bridge then learns the MAC address. None if the bridge itself answers.
+        answering_port: The port of the VM that answers, where the bridge then learns the MAC address. None if the bridge itself answers.
     """
 
     mac: str
-    holder: Port | None = None
+    answering_port: Port | None = None
 
 
 class NeighbourTable:
@@ -96,7 +96,7 @@ class NeighbourTable:
             address, and the unchanged field for a prefix.
         """
         candidates = address.pieces if isinstance(address, Piecewise) else self._by_address
-        known_addresses = sorted(filter(self._by_address.__contains__, candidates))
+        known_addresses = sorted(candidate for candidate in candidates if candidate in self._by_address)
         for constant in known_addresses:
             yield address.equal_to(constant), constant, self._by_address[constant]
         already_answered = self.space.union(map(address.equal_to, known_addresses) if self._by_prefix else ())
@@ -104,15 +104,15 @@ class NeighbourTable:
             yield address.within(Prefix(prefix)) - already_answered, address, neighbour
             already_answered |= address.within(Prefix(prefix))
 
-    def shadows_others(self, port: Port) -> bool:
+    def has_overlapping_address_pairs(self, port: Port) -> bool:
         """Return whether a port's allowed address pairs overlap another port's.
 
-        A VM does not answer its own ARP request for such an address, but the other VM does. It therefore needs a table of its own.
+        A VM does not answer its own ARP request for such an address, but the other VM does. Such a port needs its own NeighbourTable.
         """
-        prefixes = self._shared_prefixes.get(port)
+        prefixes = self._address_pairs_by_port.get(port)
         if not prefixes:
             return False
-        for other_port, other_prefixes in self._shared_prefixes.items():
+        for other_port, other_prefixes in self._address_pairs_by_port.items():
             if other_port is port:
                 continue
             for other_prefix in other_prefixes:
@@ -121,16 +121,16 @@ class NeighbourTable:
         return False
 
     @cached_property
-    def _shared_prefixes(self) -> dict[Port, list[str]]:
+    def _address_pairs_by_port(self) -> dict[Port, list[str]]:
         """Each port's allowed IPv4 address pairs, except those in the bridge's ARP table."""
         shared = defaultdict(list)
-        for port in self.owners.values():
+        for port in self.bound_ports_by_mac.values():
             for pair in self._topology.neutron.ports[port.id].address_pairs or ():
                 if is_ipv4(pair) and not self.bridge.mac_of_address(pair.removesuffix("/32")):
                     shared[port].append(pair)
         return shared
 
-    def holders(self, address: Address) -> list[tuple[Connections, Port]]:
+    def answering_ports(self, address: Address) -> list[tuple[Connections, Port]]:
         """Find the VMs that must answer ARP for an address because the bridge does not answer for them.
 
         Returns:
@@ -138,8 +138,8 @@ class NeighbourTable:
         """
         if isinstance(address, str):
             neighbour = self.find(address)
-            return [(self.space.everything, neighbour.holder)] if neighbour and neighbour.holder else []
-        return self.resolve(address).holders
+            return [(self.space.everything, neighbour.answering_port)] if neighbour and neighbour.answering_port else []
+        return self.resolve(address).answering_ports
 
     def port_of(self, mac: str) -> Port | None:
         """Return the bridge port that frames for a MAC address leave by, or None if they are flooded. Raises NotSimulated."""
@@ -155,15 +155,15 @@ class NeighbourTable:
         Raises:
             NotSimulated: The address may belong to an unknown host, behind a port that Neutron does not know or on a linked bridge.
         """
-        if mac in self.owners:
-            return [self.owners[mac]]
+        if mac in self.bound_ports_by_mac:
+            return [self.bound_ports_by_mac[mac]]
         ports = self.bridge.ports.all()
         if not self.is_complete or any(port.peer and port.peer.kind == "bridge" for port in ports):
             raise NotSimulated(UNKNOWN_MAC_OWNER)
         return [port for port in ports if port.is_active and accepted_destinations(self._topology, port, mac)]
 
     @cached_property
-    def owners(self) -> dict[str | None, Port]:
+    def bound_ports_by_mac(self) -> dict[str | None, Port]:
         """The bound ports by the MAC address that Neutron gave them."""
         neutron_ports = self._topology.neutron.ports
         return {neutron_ports[port.id].mac: port for port in self.bridge.ports.all() if port.is_bound and port.id in neutron_ports}
@@ -173,19 +173,20 @@ class ResolvedMac(Piecewise):
     """A destination MAC address that varies within a flow, because each packet goes directly to its destination IP address.
 
     Attributes:
-        holders: (connections, port) for the VMs that answer ARP themselves.
+        answering_ports: (connections, port) for the VMs that answer ARP themselves.
         answered: The connections whose ARP request gets an answer.
     """
 
     def __init__(self, table: NeighbourTable, address: AddressVariable | Piecewise) -> None:
+        """Look up every possible value of an IP address field in a bridge's ARP answers, and group the connections by MAC address."""
         self.table = table
         self.address = address
-        self.holders: list[tuple[Connections, Port]] = []
+        self.answering_ports: list[tuple[Connections, Port]] = []
         by_mac: dict[str, Connections] = defaultdict(lambda: table.space.nothing)
         for connections, _address, neighbour in table.neighbours(address):
             by_mac[neighbour.mac] |= connections
-            if neighbour.holder:
-                self.holders.append((connections, neighbour.holder))
+            if neighbour.answering_port:
+                self.answering_ports.append((connections, neighbour.answering_port))
         super().__init__(table.space, by_mac)
         self.answered = table.space.union(by_mac.values())
 
@@ -201,6 +202,6 @@ class ResolvedMac(Piecewise):
         """
         by_port = defaultdict(list)
         for connections, _address, neighbour in self.table.neighbours(self.address):
-            out_port = neighbour.holder or self.table.port_of(neighbour.mac) or self.table.owners.get(neighbour.mac)
+            out_port = neighbour.answering_port or self.table.port_of(neighbour.mac) or self.table.bound_ports_by_mac.get(neighbour.mac)
             by_port[out_port].append(connections)
         return {port: self.table.space.union(sets) for port, sets in by_port.items()}

@@ -39,11 +39,11 @@ class LazyIntersection(Struct, frozen=True):
 
     Attributes:
         servers: A set that does not depend on the client's address.
-        rest: The remaining constraints, which are often the same for many servers.
+        constraints: The remaining constraints, which are often the same for many servers.
     """
 
     servers: Connections
-    rest: Connections
+    constraints: Connections
 
 
 class ClientUnion:
@@ -57,26 +57,30 @@ class ClientUnion:
         self._parts = parts
         self._by_block: dict[int, Connections] = {}
 
-    def of(self, client: str | None) -> Connections:
-        """Return the part of the union that applies to one client address, or the full union if `client` is None."""
+    def for_client(self, client: str | None) -> Connections:
+        """Return the part of the union that applies to one client address, or the full union if `client` is None.
+
+        The full union can be huge, so it is built and cached only for the client's /8 block, and then narrowed to the address.
+        """
         if client is None:
-            return self._whole
+            return self._for_all_clients
         space = self._space
         number = ipv4(client)
         if number is None:  # a NAT rule may name an IPv6 address
             return space.nothing
         block = prefix(number, len(space.client_block.levels))
         if block not in self._by_block:
-            self._by_block[block] = self._unite(lambda rest: space.client_block.given(rest, block))
+            self._by_block[block] = self._unite(lambda constraints: space.client_block.given(constraints, block))
         return space.client.given(self._by_block[block], client)
 
     @cached_property
-    def _whole(self) -> Connections:
-        return self._unite(lambda rest: rest)
+    def _for_all_clients(self) -> Connections:
+        """The union of all parts, without restricting it to any client address."""
+        return self._unite(lambda constraints: constraints)
 
     def _unite(self, narrow: Callable[[Connections], Connections]) -> Connections:
         """Build the union, after applying `narrow` to the client-dependent operand of each part."""
-        return self._space.union(part.servers & narrow(part.rest) for part in self._parts)
+        return self._space.union(part.servers & narrow(part.constraints) for part in self._parts)
 
 
 class FanOut:
@@ -86,25 +90,26 @@ class FanOut:
 
     Attributes:
         parts: The connections, by location (see Disposition).
-        united: Their union over all locations.
+        at_any_location: Their union over all locations.
     """
 
     def __init__(self, space: Space, parts: Mapping[str, Sequence[LazyIntersection]]) -> None:
+        """Store the connections that end beyond a device. `parts` groups them by location: a receiver, a dropping rule or a reason."""
         self._space = space
         self.parts = parts
         self._all_parts = list(chain.from_iterable(parts.values()))
-        self.united = ClientUnion(space, self._all_parts)
+        self.at_any_location = ClientUnion(space, self._all_parts)
         self._behind_snat: dict[PickedPort, FanOut] = {}
 
     @cached_property
     def by_location(self) -> dict[str, Connections]:
         """The connections that end at each location, for all clients."""
-        return {location: ClientUnion(self._space, parts).of(None) for location, parts in self.parts.items()}
+        return {location: ClientUnion(self._space, parts).for_client(None) for location, parts in self.parts.items()}
 
     @cached_property
     def clients(self) -> Connections:
         """The set of client addresses that occur in any part."""
-        return self._space.union(map(self._space.clients_of, {part.rest for part in self._all_parts}))
+        return self._space.union(map(self._space.clients_of, {part.constraints for part in self._all_parts}))
 
     @cached_property
     def labelled(self) -> ClientUnion:
@@ -112,11 +117,11 @@ class FanOut:
         label = self._space.receiver.equal_to
         labelled_parts: list[LazyIntersection] = []
         for location, parts in self.parts.items():
-            labelled_parts += [LazyIntersection(part.servers & label(location), part.rest) for part in parts]
+            labelled_parts += [LazyIntersection(part.servers & label(location), part.constraints) for part in parts]
         return ClientUnion(self._space, labelled_parts)
 
     def behind_snat(self, port: PickedPort) -> FanOut:
-        """Return this fan-out as it applies to clients whose source port SNAT has replaced with `port`.
+        """Return these shared results as they apply to clients whose source port SNAT has replaced with `port`.
 
         Few rules test a client's port, so the result is usually this same object.
         """
@@ -124,7 +129,7 @@ class FanOut:
             translate = port.as_client_port
             translated = {}
             for location, parts in self.parts.items():
-                translated[location] = [LazyIntersection(part.servers, translate(part.rest)) for part in parts]
+                translated[location] = [LazyIntersection(part.servers, translate(part.constraints)) for part in parts]
             self._behind_snat[port] = self if translated == self.parts else FanOut(self._space, translated)
         return self._behind_snat[port]
 
@@ -136,14 +141,14 @@ class Branch(Struct, frozen=True):
         location: Where the connections end. Empty if the fan-out supplies the locations.
         fan_out: If set, only connections that are also in the fan-out count. That intersection may be large, so SenderReachability computes
             it on demand.
-        seen_as: The sender's address at the fan-out, after any NAT. None if it is still the variable Space.client.
+        source_after_nat: The sender's address at the fan-out, after any NAT. None if it is still the variable Space.client.
     """
 
     connections: Connections
     disposition: Disposition
     location: str
     fan_out: FanOut | None = None
-    seen_as: str | None = None
+    source_after_nat: str | None = None
 
     def only(self, connections: Connections) -> Branch:
         """Return a copy of the branch, restricted to `connections`."""
@@ -153,7 +158,7 @@ class Branch(Struct, frozen=True):
 class SenderReachability:
     """One sender's row of the reachability matrix.
 
-    Its sets still depend on random choices (see Space.possibly), and are not limited to Space.valid.
+    Its sets still depend on which uplink, route and so on gets picked (see Space.possibly), and are not limited to Space.valid.
     """
 
     def __init__(self, space: Space, branches: Iterable[Branch]) -> None:
@@ -189,14 +194,17 @@ class SenderReachability:
         """Yield the connections that have a disposition at `location` (None: anywhere), as tuples of sets to be intersected.
 
         The full result is the union of these intersections. They may be large, so the caller decides whether to compute them.
+
+        A branch with a `fan_out` was followed only as far as a device. The fan-out holds the results beyond that device for all senders,
+        and supplies the locations if the branch has none.
         """
         for branch in self._branches(disposition):
             fan_out = branch.fan_out
             if location in (None, branch.location):
-                yield (branch.connections, fan_out.united.of(branch.seen_as)) if fan_out else (branch.connections,)
+                yield (branch.connections, fan_out.at_any_location.for_client(branch.source_after_nat)) if fan_out else (branch.connections,)
             elif fan_out and not branch.location:
                 for part in fan_out.parts.get(str(location), ()):
-                    yield branch.connections, part.servers, of_client(self._space, branch.seen_as, part.rest)
+                    yield branch.connections, part.servers, evaluate_for_client(self._space, branch.source_after_nat, part.constraints)
 
     def by_location(self, disposition: Disposition, among: Connections | None = None) -> dict[str, Connections]:
         """Return the connections that have a disposition, grouped by receiver, dropping rule or reason.
@@ -226,18 +234,21 @@ class SenderReachability:
         return [branch for branch in narrowed if branch.connections]
 
     def _at_any_location(self, branch: Branch) -> Connections:
-        """Return a branch's connections, keeping only those that also get through its fan-out if it has one."""
-        return branch.connections & branch.fan_out.united.of(branch.seen_as) if branch.fan_out else branch.connections
+        """Return the connections of one result (`branch`), wherever they end.
+
+        If they were followed only as far as a device, keep those that are also in the shared results beyond that device (`fan_out`).
+        """
+        return branch.connections & branch.fan_out.at_any_location.for_client(branch.source_after_nat) if branch.fan_out else branch.connections
 
     def _labelled(self, branch: Branch) -> Connections:
         """Return a branch's connections, with the location at which each one ends stored in Space.receiver."""
         if branch.fan_out:
-            return branch.connections & branch.fan_out.labelled.of(branch.seen_as)
+            return branch.connections & branch.fan_out.labelled.for_client(branch.source_after_nat)
         return branch.connections & self._space.receiver.equal_to(branch.location)
 
     def _through_fan_out(self, branch: Branch, for_all_clients: Connections) -> Connections:
-        """Intersect a branch's connections with a set from its fan-out, evaluated for the sender's address after NAT."""
-        return branch.connections & of_client(self._space, branch.seen_as, for_all_clients)
+        """Intersect a branch's connections with a result that covers all clients, evaluated for the sender's address after NAT."""
+        return branch.connections & evaluate_for_client(self._space, branch.source_after_nat, for_all_clients)
 
 
 def _without_intersection(wanted: Connections, factors: Sequence[Connections]) -> Connections:
@@ -247,11 +258,11 @@ def _without_intersection(wanted: Connections, factors: Sequence[Connections]) -
     """
     remainder = wanted - factors[0]
     for factor in factors[1:]:
-        if remainder != wanted:
+        if remainder != wanted:  # otherwise the remainder cannot grow any more
             remainder |= wanted - factor
     return remainder
 
 
-def of_client(space: Space, client: str | None, for_all_clients: Connections) -> Connections:
+def evaluate_for_client(space: Space, client: str | None, for_all_clients: Connections) -> Connections:
     """Evaluate a set that covers all clients for one client address. If `client` is None, return the set unchanged."""
     return space.client.given(for_all_clients, client) if client else for_all_clients

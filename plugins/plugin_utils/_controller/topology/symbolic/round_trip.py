@@ -43,7 +43,7 @@ class RequestLeg(Leg):
         """Record pings to the router as ARRIVED, and send its replies, which count as return traffic. Other requests are lost."""
         pings = flow.connections & self.space.pings
         self.record(Disposition.ARRIVED, pings, router.id)
-        reply = replace(self.context.reply_to(flow.state), is_made_by_router=True, is_return=self.context.if_trackable)
+        reply = replace(self.context.reply_to(flow.state), is_made_by_router=True, is_return=self.context.true_if_trackable)
         replies = self.replies_from(router.id, flow.state)
         replies.attempt(replies.cross, router, Flow(pings - self.space.one_way, reply))
 
@@ -55,7 +55,7 @@ class ReplyLeg(Leg):
         super().__init__(requests.context, requests.request)
         self.receiver = receiver
 
-    def expected(self, flow: Flow) -> Connections:
+    def accepted_by_client(self, flow: Flow) -> Connections:
         """Return the connections whose reply the client accepts: it must come from the address and port that the client sent to."""
         return flow.connections & flow.state.where_reply_to(self.space, self.request.source_socket, self.request.destination_socket)
 

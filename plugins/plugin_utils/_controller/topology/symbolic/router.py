@@ -57,20 +57,20 @@ def _balance(leg: Leg, balancer_id: str, flow: Flow) -> tuple[list[Flow], Flow]:
         if not to_vip:
             continue
         members = sorted(context.members(str(vip.pool_id)), key=lambda member: member.id)
-        for member, chosen in context.choose(to_vip, members):
-            balanced.append(nat.apply_dynamic_dnat(context, balancer_id, chosen, Socket(str(member.address), member.port)))
+        for member, to_member in context.explore_options(to_vip, members):
+            balanced.append(nat.apply_dynamic_dnat(context, balancer_id, to_member, Socket(str(member.address), member.port)))
     return balanced, flow
 
 
 def _split_by_next_hop(leg: Leg, router: Router, flow: Flow) -> list[tuple[NextHop, Flow]]:
-    """Look a flow up in the routing table, and return (next hop, flow) pairs. Equal routes are a random choice."""
+    """Look a flow up in the routing table, and return (next hop, flow) pairs. All equally good routes are explored."""
     by_next_hop: dict[NextHop, list[Flow]] = defaultdict(list)
     for next_hops, connections in leg.context.routing_table(router).look_up(flow.state.source, flow.state.destination).items():
         routed = flow.only(connections)
         if not routed:
             continue
-        for next_hop, chosen in leg.context.choose(routed, next_hops):
-            by_next_hop[next_hop].append(chosen)
+        for next_hop, via_next_hop in leg.context.explore_options(routed, next_hops):
+            by_next_hop[next_hop].append(via_next_hop)
     return [(next_hop, routed) for next_hop, flows in by_next_hop.items() for routed in merge(flows)]
 
 
@@ -87,7 +87,7 @@ def _follow_route(leg: Leg, router: Router, next_hop: NextHop, flow: Flow) -> No
     if next_hop.type != "normal":
         raise NotSimulated(f"a route of type {next_hop.type} is not modelled")
     port = leg.topology.port(next_hop.port_id)
-    flow = flow.without(leg.context.for_port_itself(port, flow.state.destination))
+    flow = flow.without(leg.context.addressed_to_port(port, flow.state.destination))
     for accepted in _after_routing(leg, router, flow.rewrite(out_port=port.id)):
         addressed = _address_to_next_hop(leg, port, next_hop, accepted.rewrite(source_mac=port.mac))
         _send(leg, port, addressed)
@@ -116,7 +116,7 @@ def _address_to_next_hop(leg: Leg, port: Port, next_hop: NextHop, flow: Flow) ->
     peer = leg.topology.port(port.peer_id)
     if peer.kind == "router":
         return flow.rewrite(destination_mac=peer.mac)
-    return leg.resolve(leg.context.neighbour_table(peer.device), address, flow)
+    return leg.resolve_arp(leg.context.neighbour_table(peer.device), address, flow)
 
 
 def _send(leg: Leg, port: Port, flow: Flow) -> None:

@@ -20,6 +20,7 @@ ALL = "all"
 _PORTS = range(1, 65536)
 _PROTOCOLS = range(1, 256)
 _ICMP_VALUES = range(256)
+_UNFRAGMENTED = 0  # a value of Space.fragment
 
 
 class Addresses(Struct, frozen=True, order=True):
@@ -52,14 +53,14 @@ class Block(Struct, frozen=True):
 class SetFormatter:
     """A formatter for the sets of one Space. It caches its results, because a cloud has few distinct sets of services.
 
-    A set must not depend on Space.receiver. If it depends on random choices, the text covers every connection that is possible.
+    A set must not depend on Space.receiver. The text covers every connection that is in the set on at least one possible path.
     """
 
     def __init__(self, space: Space) -> None:
         self._space = space
-        self._services: dict[Connections, tuple[str, ...]] = {}
-        self._addresses = cache(self._shortest_addresses)
-        self._ports = cache(lambda protocol, ports: list(self._port_ranges(protocol, ports)))
+        self._labels_by_set: dict[Connections, tuple[str, ...]] = {}
+        self._cached_shortest_addresses = cache(self._shortest_addresses)
+        self._cached_port_ranges = cache(lambda protocol, ports: list(self._port_ranges(protocol, ports)))
         self._nonzero_ports = space.server_port.within(_PORTS) & space.client_port.within(_PORTS)
 
     def blocks(self, packets: Connections, all_clients: Connections | None = None, all_servers: Connections | None = None) -> list[Block]:
@@ -90,7 +91,7 @@ class SetFormatter:
             ranges: Ascending ranges of numeric addresses, as in one value of variable.partition().
             among: The addresses that matter to the reader, such as those outside the cloud. No others are listed as exceptions.
         """
-        return self._addresses(variable, tuple(ranges), among or self._space.everything)
+        return self._cached_shortest_addresses(variable, tuple(ranges), among or self._space.everything)
 
     def _shortest_addresses(self, variable: AddressVariable, ranges: Sequence[range], among: Connections) -> Addresses:
         """Express address ranges as prefixes or, if shorter, as their supernet except the gaps that lie within `among`."""
@@ -115,24 +116,25 @@ class SetFormatter:
         Raises:
             ValueError: The set depends on an address.
         """
-        if connections not in self._services:
-            self._services[connections] = tuple(self._service_labels(self._space.possibly(connections) & self._space.valid))
-        return self._services[connections]
+        if connections not in self._labels_by_set:
+            self._labels_by_set[connections] = tuple(self._service_labels(self._space.possibly(connections) & self._space.valid))
+        return self._labels_by_set[connections]
 
     def plain_services(self, services: Connections) -> tuple[str, ...]:
         """Return shorter, less exact labels than services() does.
 
         Fragments are mentioned only if the set has no unfragmented packet, and ICMP types only if it has no pings.
         """
-        whole = services & self._space.unfragmented
+        unfragmented = services & self._space.unfragmented
         first = services & self._space.first_fragments
-        if not whole and first and services & self._space.later_fragments:
+        if not unfragmented and first and services & self._space.later_fragments:
+            # With both kinds of fragment, "first fragments of tcp/22" is shortened to "fragments of tcp/22".
             return tuple(label.removeprefix("first ") for label in self.services(first))
-        if not whole:
+        if not unfragmented:
             return self.services(services)
-        if whole & self._space.pings:
-            whole |= self._space.icmp & self._space.unfragmented
-        return tuple(label.removesuffix("/any") for label in self.services(whole))
+        if unfragmented & self._space.pings:
+            unfragmented |= self._space.icmp & self._space.unfragmented
+        return tuple(label.removesuffix("/any") for label in self.services(unfragmented))
 
     def _service_labels(self, connections: Connections) -> Iterator[str]:
         """Yield labels for a set's unfragmented packets, then for its first fragments, then for its later fragments.
@@ -142,14 +144,14 @@ class SetFormatter:
         """
         space = self._space
         kinds = (space.unfragmented, space.first_fragments, space.later_fragments)
-        whole, first, later = (space.fragment.forget(connections & kind) for kind in kinds)
-        yield from self._protocol_labels(whole)
-        first_match_whole = bool(whole) and first == whole
-        later_match_whole = later == space.server_port.forget(space.client_port.forget(whole))
-        if first_match_whole and later_match_whole:
+        unfragmented, first, later = (space.fragment.forget(connections & kind) for kind in kinds)
+        yield from self._protocol_labels(unfragmented)
+        first_match_unfragmented = bool(unfragmented) and first == unfragmented
+        later_match_unfragmented = later == space.server_port.forget(space.client_port.forget(unfragmented))
+        if first_match_unfragmented and later_match_unfragmented:
             yield "their fragments"
             return
-        if first_match_whole:
+        if first_match_unfragmented:
             yield "their first fragments"
         else:
             yield from (f"first fragments of {label}" for label in self._protocol_labels(first))
@@ -158,7 +160,8 @@ class SetFormatter:
     def _protocol_labels(self, connections: Connections) -> list[str]:
         """Return labels such as ["icmp", "tcp/22"], or ["all"], for a set that does not depend on fragmentation."""
         space = self._space
-        if not (space.valid & space.unfragmented) - connections:
+        missing = (space.valid & space.unfragmented) - connections
+        if not missing:
             return [ALL]
         labels = self._icmp_labels(space.protocol.given(connections, ICMP))
         for protocol in (TCP, UDP):
@@ -182,25 +185,25 @@ class SetFormatter:
     def _icmp_types(self, headers: Connections) -> list[str]:
         """List the ICMP types in a set as TYPE or TYPE/CODE ranges, such as ["0-2", "3/4"]."""
         labels = []
-        for types, cofactor in _ranges_with_cofactors(self._space.icmp_type, headers):
-            for codes in _ranges(self._space.icmp_code, cofactor):
+        for types, code_set in _ranges_with_other_fields(self._space.icmp_type, headers):
+            for codes in _ranges(self._space.icmp_code, code_set):
                 labels.append(_format_range(types) if codes == _ICMP_VALUES else f"{_format_range(types)}/{_format_range(codes)}")  # noqa: PERF401
         return labels
 
     def _port_labels(self, protocol: int, connections: Connections) -> list[str]:
         """Return labels for one protocol's ports in a set, such as ["tcp/22", "tcp/80-90"]."""
-        return self._ports(protocol, self._space.protocol.given(connections, protocol))
+        return self._cached_port_ranges(protocol, self._space.protocol.given(connections, protocol))
 
     def _port_ranges(self, protocol: int, ports: Connections) -> Iterator[str]:
         """Yield a label for each range of destination ports in `ports`, such as "tcp/22" or "udp from port 53"."""
         space = self._space
         # Space.valid excludes DHCP's ports. Treat them like the next client port, so that they split no range.
-        invalid = space.protocol.given(space.fragment.given(~space.valid, 0), protocol)
+        invalid = space.protocol.given(space.fragment.given(~space.valid, _UNFRAGMENTED), protocol)
         ports |= invalid & space.client_port.given(ports, dhcp.CLIENT_PORT + 1)
         name = PROTOCOL_NAMES[protocol]
-        for server_ports, cofactor in _ranges_with_cofactors(space.server_port, ports & self._nonzero_ports):
+        for server_ports, client_port_set in _ranges_with_other_fields(space.server_port, ports & self._nonzero_ports):
             label = name if server_ports == _PORTS else f"{name}/{_format_range(server_ports)}"
-            client_ports = _ranges(space.client_port, cofactor)
+            client_ports = _ranges(space.client_port, client_port_set)
             yield label if client_ports == [_PORTS] else f"{label} from port {' or '.join(map(_format_range, client_ports))}"
 
 
@@ -222,18 +225,18 @@ def _other_protocols(numbers: set[int], sctp_labels: list[str]) -> list[str]:
     return [f"other protocols but {' and '.join(exceptions)}" if exceptions else "other protocols"]
 
 
-def _ranges_with_cofactors(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
+def _ranges_with_other_fields(variable: Variable, connections: Connections) -> list[tuple[range, Connections]]:
     """Return the ranges of values that a field has in a set, ascending, each with the set's constraints on the other fields.
 
     For example, a range of destination ports comes with its source ports. The set must not depend on a field before `variable`.
     """
-    pairs = [(values, cofactor) for cofactor, ranges in variable.partition(connections).items() for values in ranges]
+    pairs = [(values, other_fields) for other_fields, ranges in variable.partition(connections).items() for values in ranges]
     return sorted(pairs, key=lambda pair: pair[0].start)
 
 
 def _ranges(variable: Variable, connections: Connections) -> list[range]:
     """Return the ranges of values that a field has in a set, in ascending order."""
-    return [values for values, _rest in _ranges_with_cofactors(variable, connections)]
+    return [values for values, _rest in _ranges_with_other_fields(variable, connections)]
 
 
 def _format_range(values: range) -> str:

@@ -36,6 +36,7 @@ class Connections(Struct, frozen=True, gc=False):
         return Connections(self.diagram ^ other.diagram)
 
     def __sub__(self, other: Connections) -> Connections:
+        """Return the set difference. In the oxidd library, a.imp_strict(b) means "b and not a"."""
         return Connections(other.diagram.imp_strict(self.diagram))
 
     def __invert__(self) -> Connections:
@@ -92,6 +93,7 @@ class Variable(Expression):
     """
 
     def __init__(self, manager: BCDDManager, levels: range) -> None:
+        """Create an integer field whose bits are the decision diagram variables numbered `levels`, most significant first."""
         super().__init__()
         self._manager = manager
         self.levels = levels
@@ -129,8 +131,8 @@ class Variable(Expression):
     def _starting_with(self, leading: int, length: int) -> Connections:
         """Return the connections in which the first `length` bits of this field equal `leading`, as in a CIDR prefix match."""
         diagram = self._manager.true()
-        for position, literals in enumerate(reversed(self._literals[:length])):
-            diagram &= literals[leading >> position & 1]
+        for position, (is_zero, is_one) in enumerate(reversed(self._literals[:length])):
+            diagram &= is_one if leading >> position & 1 else is_zero
         return Connections(diagram)
 
     # Taking sets apart
@@ -171,8 +173,8 @@ class Variable(Expression):
         Raises:
             ValueError: The set depends on a field that comes before this one in the diagram.
         """
-        top = connections.diagram.node_level()
-        if top is not None and top < self.levels.start:
+        first_tested_level = connections.diagram.node_level()
+        if first_tested_level is not None and first_tested_level < self.levels.start:
             raise ValueError("the set mentions a higher field")
         classes: dict[Connections, list[range]] = defaultdict(list)
         for block, cofactor in self._blocks(connections.diagram, self.levels.start, range(self.size)):
@@ -194,12 +196,13 @@ class Variable(Expression):
         """
         if not diagram.satisfiable():
             return
-        top = diagram.node_level()
+        first_tested_level = diagram.node_level()
         children = diagram.cofactors()
-        if children is None or top not in self.levels:
+        if children is None or first_tested_level not in self.levels:  # no further bit of this field is tested
             yield block, Connections(diagram)
             return
-        upper, lower = children if top == level else (diagram, diagram)
+        # If the diagram does not test this bit, both halves have the same constraints.
+        upper, lower = children if first_tested_level == level else (diagram, diagram)
         middle = (block.start + block.stop) // 2
         yield from self._blocks(lower, level + 1, range(block.start, middle))
         yield from self._blocks(upper, level + 1, range(middle, block.stop))

@@ -1,6 +1,10 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The header space: variables for a connection's headers as its client sends them, and for the random choices on its path."""
+"""The header space: variables for a connection's headers as its client sends them, and for the picks that are made on its path.
+
+A pick, or "random choice", is a decision that the client cannot control, such as which of two equal routes MidoNet takes. The engine
+draws nothing at random: each pick is a variable, so a set covers every option.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from ..simulation.value_sets import Prefix
 from .sets import AddressVariable, Connections, NameVariable, Variable, unite
 
 FRAGMENTS: Sequence[Literal["first", "later"] | None] = (None, "first", "later")  # indexed by the value of Space.fragment
-_MAX_CHOICES = 8  # the most random choices that one round trip can make
+_MAX_CHOICES = 8  # the most picks that one round trip can make
 _CHOICE_BITS = 10
 # The capacity is only reserved. A node takes about 25 bytes once it is used.
 _NODES_FOR_ANY_CLOUD = 1 << 24
@@ -71,7 +75,7 @@ def header_space(*topologies: Topology) -> Iterator[Space]:
 class Space:
     """The variables of the header space, and commonly used sets. Sets from different spaces cannot be combined.
 
-    snat_port, uplink, return_path, choices and agent_restarted model random choices, which the client cannot control.
+    snat_port, uplink, return_path, choices and agent_restarted model the picks on a path, which the client cannot control.
 
     Args:
         receivers: The number of distinct names that `receiver` must be able to hold.
@@ -114,15 +118,15 @@ class Space:
         self.return_path = Variable(manager, manager.add_vars(_CHOICE_BITS))
         self.choices = [Variable(manager, manager.add_vars(_CHOICE_BITS)) for _choice in range(_MAX_CHOICES)]
         self.agent_restarted = Variable(manager, manager.add_vars(1)).equal_to(1)
-        self._random_choices = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
+        self._pick_variables = Variable(manager, range(self.snat_port.levels.start, manager.num_vars()))
         self.client_block = Variable(manager, self.client.levels[:8])
-        self._below_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
+        self._fields_other_than_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
 
         self.unfragmented = self.fragment.equal_to(0)
         self.first_fragments = self.fragment.equal_to(1)
         self.later_fragments = ~(self.unfragmented | self.first_fragments)
         by_kind = {None: self.unfragmented, "first": self.first_fragments, "later": self.later_fragments}
-        self.admitted_by_policy = {name: self.union(by_kind[kind] for kind in kinds) for name, kinds in FRAGMENT_POLICIES.items()}
+        self.by_fragment_policy = {name: self.union(by_kind[kind] for kind in kinds) for name, kinds in FRAGMENT_POLICIES.items()}
         self.icmp = self.protocol.equal_to(ICMP)
         self.with_ports = self.protocol.within(frozenset([TCP, UDP, SCTP])) - self.later_fragments
         self.with_icmp_header = self.icmp - self.later_fragments
@@ -150,19 +154,22 @@ class Space:
         return unite(self._manager, sets)
 
     def possibly(self, connections: Connections) -> Connections:
-        """Return the connections that are in the set for at least one random choice of uplink, route, pool member and so on."""
-        return self._random_choices.forget(connections)
+        """Return the connections that are in the set on at least one of their possible paths.
+
+        Paths differ in the uplink, route, pool member and so on that gets picked. The result no longer depends on those picks.
+        """
+        return self._pick_variables.forget(connections)
 
     def certainly(self, connections: Connections) -> Connections:
-        """Return the connections that are in the set for every random choice of uplink, route, pool member and so on.
+        """Return the connections that are in the set whichever uplink, route, pool member and so on gets picked.
 
-        Call receiver.forget() on the set first, unless the receiver must also be the same for every choice.
+        Call receiver.forget() on the set first, unless the receiver must also be the same for every pick.
         """
         return ~self.possibly(~connections)
 
     def clients_of(self, connections: Connections) -> Connections:
         """Return the client addresses that occur in a set, as a set that constrains no other field."""
-        return self._below_client.forget(connections)
+        return self._fields_other_than_client.forget(connections)
 
     def of_service(self, service: Service) -> Connections:
         """Return all connections of a service. A port of None means any port, and ICMP without a type means pings."""
@@ -211,7 +218,8 @@ class Space:
         connections = self.server.given(connections, server)
         service = self._example_service(connections)
         connections &= self.of_service(service)
-        if self.snat_port.forget(connections) == connections:
+        any_snat_port_fits = self.snat_port.forget(connections) == connections
+        if any_snat_port_fits:
             return Example(client, server, service)
         return Example(client, server, service, _ephemeral_port(self.snat_port, connections))
 
@@ -221,8 +229,9 @@ class Space:
         connections = _prefer(connections, [default_external, ~variable.within(Prefix("0.0.0.0/8"))])
         lowest = variable.lowest(connections)
         # The first address of a network is rarely a host's.
-        starts_network = lowest % 4 == 0 and bool(connections & variable.equal_to(variable.text(lowest + 1)))
-        return variable.text(lowest + 1 if starts_network else lowest)
+        may_be_network_address = lowest % 4 == 0  # subnets of /30 or wider start at a multiple of 4
+        use_next = may_be_network_address and bool(connections & variable.equal_to(variable.text(lowest + 1)))
+        return variable.text(lowest + 1 if use_next else lowest)
 
     def _example_service(self, connections: Connections) -> Service:
         """Pick a protocol and ports from a set, preferring a well-known destination port and an ephemeral source port.

@@ -34,7 +34,7 @@ class CompiledRule(Struct, frozen=True):
 
     Attributes:
         rule: The first of `rules`.
-        asks_for_direction: Whether the rule tests for forward or return flow.
+        tests_flow_direction: Whether the rule tests for forward or return flow.
         table: The address mapping, if these are static NAT rules that differ only in their addresses. In that case `matcher` holds only the
             tests that they share.
     """
@@ -42,28 +42,28 @@ class CompiledRule(Struct, frozen=True):
     rule: Rule
     rules: Sequence[Rule]
     matcher: Matcher
-    asks_for_direction: bool
+    tests_flow_direction: bool
     table: NatTable | None
 
 
-class _Step(Struct, frozen=True):
+class _EffectiveRule(Struct, frozen=True):
     """A rule that can have an effect, with its compiled condition.
 
     Attributes:
-        address: The single address that a static NAT rule translates. If it is set, `match` omits the test for that address.
+        static_nat_address: The single address that a static NAT rule translates. If it is set, `match` omits the test for that address.
     """
 
     rule: Rule
     match: Match
-    address: str | None = None
+    static_nat_address: str | None = None
 
-    def run_key(self) -> object:
+    def merge_key(self) -> object:
         """Return a key that is equal for consecutive rules that can be merged into one.
 
         These are static NAT rules that differ only in their addresses, and accept or return rules without connection tracking. Drop rules
         are never merged, because a report may have to name the exact rule.
         """
-        if self.address:
+        if self.static_nat_address:
             return self.rule.type, self.rule.action, self.match
         is_mergeable = self.rule.type in ("accept", "return") and not _tests_flow_direction(self.rule)
         return self.rule.type if is_mergeable else self.rule
@@ -76,17 +76,17 @@ def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequen
         matcher_of: Returns the cached Matcher for a tuple of conditions.
     """
     compiled_rules = []
-    for _key, run in groupby(_effective_rules(topology, chain), _Step.run_key):
-        steps = list(run)
-        first = steps[0]
-        distinct_matches = tuple({step.match: None for step in steps})
+    for _key, run in groupby(_effective_rules(topology, chain), _EffectiveRule.merge_key):
+        mergeable = list(run)
+        first = mergeable[0]
+        distinct_matches = tuple({effective.match: None for effective in mergeable})
         matcher = matcher_of(distinct_matches)
-        table = _nat_table(space, steps) if first.address else None
-        compiled_rules.append(CompiledRule(first.rule, [step.rule for step in steps], matcher, _tests_flow_direction(first.rule), table))
+        table = _nat_table(space, mergeable) if first.static_nat_address else None
+        compiled_rules.append(CompiledRule(first.rule, [effective.rule for effective in mergeable], matcher, _tests_flow_direction(first.rule), table))
     return compiled_rules
 
 
-def _effective_rules(topology: Topology, chain: str) -> Iterator[_Step]:
+def _effective_rules(topology: Topology, chain: str) -> Iterator[_EffectiveRule]:
     """Yield the rules of a chain that can have an effect.
 
     A rule never matches if an earlier rule with the same condition has already ended the chain. Neutron adds such duplicates for each
@@ -99,7 +99,7 @@ def _effective_rules(topology: Topology, chain: str) -> Iterator[_Step]:
             continue
         if rule.type in _TERMINAL_TYPES:
             terminal_matches.add(match)
-            yield _Step(rule, match)
+            yield _EffectiveRule(rule, match)
         else:
             terminal_matches.clear()  # the headers may change here
             yield _without_address_test(rule, match)
@@ -128,24 +128,24 @@ def _has_no_effect(topology: Topology, rule: Rule) -> bool:
     return needs_quoted_packet or rule.type == "trace"
 
 
-def _without_address_test(rule: Rule, match: Match) -> _Step:
-    """Wrap a rule in a _Step, separating a static NAT rule's single address from the rest of its condition.
+def _without_address_test(rule: Rule, match: Match) -> _EffectiveRule:
+    """Wrap a rule in an _EffectiveRule, separating a static NAT rule's single address from the rest of its condition.
 
     Rules that differ only in that address, such as those of floating IPs, can then be merged into one table.
     """
     prefix = _translated_prefix(rule)
     if prefix is None:
-        return _Step(rule, match)
+        return _EffectiveRule(rule, match)
     address_test = Test(TRANSLATED_FIELD[rule.type], Prefix(prefix), is_inverted=False)
     shared = replace(match, tests=tuple(test for test in match.tests if test != address_test))
-    return _Step(rule, shared, prefix.removesuffix("/32"))
+    return _EffectiveRule(rule, shared, prefix.removesuffix("/32"))
 
 
-def _nat_table(space: Space, steps: Sequence[_Step]) -> NatTable:
+def _nat_table(space: Space, mergeable: Sequence[_EffectiveRule]) -> NatTable:
     """Build the address mapping of consecutive static NAT rules. The first rule for an address wins."""
     table = NatTable(space)
-    for step in steps:
-        table.targets.setdefault(str(step.address), step.rule.nat_targets[0].first_address)
+    for effective in mergeable:
+        table.targets.setdefault(str(effective.static_nat_address), effective.rule.nat_targets[0].first_address)
     return table
 
 
@@ -197,7 +197,7 @@ class RoutingTable:
     def __init__(self, topology: Topology, space: Space, router: Router) -> None:
         """Sort the routes by longest prefix and then lowest weight, and index them by prefix length and network."""
         self._space = space
-        self._classes = cache(self._classify)
+        self._cached_group_by_next_hops = cache(self._group_by_next_hops)
         self._tests_source = any(route.source != _ANY_SOURCE for route in router.routes.all())
         by_rank: dict[tuple[int, int, int], EqualRoutes] = {}
         for route in router.routes.all():
@@ -213,25 +213,25 @@ class RoutingTable:
             self._by_host_bits[host_bits].setdefault(leading_bits, []).append(routes)
 
     def look_up(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
-        """Group connections by the next hops of their best routes, among which the agent picks at random.
+        """Group connections by the next hops of their best routes. Each key lists all the next hops that the agent may pick.
 
         Connections without a route are left out. The result is cached, and shared by all sources if no route tests the source address.
         Raises MalformedAddress.
         """
-        return self._classes(source if self._tests_source else self._space.client, destination)
+        return self._cached_group_by_next_hops(source if self._tests_source else self._space.client, destination)
 
-    def _classify(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
+    def _group_by_next_hops(self, source: Address, destination: Address) -> dict[tuple[NextHop, ...], Connections]:
         """Assign each connection to its best matching routes, and group the connections by the next hops of those routes."""
         unrouted = self._space.everything
-        classes: dict[tuple[NextHop, ...], Connections] = {}
+        groups: dict[tuple[NextHop, ...], Connections] = {}
         for routes in self._routes_for(destination):
             matching = unrouted & having(self._space, destination, routes.destination)
             if not matching:
                 continue
             for next_hops, connections in self._split_by_usable_routes(routes.candidates, source, matching):
                 unrouted -= connections
-                classes[next_hops] = classes.get(next_hops, connections) | connections
-        return classes
+                groups[next_hops] = groups.get(next_hops, connections) | connections
+        return groups
 
     def _split_by_usable_routes(
         self, candidates: list[Candidate], source: Address, matching: Connections
@@ -243,15 +243,15 @@ class RoutingTable:
         Returns:
             Pairs of (usable next hops, connections). Connections that can take none of the routes are left out.
         """
-        classes: list[tuple[set[NextHop], Connections]] = [(set(), matching)]
+        groups: list[tuple[set[NextHop], Connections]] = [(set(), matching)]
         for candidate in candidates:
             usable = having(self._space, source, candidate.source)
             if candidate.is_stale:
                 usable -= self._space.agent_restarted
-            with_route = [(next_hops | {candidate.next_hop}, connections & usable) for next_hops, connections in classes]
-            without_route = [(next_hops, connections - usable) for next_hops, connections in classes]
-            classes = [(next_hops, connections) for next_hops, connections in with_route + without_route if connections]
-        return [(tuple(sorted(next_hops)), connections) for next_hops, connections in classes if next_hops]
+            with_route = [(next_hops | {candidate.next_hop}, connections & usable) for next_hops, connections in groups]
+            without_route = [(next_hops, connections - usable) for next_hops, connections in groups]
+            groups = [(next_hops, connections) for next_hops, connections in with_route + without_route if connections]
+        return [(tuple(sorted(next_hops)), connections) for next_hops, connections in groups if next_hops]
 
     def _routes_for(self, destination: Address) -> list[EqualRoutes]:
         """Return the routes that may match a destination, best first.

@@ -142,9 +142,10 @@ class DropExplainer:
         )
 
     def _explain_wrong_nat(self, outcomes: Sequence[Outcome], goal: Endpoint) -> DropExplanation | None:
-        """Blame wrong NAT on the path, or preferably the audit problem on that path. Return None if no wrong NAT is found.
+        """Explain a security group's drop by wrong NAT earlier on the path to `goal`. Return None if no wrong NAT is found.
 
-        A security group is right to drop a packet that arrives with the wrong addresses.
+        The group is right to drop a packet that arrives with the wrong addresses. If the topology audit also found a problem on the path,
+        that problem is returned instead, as the underlying cause.
         """
         nat_fault = wrong_nat.find(self._topology, outcomes, goal)
         if nat_fault is None:
@@ -225,7 +226,8 @@ class DropExplainer:
         port = topology.ports.get(termination.port or "")
         if port is None or rule.chain_id not in port.filters:
             return None
-        if not topology.chain_owner(rule.chain_id)[0].startswith("OS_PORT_"):  # not a port filter that Neutron made
+        chain_role, _owner = topology.chain_owner(rule.chain_id)
+        if not chain_role.startswith("OS_PORT_"):  # not a port filter that Neutron made
             return drops.lost_tracking(topology, port)
         for chain in (rule.chain_id, *port.filters):
             if problem := lost_reply_rule(topology, port.id, chain):

@@ -43,7 +43,7 @@ class Narration(Struct, frozen=True):
 def narrate(topology: Topology, round_trip: RoundTrip) -> Narration:
     """Describe each step of a round trip. If it is blocked or unknown, the last line gives the reason and has `stops` set."""
     request = _describe_path(topology, round_trip.request, round_trip.arrival)
-    reply = _describe_path(topology, round_trip.reply, None)
+    reply = _describe_path(topology, round_trip.reply, arrival=None)
     if round_trip.explanation:
         failed_leg = reply if round_trip.reply else request
         device = failed_leg[-1].device if failed_leg else round_trip.explanation.subject
@@ -116,7 +116,8 @@ def _describe_accepting_rule(topology: Topology, rule: Rule) -> str:
     owner = names.chain(topology, rule.chain_id)
     if rule.condition.return_flow:
         return "passes as the reply of a known connection"
-    if owner.kind == "chain" and role:
+    is_internal_neutron_chain = owner.kind == "chain" and bool(role)
+    if is_internal_neutron_chain:
         return ""
     direction = {"OS_SG_INGRESS": "in", "OS_SG_EGRESS": "out"}.get(role, "pass")
     return f"{owner} lets it {direction}: {names.conditions(topology, rule)} (rule {rule.id})"
@@ -132,7 +133,8 @@ def _termination_lines(topology: Topology, termination: Termination) -> Iterator
         host = "" if port.kind == "uplink" else f" on {names.host(topology, topology.ports[port.id].host_id)}"
         yield Line(device, f"is delivered to {port}{host}", names.headers(termination.packet))
     elif termination.disposition is Disposition.ANSWERED:
-        yield Line(device, "the agent hands it to its metadata proxy" if termination.detail else "MidoNet answers it itself")
+        is_for_metadata_proxy = bool(termination.detail)
+        yield Line(device, "the agent hands it to its metadata proxy" if is_for_metadata_proxy else "MidoNet answers it itself")
 
 
 def _describe_dhcp_offer(settings: DhcpAnswer) -> str:

@@ -163,7 +163,8 @@ def _summary(question: Question, verdict: Reachability, shown: RoundTrip) -> str
 
 def _describe_service(service: Service) -> str:
     """Describe a service for the end of "A can reach B ...": "on tcp/22" if it names ports, and otherwise "with ..."."""
-    if service == Service(service.protocol):
+    has_only_protocol = service == Service(service.protocol)
+    if has_only_protocol:
         return f"with {names.protocol(ICMP if service.protocol is None else service.protocol)}"
     return f"on {service}" if service.has_ports else f"with {service}"
 
@@ -255,11 +256,11 @@ class _Conversation(Struct, frozen=True, dict=True):
             yield RoundTrip(Reachability.BLOCKED, explanation=DropExplanation(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
-            neighbour_mac, holder = self._arp_answer(arp, neighbour)
+            neighbour_mac, answering_port = self._arp_answer(arp, neighbour)
             if neighbour_mac is None:
                 yield self._conclude_unanswered_arp(arp, neighbour)
                 continue
-            learned = {(holder.device_id, neighbour_mac): holder.id} if holder else {}
+            learned = {(answering_port.device_id, neighbour_mac): answering_port.id} if answering_port else {}
             state = State(macs=learned, addresses=self._assumed_arp_entries)
             yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
@@ -300,7 +301,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         final_ports = [termination.port for termination in arp.terminations]
         fails_at_goal = neighbour == goal.address and (self._flood_skips_unbound_port(arp, goal) or goal.port in final_ports)
         if not was_flooded or fails_at_goal:
-            return self._conclude_failure(arp, None, arp.conditions)
+            return self._conclude_failure(arp, reply=None, conditions=arp.conditions)
         if any(port and port not in self.topology.neutron.ports for port in final_ports):
             return _unknown_round_trip(f"the topology does not tell who answers ARP for {neighbour}", arp)
         network = names.device(self.topology, arp.steps[0].device)
@@ -322,7 +323,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                 unanswered = DropExplanation(network, f"{network} has no enabled DHCP entry for {mac}")
                 yield RoundTrip(Reachability.BLOCKED, request, explanation=self.explainer.find_problem_on_path([request]) or unanswered)
             else:
-                yield self._conclude_failure(request, None, request.conditions)
+                yield self._conclude_failure(request, reply=None, conditions=request.conditions)
 
     def _check_offer(self, request: Outcome) -> RoundTrip:
         """Build the round trip for an answered DHCP discover. It succeeds if the offer reaches the VM with one of its addresses."""
@@ -353,9 +354,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             prior_conditions: The assumptions made so far, as clauses. Outcomes that contradict them are skipped.
             state: The MAC and ARP entries known from the preceding ARP exchange.
         """
-        claimed = [f"{address} answers ARP" for _bridge, address in self._assumed_arp_entries]
+        arp_conditions = [f"{address} answers ARP" for _bridge, address in self._assumed_arp_entries]
         for request in self._simulate(port_id, packet, state):
-            conditions = _merge_conditions([*claimed, *prior_conditions], request.conditions)
+            conditions = _merge_conditions([*arp_conditions, *prior_conditions], request.conditions)
             if conditions is None:
                 continue
             arrival = self._find_arrival(request, self.question.destination)
@@ -365,9 +366,9 @@ class _Conversation(Struct, frozen=True, dict=True):
             elif self.question.service.is_one_way and (arrival or is_for_router):
                 yield self._check_delivery(request, arrival, conditions)
             elif is_for_router and request.answer:
-                yield self._check_reply(request, request.answer, None, conditions)
+                yield self._check_reply(request, request.answer, arrival=None, conditions=conditions)
             elif arrival is None:
-                yield self._conclude_failure(request, None, conditions)
+                yield self._conclude_failure(request, reply=None, conditions=conditions)
             else:
                 yield from self._send_reply(request, arrival, conditions)
 
@@ -389,8 +390,8 @@ class _Conversation(Struct, frozen=True, dict=True):
             # A bridge port that is not Neutron's leads to a physical network.
             return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
         if port.is_uplink:
-            turns_back = self.question.source.kind == "outside"
-            return goal.kind == "address" and not turns_back and not self._is_router_address(goal.address)
+            comes_from_outside = self.question.source.kind == "outside"
+            return goal.kind == "address" and not comes_from_outside and not self._is_router_address(goal.address)
         return takes_frame(self.topology, port, packet)
 
     def _is_router_address(self, address: str | None) -> bool:
@@ -403,8 +404,8 @@ class _Conversation(Struct, frozen=True, dict=True):
         """Build the round trip for a delivered packet that expects no reply. `arrival` is None if a router received it."""
         inactive = self._explain_inactive_port(self.topology.port(arrival.port)) if arrival else None
         if inactive:
-            return RoundTrip(Reachability.BLOCKED, request, None, arrival, inactive, conditions)
-        return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, None, arrival, None, conditions))
+            return RoundTrip(Reachability.BLOCKED, request, arrival=arrival, explanation=inactive, conditions=conditions)
+        return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, arrival=arrival, conditions=conditions))
 
     def _send_reply(self, request: Outcome, arrival: Termination, prior_conditions: Sequence[str]) -> Iterator[RoundTrip]:
         """Send the receiver's reply to a delivered request, and yield the resulting round trips.
@@ -415,7 +416,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         port = self.topology.port(arrival.port)
         explanation = self._explain_inactive_port(port) or self._explain_bad_reply_gateway(port, arrival.packet)
         if explanation:
-            yield RoundTrip(Reachability.BLOCKED, request, None, arrival, explanation, tuple(prior_conditions))
+            yield RoundTrip(Reachability.BLOCKED, request, arrival=arrival, explanation=explanation, conditions=tuple(prior_conditions))
             return
         yield from self._reply_by(port, request, arrival, prior_conditions, request.state)
         client = arrival.packet.source
@@ -467,7 +468,11 @@ class _Conversation(Struct, frozen=True, dict=True):
         return DropExplanation(port_name, f"{port_name} is not active on {host}", "Check that its VM runs, and the agent on that host.")
 
     def _explain_bad_reply_gateway(self, port: Port, request: Packet) -> DropExplanation | None:
-        """Return the fault that stops the VM on `port` from replying by giving it a gateway that no router has, or None."""
+        """Return the subnet fault that gives the VM on `port` a wrong gateway for its reply to `request`, or None.
+
+        There is no such fault if the reply comes from outside (a router port), has no route, goes directly to the client, or goes to an
+        address that a router has.
+        """
         neighbour = None if port.kind == "router" else self._next_hop_back(port, request)
         if neighbour in (None, request.source) or self._router_mac(port, neighbour):
             return None
@@ -475,7 +480,7 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     def _next_hop_back(self, port: Port, request: Packet) -> str | None:
         """Return the next hop that the VM on `port` uses for its reply to a request, or None if it has no route."""
-        return next_hop(self.topology, Endpoint("vm", "", request.destination, port.id), request.source)
+        return next_hop(self.topology, Endpoint("vm", label="", address=request.destination, port=port.id), request.source)
 
     def _router_mac(self, port: Port, address: str | None) -> str | None:
         """Return the MAC address of the router interface with this IP address on the port's network, or None."""
@@ -504,7 +509,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         if reply_arrival is None:
             return replace(self._conclude_failure(request, reply, conditions), arrival=arrival)
         if reply_arrival.packet.flow == request.steps[0].packet.flow.reversed():
-            return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, reply, arrival, None, conditions))
+            return self._block_if_unannounced(RoundTrip(Reachability.REACHES, request, reply, arrival, conditions=conditions))
         subject = names.device(self.topology, reply_arrival.device)
         mismatch = DropExplanation(subject, f"it comes back as {names.headers(reply_arrival.packet)}, which {source.label} does not expect")
         explanation = self.explainer.explain_misdelivery([request, reply], source, mismatch)
@@ -565,7 +570,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             place = names.port(self.topology, termination.port) if termination.port else names.device(self.topology, termination.device)
             elsewhere = DropExplanation(place, f"the packet ({names.headers(termination.packet)}) goes to {place} instead")
             explanation = self.explainer.explain_misdelivery(outcomes, goal, elsewhere)
-        return RoundTrip(Reachability.BLOCKED, request, reply, None, explanation, conditions)
+        return RoundTrip(Reachability.BLOCKED, request, reply, explanation=explanation, conditions=conditions)
 
 
 def _merge_conditions(prior_conditions: Sequence[str], new_conditions: Sequence[str]) -> tuple[str, ...] | None:

@@ -99,7 +99,8 @@ def _can_explain(finding: FindingEntry, result: TraceResult, taps: set[str | Non
     if check.startswith("underlay.firewall") and not _stops_this_tunnel(subject, result):
         return False
     is_another_vm = subject["name"].startswith("tap") and subject["name"] not in taps
-    hosts_on_path = {"", *result.hosts, *(observation.host for observation in result.observations)}
+    no_host = ""  # a subject may lack a host or a peer
+    hosts_on_path = {no_host, *result.hosts, *(observation.host for observation in result.observations)}
     is_another_pair = subject["kind"] in ("pair", "route") and not {subject["host"], subject["peer"]} <= hosts_on_path
     return not (is_another_vm or is_another_pair)
 

@@ -28,7 +28,7 @@ _REFLECTED_IN_TOPOLOGY = (
     LossReason.NOT_ANNOUNCED,
 )
 # Losses that the topology cannot cause, and that are therefore a fault of their own.
-_INDEPENDENT = (
+_NOT_CAUSED_BY_TOPOLOGY = (
     *_REFLECTED_IN_TOPOLOGY,
     LossReason.SENDER_TAP_DROPS,
     LossReason.WRONG_SOURCE_IP,
@@ -36,7 +36,7 @@ _INDEPENDENT = (
     LossReason.SOME_LOST_IN_TUNNEL,
 )
 # Losses that are independent of the topology only if flows show the packets entering the tunnel.
-_INDEPENDENT_IF_FORWARDED = (LossReason.NOT_ON_WIRE, LossReason.ALL_LOST_IN_TUNNEL)
+_TUNNEL_LOSSES = (LossReason.NOT_ON_WIRE, LossReason.ALL_LOST_IN_TUNNEL)
 # Flows that forward packets elsewhere than to the receiver do not contradict a topology that stops them.
 _MISROUTED = (LossReason.DETOUR_VIA_GATEWAY, LossReason.TUNNELLED_TO_WRONG_HOST)
 
@@ -47,14 +47,15 @@ def compare_with_topology(result: TraceResult, forward: Measurements) -> TraceRe
     Args:
         forward: The measurements from source to destination. Their `expected` attribute is the simulation.
     """
-    if result.expected:
-        return result  # the agent drops the packets, and that was compared already
+    was_already_compared = bool(result.expected)  # as happens when the agent is seen to drop the packets
+    if was_already_compared:
+        return result
     expected = forward.expected
-    if expected.explanation:
+    if expected.explanation:  # the topology blocks the traffic, or may
         compared = _compare_with_blocking_topology(result, forward, expected.explanation)
     elif expected.reaches:
         compared = _prepend_topology_delivers(result, expected)
-    else:
+    else:  # the simulation reached no verdict
         compared = _add_disabled_port(_downgrade_if_groups_untested(result, forward), forward)
     return replace(compared, expected=expected)
 
@@ -100,7 +101,8 @@ def _is_same_fault(result: TraceResult, forward: Measurements, explanation: Drop
 def _packets_pass_despite_topology(result: TraceResult, forward: Measurements) -> bool:
     """Return whether real packets were seen beyond the point where the simulation blocks them."""
     if forward.expected.answer.round_trip.lacks_state:
-        return False  # the connections that use one gateway both ways do pass
+        # Only replies that enter at a gateway without the connection's state are blocked, so other connections are expected to pass.
+        return False
     every_hop_saw_them = result.reason is None and bool(result.observations) and all_seen(result.observations)
     if every_hop_saw_them:
         # The topology may stop only the reply, so it takes a whole round trip to contradict it.
@@ -133,7 +135,7 @@ def _conclude_blocked(result: TraceResult, forward: Measurements, explanation: D
     service_is_implied = forward.receiver.endpoint["kind"] in ("dhcp", "metadata")
     if expected.rule_drops_request and expected.traffic.is_assumed and not service_is_implied:
         fault += (phrase("trace_answer.assumed", traffic=str(expected.traffic.simulated)),)
-    suspects = find_suspects(forward, explanation) or Suspects((forward.sender.host_label,), ())
+    suspects = find_suspects(forward, explanation) or Suspects(hosts=(forward.sender.host_label,), checks=())
     return TraceResult(
         outcome="broken" if expected.is_certain or explanation.is_fault else "unknown",
         answer=fault,
@@ -151,12 +153,15 @@ def _merge_with_blocked(result: TraceResult, forward: Measurements, blocked: Tra
 
     If the topology cannot have caused the measured loss, both are reported, with the block as a second fault.
     """
-    is_lost_in_tunnel = result.reason in _INDEPENDENT_IF_FORWARDED and bool(forward.sent_flows)
-    return result.with_second_fault(blocked) if result.reason in _INDEPENDENT or is_lost_in_tunnel else blocked
+    is_lost_in_tunnel = result.reason in _TUNNEL_LOSSES and bool(forward.sent_flows)
+    return result.with_second_fault(blocked) if result.reason in _NOT_CAUSED_BY_TOPOLOGY or is_lost_in_tunnel else blocked
 
 
 def _downgrade_if_groups_untested(result: TraceResult, forward: Measurements) -> TraceResult:
-    """Turn "works" into "unknown" if nothing has tested the security groups: probes pass them as replies, and the simulation failed."""
+    """Turn "works" into "unknown" if probes were sent and either port has a filter. Call this only if the simulation reached no verdict.
+
+    Probes look like replies, which security groups let through. Without a simulation, nothing has therefore tested the groups.
+    """
     is_filtered = forward.sender.endpoint["filtered"] or forward.receiver.endpoint["filtered"]
     if result.outcome == "works" and forward.context.probed and is_filtered:
         untested = phrase("trace_answer.filters_untested", summary=forward.expected.answer.summary)

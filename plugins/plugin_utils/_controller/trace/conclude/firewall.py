@@ -49,7 +49,7 @@ class _FirewallRule(Struct, frozen=True):
 
 
 def add_firewall_rule(
-    result: TraceResult, endpoints: Sequence[Sequence[Attachment]], findings: Iterable[Finding], host_rule: HostRule
+    result: TraceResult, endpoints: Sequence[Sequence[Attachment]], findings: Iterable[Finding], find_blocking_rule: HostRule
 ) -> TraceResult:
     """Add the host firewall rule that drops the tunnel packets to a trace's result, if there is such a rule.
 
@@ -58,7 +58,7 @@ def add_firewall_rule(
     Args:
         endpoints: Two lists, with the taps or uplinks of the source and of the destination.
         findings: The findings of the firewall check, including those that did not fail.
-        host_rule: Evaluates a host's firewall for one packet.
+        find_blocking_rule: Evaluates a host's firewall for one packet.
     """
     findings = list(findings)
     failing_direction = _failing_direction(result)
@@ -66,8 +66,8 @@ def add_firewall_rule(
     if result.reason is None or source is None or destination is None or source.host == destination.host:
         return result
     rules = {
-        Direction.FORWARD: list(_find_tunnel_rules(source, destination, findings, host_rule)),
-        Direction.RETURN: list(_find_tunnel_rules(destination, source, findings, host_rule)),
+        Direction.FORWARD: list(_find_tunnel_rules(source, destination, findings, find_blocking_rule)),
+        Direction.RETURN: list(_find_tunnel_rules(destination, source, findings, find_blocking_rule)),
     }
     for rule in rules[failing_direction]:
         if rule.explains(result.reason):
@@ -112,7 +112,7 @@ def _add_rule_as_second_fault(result: TraceResult, rule: _FirewallRule) -> Trace
 
 
 def _find_tunnel_rules(
-    sender: Attachment, receiver: Attachment, findings: Iterable[Finding], host_rule: HostRule
+    sender: Attachment, receiver: Attachment, findings: Iterable[Finding], find_blocking_rule: HostRule
 ) -> Iterator[_FirewallRule]:
     """Yield the firewall rules on either host that may drop tunnel packets from the sender to the receiver.
 
@@ -128,6 +128,6 @@ def _find_tunnel_rules(
             continue
         protocol, _slash, port = finding.subject.key.removesuffix(" out").partition("/")
         packet = {**addresses, "protocol": protocol, "port": int(port) if port else None, "outgoing": outgoing}
-        text, certain = host_rule(firewall, packet)
+        text, certain = find_blocking_rule(firewall, packet)
         if text:
             yield _FirewallRule(attachment.host, outgoing, text, certain, finding.remedy if certain else "")

@@ -21,7 +21,7 @@ from .result import TraceResult
 
 # Losses that get no extra sentence about a broken return path: they do not prove that it is broken, or their own text already
 # says that the forward path works.
-_NOT_ONLY_RETURN_PATH = (
+_WITHOUT_RETURN_PATH_SENTENCE = (
     LossReason.NOTHING_FROM_OUTSIDE,
     LossReason.UPLINK_DROPS_INCOMING,
     LossReason.UNLOCATED,
@@ -158,7 +158,7 @@ def _hosts_to_inspect(lost: Lost) -> tuple[str, ...]:
         return suspects.hosts
     if lost.reason is LossReason.WRONG_DESTINATION_MAC:
         return (subject.host_label,)
-    # BGP routes are learnt on the gateway, even if another host drops the packets for lack of a route.
+    # A reset comes from the peer. BGP routes are learnt on the gateway, even if another host drops the packets for lack of a route.
     if lost.reason in (LossReason.REFUSED_BY_RESET, LossReason.NO_BGP_ROUTES):
         return (peer.host_label,)
     return (lost.observations[-1].host,)
@@ -175,7 +175,7 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
     forward_works = lost.forward_works or (bool(forward) and all_seen(forward))
     if not measured.is_forward and forward_works:
         yield phrase("trace_answer.leaves" if sender.outside else "trace_answer.reaches", a=receiver.name, b=sender.name)
-        if lost.reason not in _NOT_ONLY_RETURN_PATH:
+        if lost.reason not in _WITHOUT_RETURN_PATH_SENTENCE:
             yield phrase("trace_answer.way_back")
     if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen_on_host(receiver, FLOWS):
         yield phrase("trace_answer.reaches", a=sender.name, b=receiver.host_label)

@@ -47,7 +47,7 @@ class TraceResult(Struct, frozen=True):
 
 
 def unknown_result(answer: Text, observations: Observations) -> TraceResult:
-    """Build a result that neither names a fault nor rules one out. It points to the first host where packets were not seen."""
+    """Build a result that neither names a fault nor rules one out. It points to the host of the first unseen or unchecked hop."""
     hosts = tuple(observation.host for observation in observations if not observation.seen)
     return TraceResult("unknown", answer, observations, hosts[:1])
 

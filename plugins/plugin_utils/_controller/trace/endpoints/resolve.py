@@ -71,7 +71,7 @@ class PortlessVm(EndpointNotFound):
     def __init__(self, topology: Topology, query: str, vm_id: str) -> None:
         super().__init__(_explain_portless(topology, vm_id))
         owner = topology.directory.owner(vm_id)
-        self.endpoint = _endpoint_without_port(query, "vm", [])
+        self.endpoint = _endpoint_without_port(query, "vm", addresses=[])
         self.endpoint.update({"server": vm_id, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
 
 
@@ -87,7 +87,7 @@ def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
     """
     text = query.strip().lower()
     if text in KEYWORDS:
-        return [_endpoint_without_port(query, KEYWORDS[text], [])]
+        return [_endpoint_without_port(query, KEYWORDS[text], addresses=[])]
     if topology.is_part and text not in topology.searched_names:
         raise EndpointNotFound(t("locate.not_in_part", vm=query, names=", ".join(sorted(topology.searched_names))))
     address, place = split_place(text)
@@ -144,7 +144,7 @@ def _resolve_address_at_vm(topology: Topology, vm: ResolvedEndpoint, address: st
     if vm["kind"] != "vm":
         raise EndpointNotFound(t("locate.no_place", place=vm["asked"]))
     vms = _VmIndex(topology)
-    for candidate in chain(vms.named(address), vms.holding(address)):
+    for candidate in chain(vms.find_by_name(address), vms.find_by_shared_address(address)):
         if candidate["port"] == vm["port"]:
             return {**candidate, "security_group_names": vm["security_group_names"]}
     if may_share(topology, topology.ports[vm["port"]], address) and not _is_translated(topology, address):
@@ -187,13 +187,13 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
     text = query.strip().lower()
     vms = _VmIndex(topology)
     role = _describe_cloud_address(topology, text)
-    found = vms.named(text)
+    found = vms.find_by_name(text)
     if not found and not role and is_ipv4_address(text):
-        found = list(vms.holding(text))
+        found = list(vms.find_by_shared_address(text))
     candidates = _describe_candidates(topology, found, _NameMatcher(topology, text).vm_ids)
     if len(candidates) > 1:
-        listed, left_out = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
-        raise AmbiguousName(t("locate.ambiguous", vm=query, n=len(candidates), candidates="; ".join(listed), more=len(left_out)))
+        listed, omitted = candidates[:_MAX_CANDIDATES], candidates[_MAX_CANDIDATES:]
+        raise AmbiguousName(t("locate.ambiguous", vm=query, n=len(candidates), candidates="; ".join(listed), more=len(omitted)))
     if found:
         found.sort(key=lambda vm: (vm["addresses"], vm["port"]))
         return [{**vm, "asked": query, "security_group_names": _security_group_names(topology, vm)} for vm in found]
@@ -209,7 +209,7 @@ def _resolve_name(topology: Topology, query: str) -> list[ResolvedEndpoint]:
     return [_endpoint_without_port(query, "outside", [address])]
 
 
-def may_lie_beyond(part: Topology, query: str) -> bool:
+def may_name_unread_port(part: Topology, query: str) -> bool:
     """Return whether a user's input may refer to a port that is missing from a partly read topology.
 
     That is possible if the NSDB reader did not search for this name, or could not find it: the reader searches neither IPv6 addresses nor
@@ -229,7 +229,7 @@ def may_lie_beyond(part: Topology, query: str) -> bool:
 def all_port_endpoints(topology: Topology) -> list[ResolvedEndpoint]:
     """Return an endpoint for each port that resolve_endpoint() can find."""
     vms = _VmIndex(topology)
-    return list(map(vms.describe, vms.ports))
+    return list(map(vms.endpoint_of, vms.ports))
 
 
 def has_secondary_address(topology: Topology, endpoint: ResolvedEndpoint) -> bool:
@@ -238,7 +238,8 @@ def has_secondary_address(topology: Topology, endpoint: ResolvedEndpoint) -> boo
     An elastic address is the equivalent of a floating IP in a cloud without Neutron.
     """
     has_elastic = bool(endpoint["floating"]) and endpoint["port"] not in topology.neutron.ports
-    return endpoint["kind"] == "vm" and (bool(endpoint["role"]) or has_elastic)
+    has_shared = bool(endpoint["role"])  # a VM's "role" is set only to explain a shared address
+    return endpoint["kind"] == "vm" and (has_shared or has_elastic)
 
 
 def has_attachment(endpoint: ResolvedEndpoint) -> bool:
@@ -269,7 +270,8 @@ def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], 
     for vm in found:
         owner = object_names.owner(topology.owner(vm["port"]))
         if vm["server"]:
-            candidates[vm["server"]] = t("locate.candidate_vm", owner=owner, uuid=vm["server_name"] and vm["server"])
+            uuid_if_named = vm["server_name"] and vm["server"]  # for a VM without a name, `owner` already shows the UUID
+            candidates[vm["server"]] = t("locate.candidate_vm", owner=owner, uuid=uuid_if_named)
         else:
             candidates[vm["port"]] = t("locate.candidate", port=describe_port(vm), owner=owner)
     return sorted(candidates.values())
@@ -486,14 +488,14 @@ class _VmIndex:
         self._macs = vm_macs.find_macs_by_port(topology)
         self._leases = group_by(topology.leases.known, lambda lease: (lease.bridge_id, lease.mac))
         self._neutron_ports = _neutron_objects(topology).ports
-        self._floating = _floating_addresses_by_port(topology)
-        self._elastic: dict[str, dict[str | None, list[str]]] = {}  # by router, then by private address
+        self._floating_by_port = _floating_addresses_by_port(topology)
+        self._elastic_by_router: dict[str, dict[str | None, list[str]]] = {}  # by router, then by private address
         self.ports = list(filter(self._is_endpoint, topology.ports.values()))
 
-    def named(self, text: str) -> list[ResolvedEndpoint]:
+    def find_by_name(self, text: str) -> list[ResolvedEndpoint]:
         """Return the endpoints that match a lower-case name, UUID or address."""
         name = _NameMatcher(self._topology, text)
-        return [self._follow_shared_address(self.describe(port), text) for port in self.ports if self._has_name(port, name)]
+        return [self._follow_shared_address(self.endpoint_of(port), text) for port in self.ports if self._has_name(port, name)]
 
     def _follow_shared_address(self, endpoint: ResolvedEndpoint, text: str) -> ResolvedEndpoint:
         """Replace an unbound port that only reserves a shared address (as with VRRP) with the VM that currently holds the address.
@@ -503,26 +505,27 @@ class _VmIndex:
         """
         addresses = endpoint["addresses"]
         is_named_as_vm = bool(endpoint["server"]) and not is_ipv4_address(text)
-        if endpoint["host_id"] or endpoint["role"] or is_named_as_vm or not addresses:
+        is_router_port = bool(endpoint["role"])
+        if endpoint["host_id"] or is_router_port or is_named_as_vm or not addresses:
             return endpoint
         address = text if text in addresses else addresses[0]
         role = t("locate.role_failover", port=object_names.port(self._topology, endpoint["port"]))
-        holder = self._holder(endpoint["network"], address, role)
+        holder = self._vm_holding_address(endpoint["network"], address, role)
         if holder:
             return {**holder, "floating": endpoint["floating"]}
         if sharing_ports(self._topology, endpoint["port"], address):
             return {**endpoint, "kind": "address", "role": t("locate.role_reserved"), "troubles": [t("locate.not_held", address=address)]}
         return endpoint
 
-    def holding(self, address: str) -> Iterator[ResolvedEndpoint]:
+    def find_by_shared_address(self, address: str) -> Iterator[ResolvedEndpoint]:
         """Yield, for each network, the VM that has announced an address, or else a VM with an allowed address pair for it."""
         for bridge in self._topology.bridges.values():
-            if holder := self._holder(bridge.id, address, t("locate.role_announced")):
+            if holder := self._vm_holding_address(bridge.id, address, t("locate.role_announced")):
                 yield holder
             elif port := likeliest_holder(self._topology, bridge, address):
-                yield _with_shared_address(self.describe(port), address, t("locate.role_assumed"))
+                yield _with_shared_address(self.endpoint_of(port), address, t("locate.role_assumed"))
 
-    def _holder(self, bridge_id: str, address: str, role: str) -> ResolvedEndpoint | None:
+    def _vm_holding_address(self, bridge_id: str, address: str, role: str) -> ResolvedEndpoint | None:
         """Return the VM that holds a shared address according to the bridge's ARP and MAC tables, or None.
 
         `role` is the text that explains to the user why the VM has the address.
@@ -530,28 +533,29 @@ class _VmIndex:
         holder = holder_of(self._topology, self._topology.bridges.resolve(bridge_id), address)
         if holder is None:
             return None
-        return {**_with_shared_address(self.describe(holder.port), address, role), "mac": holder.mac}
+        return {**_with_shared_address(self.endpoint_of(holder.port), address, role), "mac": holder.mac}
 
-    def _floating_of(self, port: Port) -> list[str]:
+    def _public_addresses_of(self, port: Port) -> list[str]:
         """Return a port's floating IPs. For a port unknown to Neutron, add the addresses that its routers translate to it one-to-one."""
         if self._neutron_port(port) is not _NO_NEUTRON_PORT:
-            return self._floating.get(port.vif or port.id, [])
-        addresses = list(self._floating.get(port.vif or port.id, ()))
+            return self._floating_by_port.get(port.vif or port.id, [])
+        addresses = list(self._floating_by_port.get(port.vif or port.id, ()))
         for lease, router_port in product(self._leases_of(port), self._topology.bridges.resolve(port.device_id).router_ports.known):
-            addresses += self._elastic_on(router_port.device_id).get(lease.address, ())
+            addresses += self._elastic_addresses_of(router_port.device_id).get(lease.address, ())
         return _distinct_values(addresses)
 
-    def _elastic_on(self, router_id: str) -> dict[str | None, list[str]]:
+    def _elastic_addresses_of(self, router_id: str) -> dict[str | None, list[str]]:
         """Map each private address to the public (elastic) addresses that a router translates to it one-to-one. Cached per router."""
-        if router_id not in self._elastic:
-            self._elastic[router_id] = {}
+        if router_id not in self._elastic_by_router:
+            self._elastic_by_router[router_id] = {}
             for translation in translations(self._topology, self._topology.routers.resolve(router_id)):
                 if translation.is_one_to_one:
-                    self._elastic[router_id].setdefault(translation.private, []).append(translation.public)
-        return self._elastic[router_id]
+                    self._elastic_by_router[router_id].setdefault(translation.private, []).append(translation.public)
+        return self._elastic_by_router[router_id]
 
     def _has_name(self, port: Port, name: _NameMatcher) -> bool:
-        identifiers = [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._floating_of(port)]
+        """Return whether the user's input refers to this port, by its VM, UUID, MAC address, tap, IP address or name."""
+        identifiers = [port.id, self._mac(port), port.interface, *self._fixed_addresses(port), *self._public_addresses_of(port)]
         return name.matches(self._topology.owner(port.id).server, identifiers, self._names(port))
 
     def label_of(self, port: Port) -> str | None:
@@ -584,7 +588,7 @@ class _VmIndex:
         peer = port.peer
         return t("locate.role_address", device=object_names.device(self._topology, peer.device_id)) if peer else ""
 
-    def describe(self, port: Port) -> ResolvedEndpoint:
+    def endpoint_of(self, port: Port) -> ResolvedEndpoint:
         """Build a port's endpoint from MidoNet's and Neutron's data. The caller fills in "asked" and "security_group_names"."""
         neutron_port = self._neutron_port(port)
         if not self._topology.neutrons_own.ports:
@@ -609,7 +613,7 @@ class _VmIndex:
             names=self._names(port),
             mac=mac,
             addresses=self._fixed_addresses(port),
-            floating=self._floating_of(port),
+            floating=self._public_addresses_of(port),
             interface=port.interface,
             host_id=port.host_id,
             host=host.name if host else None,
@@ -632,12 +636,12 @@ def _floating_addresses_by_port(topology: Topology) -> dict[str, list[str]]:
 
     If Neutron and MidoNet's copy of its data disagree, the copy wins, because packets follow it.
     """
-    owners = {}
-    for side in (_neutron_objects(topology), topology.neutron):
-        for floating in side.floating_ips.values():
+    port_by_address = {}
+    for neutron_objects in (_neutron_objects(topology), topology.neutron):
+        for floating in neutron_objects.floating_ips.values():
             if floating.port_id and floating.address:
-                owners[floating.address] = floating.port_id
-    return group_by(owners, owners.get)
+                port_by_address[floating.address] = floating.port_id
+    return group_by(port_by_address, port_by_address.get)
 
 
 def _find_port_problems(port: Port, host: Host | None) -> list[str]:
