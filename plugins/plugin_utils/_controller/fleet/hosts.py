@@ -43,9 +43,9 @@ Record = TypeVar("Record")
 _blank_record: Callable[[type], Any] = cache(blank)  # all hosts share one blank record of each type
 
 
-def _or_unknown(record: Record | None, kind: type[Record]) -> Record:
-    """Return the record, or if it is missing, a record of this type with None in every field."""
-    return record or cast(Record, _blank_record(kind))
+def _or_unknown(facts: Record | None, kind: type[Record]) -> Record:
+    """Return a dict of facts, or if it is missing, a dict with None for every key of the TypedDict `kind`."""
+    return facts or cast(Record, _blank_record(kind))
 
 
 class SourceAddress(Struct, frozen=True):
@@ -127,6 +127,11 @@ class Host:
     def is_agent(self) -> bool:
         """Whether the host is a compute host or gateway that is expected to run a MidoNet agent."""
         return "compute" in self.groups or "gateway" in self.groups
+
+    @property
+    def is_midonet_gateway(self) -> bool:
+        """Whether the host is a gateway that is expected to run a MidoNet agent, which starts its BGP daemons."""
+        return "gateway" in self.groups
 
     @property
     def is_plain_router(self) -> bool:
@@ -274,9 +279,10 @@ class Host:
         This is also true for a subsystem that was not collected; lists_all() rules that out.
         """
         status = self.about.get(subsystem)
-        if not status or not status["cut"]:
+        truncated_commands = status["cut"] if status else None
+        if not truncated_commands:
             return True
-        return bool(command_ids) and set(command_ids).isdisjoint(status["cut"])
+        return bool(command_ids) and set(command_ids).isdisjoint(truncated_commands)
 
     def lists_all(self, subsystem: str) -> bool:
         """Return whether a subsystem's list was collected in full, so that anything absent from it does not exist."""
@@ -295,7 +301,7 @@ def _source_addresses(facts: HostFacts) -> Iterator[SourceAddress]:
         if number is None or length is None or not 0 <= length <= ip.IPV4_BITS:
             continue
         link = assigned["link"] or ""
-        yield SourceAddress(assigned["address"], link, number, length, link in default_links)
+        yield SourceAddress(assigned["address"], link, number, length, has_default_route=link in default_links)
 
 
 def _own_addresses(host: Host) -> Iterator[OwnAddress]:
@@ -333,7 +339,7 @@ def is_host_internal_address(host: Host, address: str, link_name: str) -> bool:
         return False
     link = links.get(link_name) or host.link(link_name)
     if link is None:
-        return host.is_complete("links")
+        return host.is_complete("links")  # absent from a complete list, so it disappeared
     if link["kind"] == "dummy" or "NOARP" in (link["flags"] or ()):
         return True
     return link["kind"] == "bridge" and _has_only_virtual_ports(link_name, links.values())

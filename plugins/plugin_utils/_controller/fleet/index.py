@@ -66,7 +66,7 @@ class Fleet(Struct, dict=True):
 
     @cached_property
     def ids_by_name(self) -> dict[str, list[str]]:
-        """The inverse of by_id: each host's IDs in NSDB."""
+        """Each host's IDs in NSDB, by inventory name."""
         ids_by_host: dict[str, list[str]] = {}
         for host_id, names in self.by_id.items():
             for name in names:
@@ -87,7 +87,7 @@ class Fleet(Struct, dict=True):
 
     @cached_property
     def test_hosts(self) -> dict[str, str]:
-        """The hosts of a connectivity test, by the address of their first endpoint."""
+        """The inventory names of the hosts in the connectivity test, by their first test endpoint's address; empty without a test."""
         tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.collection_state("connectivity") in ("known", "partial"))
         return {test["endpoints"][0]["address"]: name for name, test in tests if test}
 
@@ -122,8 +122,8 @@ class Fleet(Struct, dict=True):
     @cached_property
     def knows_bindings(self) -> bool:
         """Whether all port bindings are known, or at least all bindings of the hosts that a confirmation round searched NSDB for."""
-        has_hosts_in_question = self.topology.is_finished_part and bool(self.topology.searched_hosts)
-        return has_hosts_in_question or self.is_complete(_REST_COMMAND, "topology.rest_details")
+        covers_searched_hosts = self.topology.is_finished_part and bool(self.topology.searched_hosts)
+        return covers_searched_hosts or self.is_complete(_REST_COMMAND, "topology.rest_details")
 
     def knows_zones(self, *command_ids: str) -> bool:
         """Return whether these commands read all tunnel zones (see knows_hosts()), and no zone or member is malformed."""
@@ -149,10 +149,10 @@ class Fleet(Struct, dict=True):
         """
         if not self.topology.origin.host:
             return []
-        evidence = self.topology.origin.command_ids
+        commands_run = self.topology.origin.command_ids
         if self.has_read_nsdb:
             command_id = _NSDB_COMMAND
-        elif _REST_COMMAND in evidence and command_id not in evidence:
+        elif _REST_COMMAND in commands_run and command_id not in commands_run:
             command_id = _REST_COMMAND
         return [{"host": self.topology.origin.host, "item": command_id}]
 
@@ -279,10 +279,10 @@ def _add_unreachable_host(fleet: Fleet, registered: NsdbHost) -> None:
             fleet.by_id[host_id].append(host.name)
         return
     fleet.by_id[host_id] = [host.name]
-    if host.facts["addresses"] is not None:
+    if host.facts["addresses"] is not None:  # the addresses that it reported itself are already indexed
         return
     for address in registered.addresses:
-        if not ip.is_host_local(address, ""):
+        if not ip.is_host_local(address, link=""):
             fleet.by_address.setdefault(address, []).append(host.name)
 
 

@@ -78,8 +78,8 @@ def _minions_errors(host: Host, service: Service) -> list[_LoggedError]:
 
     In that case, the agent's own last error only reports the shutdown.
     """
-    records = host.agent["minions_errors"] if service == "agent" else None
-    return [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in records or ()]
+    entries = host.agent["minions_errors"] if service == "agent" else None
+    return [_LoggedError(entry["message"], entry["age_s"], entry["exception"]) for entry in entries or ()]
 
 
 def _standard_error(host: Host) -> str | None:
@@ -135,18 +135,19 @@ def _logged_errors(host: Host, service: Service) -> list[_LoggedError]:
     A message with which the service shut itself down replaces the other errors, unless one came well after it. Errors are dropped if the
     service outlived them and ended later.
     """
-    log = _log_of(host, service)
+    log = _service_log(host, service)
     if log is None:
         return []
     uptime_s = host.process_age_s(*PROGRAMS[service])
-    earlier = [record for record in log["last_burst"] if record not in log["newest"]]
-    records = [record for record in (*earlier, *log["newest"]) if _may_explain_failure(record["age_s"], uptime_s)]
-    errors = [_LoggedError(record["message"], record["age_s"], record["exception"]) for record in filter(_is_error, records)]
+    older_burst = [entry for entry in log["last_burst"] if entry not in log["newest"]]
+    entries = [entry for entry in (*older_burst, *log["newest"]) if _may_explain_failure(entry["age_s"], uptime_s)]
+    errors = [_LoggedError(entry["message"], entry["age_s"], entry["exception"]) for entry in filter(_is_error, entries)]
     shutdown = _find_shutdown(log, uptime_s)
     if shutdown and not _has_later_error(errors, shutdown):
         errors = [shutdown]
-    if uptime_s is None:
-        errors = [error for error in errors if not _logged_long_after(error, log, _last_written_s(host, service))]
+    is_stopped = uptime_s is None
+    if is_stopped:
+        errors = [error for error in errors if not _kept_logging_after(error, log, _last_written_s(host, service))]
     if service == "agent":
         return [error for error in errors if not _was_survived(error, host.agent)]
     return errors
@@ -159,7 +160,7 @@ def _last_written_s(host: Host, service: str) -> int | None:
     return min((log["age_s"] for log in logs if log["age_s"] is not None), default=None)
 
 
-def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None) -> bool:
+def _kept_logging_after(error: _LoggedError, log: Log, written_age_s: int | None) -> bool:
     """Return whether a stopped service kept logging for minutes after this error, which therefore did not stop it.
 
     Args:
@@ -171,26 +172,26 @@ def _logged_long_after(error: _LoggedError, log: Log, written_age_s: int | None)
     return error.age_s - min(signs_of_life) > _RELATED_WITHIN_S
 
 
-def _log_of(host: Host, service: Service) -> Log | None:
+def _service_log(host: Host, service: Service) -> Log | None:
     subsystem = host.facts[service]
     return subsystem["log"] if subsystem else None
 
 
-def _is_error(record: Message) -> bool:
+def _is_error(entry: Message) -> bool:
     """Return whether a log entry counts as an error that could explain a failure.
 
     Noise from a shutdown never counts. A warning counts only if it is recent, has an exception, and is not known to be routine or a mere
     risk.
     """
-    if _SHUTDOWN_NOISE.match(record["message"]):
+    if _SHUTDOWN_NOISE.match(entry["message"]):
         return False
-    if record["level"] in ERROR_LEVELS:
+    if entry["level"] in ERROR_LEVELS:
         return True
-    known_message = lookup_signature(record["signature"])
+    known_message = lookup_signature(entry["signature"])
     if known_message.routine or known_message.risk:
         return False
     # Healthy servers also log exceptions as warnings, especially at startup, so ignore old ones.
-    return (record["age_s"] or 0) <= _RELATED_WITHIN_S and bool(record["exception"])
+    return (entry["age_s"] or 0) <= _RELATED_WITHIN_S and bool(entry["exception"])
 
 
 def _may_explain_failure(age_s: float | None, uptime_s: float | None) -> bool:

@@ -67,6 +67,7 @@ _SOURCES = {
     "datapath": _LogSource("the kernel", ("compute", "gateway")),
     "kernel": _LogSource("the kernel", ("compute", "gateway", "api", "cassandra", "zookeeper")),
 }
+_KERNEL_SOURCES = _SOURCES.keys() - PROGRAMS.keys()
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
 _FRESH_S = 60
@@ -126,13 +127,15 @@ def _log_entries(fleet: Fleet, host: Host, service: str) -> list[LogMessage]:
     For a complete log it is a harmless placeholder.
     """
     groups, why_incomplete = _read_log(host, service)
-    entries = [_message_entry(fleet, host, service, group) for group in groups if _is_from_running_process(host, service, group)]
+    entries = [_message_entry(fleet, host, service, group) for group in groups if _may_be_from_running_process(host, service, group)]
     weights = {entry.weight for entry in entries}
     has_serious_message = not weights.isdisjoint(("lost", "unexplained"))
     if why_incomplete and not has_serious_message:
-        entries.append(LogMessage(host=host.name, service=service, kept=_NO_LOG_FILE not in why_incomplete, reason=why_incomplete))
+        has_log_file = _NO_LOG_FILE not in why_incomplete
+        entries.append(LogMessage(host=host.name, service=service, kept=has_log_file, reason=why_incomplete))
     # The run after a fix needs an entry that passes, to see that a message is gone.
-    if not why_incomplete and weights.isdisjoint(("none", None)):
+    has_harmless_or_unrated_entry = "none" in weights or None in weights
+    if not why_incomplete and not has_harmless_or_unrated_entry:
         entries.append(LogMessage(host=host.name, service=service, signature="", age_s=0.0, weight="none"))
     return entries
 
@@ -142,7 +145,7 @@ def _read_log(host: Host, service: str) -> tuple[list[MessageGroup], str]:
 
     The sources "datapath" and "kernel" are not programs. Both come from the kernel log.
     """
-    if service not in PROGRAMS:
+    if service in _KERNEL_SOURCES:
         kernel_log = host.facts["kernel_log"]
         if kernel_log is None:
             return [], host.why_missing("kernel_log")
@@ -163,7 +166,7 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
     """
     if group["age_s"] is None:
         return LogMessage(host=host.name, service=service, name=group["name"], reason="the log has no usable timestamps")
-    known_message = _known_message_on(fleet, host, service, group)
+    known_message = _lookup_for_host(fleet, host, service, group)
     return LogMessage(
         host=host.name,
         service=service,
@@ -179,12 +182,12 @@ def _message_entry(fleet: Fleet, host: Host, service: str, group: MessageGroup) 
     )
 
 
-def _is_from_running_process(host: Host, service: str, group: MessageGroup) -> bool:
+def _may_be_from_running_process(host: Host, service: str, group: MessageGroup) -> bool:
     """Return whether a log message may come from the service's current process, as kernel messages always do.
 
     last_errors.py handles the messages of processes that have ended.
     """
-    if service not in PROGRAMS:
+    if service in _KERNEL_SOURCES:
         return True
     if cast(Facts, host.facts)[service].get("running") is False:
         return False
@@ -192,7 +195,7 @@ def _is_from_running_process(host: Host, service: str, group: MessageGroup) -> b
     return uptime_s is None or uptime_s >= (group["age_s"] or 0)
 
 
-def _known_message_on(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> KnownMessage:
+def _lookup_for_host(fleet: Fleet, host: Host, service: str, group: MessageGroup) -> KnownMessage:
     """Look up a log message in log_messages.yml, and adjust the result to this host.
 
     A kernel message is routine unless it concerns the network. A lasting effect ends when the agent's helper process (minions) that logged
@@ -264,6 +267,6 @@ def _why_incomplete(log: Log) -> str:
     covered_s = log["reaches_back_s"]
     if covered_s is not None and covered_s < _MIN_COVERED_S:
         return f"the log covers only the last {covered_s:.0f} s"
-    if log["errors_last_hour"] is None:
+    if log["errors_last_hour"] is None:  # errors are not counted if the newest entries are missing
         return "the end of the log is missing"
     return ""

@@ -48,7 +48,7 @@ class _Service(Struct, frozen=True):
         port: Returns the server's client port.
         indication: Returns indirect evidence that the server works as a clause, or "" if there is none.
         proof: Returns direct evidence that it served a client in this run as a clause, or "" if there is none.
-        is_missed: Returns whether its peers or clients have lost contact with it too.
+        is_lost_by_others: Returns whether its peers or clients have lost contact with it too.
     """
 
     name: Literal["zookeeper", "cassandra", "api"]
@@ -57,7 +57,7 @@ class _Service(Struct, frozen=True):
     port: Callable[[Host], int]
     indication: Callable[[Fleet, Host], str]
     proof: Callable[[Fleet, Host], str] = lambda _fleet, _host: ""
-    is_missed: Callable[[Fleet, Host], bool] = lambda _fleet, _host: False
+    is_lost_by_others: Callable[[Fleet, Host], bool] = lambda _fleet, _host: False
 
     def facts(self, host: Host) -> dict[str, Any]:
         """Return the host's facts about this service, or an empty dict if they are unknown."""
@@ -65,9 +65,9 @@ class _Service(Struct, frozen=True):
 
     def has_responded(self, host: Host) -> bool:
         """Return whether the probe on the server's own host succeeded and found it serving."""
-        return bool(self.facts(host).get(self.state_field)) and not self.failure(host)
+        return bool(self.facts(host).get(self.state_field)) and not self.probe_failure(host)
 
-    def failure(self, host: Host) -> str:
+    def probe_failure(self, host: Host) -> str:
         """Return why the probe on the server's own host failed, or "" if it did not fail."""
         return self.facts(host).get("probe_failure") or ""
 
@@ -87,7 +87,7 @@ def correct(hosts: list[Host], topology: Callable[[], Topology]) -> list[Host]:
     corrected = {host.name: _correct_bgp(fleet, host) for host in hosts}
     for service in _SERVICES:
         for host, serves, evidence in _find_false_outages(fleet, service):
-            reason = t("probe.failed", service=t(f"probe.{service.name}"), why=service.failure(host), evidence=evidence)
+            reason = t("probe.failed", service=t(f"probe.{service.name}"), why=service.probe_failure(host), evidence=evidence)
             changes = {**dict.fromkeys(service.probed_fields), service.state_field: serves}
             corrected[host.name] = _with_facts(corrected[host.name], service.name, changes, reason)
     return list(corrected.values())
@@ -101,7 +101,7 @@ def plan_remote_probes(fleet: Fleet) -> dict[str, list[str]]:
     Returns:
         The targets as "service@address:port", by the agent's inventory name.
     """
-    failed = [(service, host) for service in _SERVICES for host in fleet.in_group(service.name) if service.failure(host)]
+    failed = [(service, host) for service in _SERVICES for host in fleet.in_group(service.name) if service.probe_failure(host)]
     servers = {host.name for _service, host in failed}
     clients = [host for host in fleet.agents if host.nsdb["sessions"] and host.name not in servers]
     targets: dict[str, list[str]] = {}
@@ -140,7 +140,7 @@ def _endpoint(fleet: Fleet, service: _Service, host: Host, client: Host) -> str:
 
 def _has_failed_probe(host: Host) -> bool:
     """Return whether a local probe of ZooKeeper, Cassandra or the API failed, or vtysh may have reached the wrong bgpd."""
-    return any(service.failure(host) for service in _SERVICES) or bool(_daemons_without_router(host))
+    return any(service.probe_failure(host) for service in _SERVICES) or bool(_daemons_without_router(host))
 
 
 def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host, bool | None, str]]:
@@ -158,20 +158,20 @@ def _find_false_outages(fleet: Fleet, service: _Service) -> Iterator[tuple[Host,
     probe_works = any(map(service.has_responded, servers)) or any(remote_results.values())
     without_evidence = []
     working_peer = ""
-    for host in filter(service.failure, servers):
+    for host in filter(service.probe_failure, servers):
         proof = t("probe.client") if remote_results.get(host.name) else service.proof(fleet, host)
         fails_for_client = probe_works and remote_results.get(host.name) is False
-        is_refused = service.failure(host) == NO_RESPONSE_CLAUSES["refused"]
+        is_refused = service.probe_failure(host) == NO_RESPONSE_CLAUSES["refused"]
         if proof:
+            working_peer = host.name
             yield host, True, proof
-        elif fails_for_client or is_refused or service.is_missed(fleet, host):
+        elif fails_for_client or is_refused or service.is_lost_by_others(fleet, host):
             continue  # a real outage
         elif indication := service.indication(fleet, host):
+            working_peer = host.name
             yield host, None, indication
         else:
             without_evidence.append(host)
-            continue
-        working_peer = host.name
     if working_peer:
         yield from ((host, None, t("probe.also_on", host=working_peer)) for host in without_evidence)
 
@@ -231,7 +231,7 @@ def _session_evidence(fleet: Fleet, host: Host) -> str:
 
 
 def _quorum_evidence(fleet: Fleet, host: Host) -> str:
-    """Return a clause if the other ZooKeeper servers suggest that this one is in the quorum, otherwise "".
+    """Describe the other ZooKeeper servers' evidence that this one is in the quorum, or return "" if there is none.
 
     Either the leader counts it as a synced follower, or the others follow a leader that did not respond to us. This is weak evidence,
     because a server whose client threads have died stays in the quorum. It is therefore used only if no agent tested its ZooKeeper
@@ -247,7 +247,7 @@ def _quorum_evidence(fleet: Fleet, host: Host) -> str:
     return t("probe.followed") if may_be_leader else ""
 
 
-def _is_missed_by_leader(fleet: Fleet, host: Host) -> bool:
+def _is_lost_by_leader(fleet: Fleet, host: Host) -> bool:
     """Return whether this ZooKeeper server is a voter and the leader reports fewer synced followers than expected."""
     return not is_observer(fleet, host) and _leader_counts_unresponsive_followers(fleet) is False
 
@@ -269,7 +269,7 @@ def _leader_counts_unresponsive_followers(fleet: Fleet) -> bool | None:
 # --- Cassandra
 
 
-def _is_missed_by_clients(fleet: Fleet, host: Host) -> bool:
+def _is_lost_by_clients(fleet: Fleet, host: Host) -> bool:
     """Return whether agents tried to connect to this Cassandra node and every attempt timed out."""
     attempts = (attempt for agent in fleet.agents for attempt in agent.nsdb["cassandra"] or ())
     return {attempt["result"] for attempt in attempts if fleet.resolve_host(attempt["address"]) == host.name} == {"timeout"}
@@ -292,7 +292,7 @@ def _cassandra_indication(fleet: Fleet, host: Host) -> str:
 
 
 def _api_proof(fleet: Fleet, host: Host) -> str:
-    """Return a clause if authenticated requests prove that this host's API server works, otherwise "".
+    """Describe the proof that this host's API server works (it served authenticated requests), or return "" without proof.
 
     The client URL must point to the host itself, because a load balancer could have sent the requests to another server.
     """
@@ -303,13 +303,13 @@ def _api_proof(fleet: Fleet, host: Host) -> str:
 
 
 def _api_indication(_fleet: Fleet, host: Host) -> str:
-    """Return a clause if authenticated API requests from this host could read NSDB, otherwise ""."""
+    """Return a phrase for the report if authenticated API requests from this host could read NSDB, otherwise ""."""
     return t("probe.login") if host.api["reads_database"] else ""
 
 
 _SERVICES = (
-    _Service("zookeeper", "serving", ("ruok",), zookeeper_port, _zookeeper_indication, _zookeeper_proof, _is_missed_by_leader),
-    _Service("cassandra", "native_answers", (), cassandra_port, _cassandra_indication, is_missed=_is_missed_by_clients),
+    _Service("zookeeper", "serving", ("ruok",), zookeeper_port, _zookeeper_indication, _zookeeper_proof, _is_lost_by_leader),
+    _Service("cassandra", "native_answers", (), cassandra_port, _cassandra_indication, is_lost_by_others=_is_lost_by_clients),
     _Service("api", "answers", ("http_status", "http_json", "open", "trouble"), api_port, _api_indication, _api_proof),
 )
 

@@ -74,7 +74,7 @@ def _needed_cassandra_nodes(fleet: Fleet, node_count: int) -> int:
     known_settings = set(map(writes_to_cassandra, fleet.agents)) - {None}
     if known_settings == {False}:
         return 0
-    # With three replicas, any two nodes may be the majority for some keys.
+    # With three replicas, losing any two nodes may cost some keys their quorum, so only one node may be down.
     return node_count - 1 if node_count > 2 else node_count
 
 
@@ -99,7 +99,7 @@ def _attracts_traffic(fleet: Fleet, gateway: str, exit_ports: Sequence[Port]) ->
     Args:
         exit_ports: The gateway's virtual ports through which traffic leaves the cloud.
     """
-    usable = [port for port in exit_ports if False not in (port.active, port.admin_up) and not fleet.is_agent_dead(port.host_id or "")]
+    usable = [port for port in exit_ports if port.active is not False and port.admin_up is not False and not fleet.is_agent_dead(port.host_id or "")]
     if not usable:
         return False
     daemons = daemons_of(fleet.by_name[gateway])
@@ -172,7 +172,7 @@ def _all_voters_serve(fleet: Fleet) -> bool:
     ensemble, _about = build_ensemble(fleet, states)
     if ensemble is None or ensemble.alone or ensemble.voters < 2:
         return False
-    synced_voters = 1 + (ensemble.followers_synced or 0)
+    synced_voters = 1 + (ensemble.followers_synced or 0)  # the leader and its followers
     return max(ensemble.serving_count, synced_voters) >= ensemble.voters
 
 
@@ -181,10 +181,11 @@ def _not_up_in_ring(fleet: Fleet, left_out: Sequence[str]) -> Sequence[str]:
 
     Args:
         left_out: The inventory names of the uncollected nodes. Their addresses are unknown, so they cannot be matched to the ring: all are
-            returned if any node is in doubt. If there are none, the ring's addresses are returned instead.
+            returned if any node is in doubt. If this is empty, the doubtful nodes' addresses are returned instead.
     """
     ring, _about = build_ring(fleet)
-    if len(ring) < len(fleet.in_group("cassandra")) + len(left_out):
+    ring_lacks_nodes = len(ring) < len(fleet.in_group("cassandra")) + len(left_out)
+    if ring_lacks_nodes:
         return left_out
     uncollected = [node for node in ring if not node.host]
     not_up = [node.key for node in uncollected if node.down_views or not node.up_views or not node.normal]

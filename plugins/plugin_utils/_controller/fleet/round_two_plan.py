@@ -123,6 +123,6 @@ def _api_addresses(fleet: Fleet) -> Iterator[str]:
 def _first_address(host: Host) -> str:
     """Return the host's first IPv4 address that other hosts can use, or "" if it has none."""
     for assigned in host.addresses:
-        if assigned["family"] == "inet" and not is_host_local(assigned["address"], ""):
+        if assigned["family"] == "inet" and not is_host_local(assigned["address"], link=""):
             return assigned["address"]
     return ""

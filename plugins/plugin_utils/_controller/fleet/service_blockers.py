@@ -75,13 +75,13 @@ def build_obstacles(fleet: Fleet) -> Built[Iterable[BlockedService]]:
     blocked = []
     for host in fleet.hosts:
         for service in _services(host):
-            stages = (
+            candidates = (
                 _missing_package_blocker(fleet, host, service),
                 _client_port_blocker(host, service),
                 complaints.get((host.name, service)),
             )
             # Prefer a blocker with a remedy: a node that its peers reject never opens its client port, which is only a symptom.
-            blockers = sorted(filter(None, stages), key=lambda blocker: blocker.remedy is None)
+            blockers = sorted(filter(None, candidates), key=lambda blocker: blocker.remedy is None)
             if blockers:
                 blocked.append(BlockedService(host=host.name, service=service, obstacle=blockers[0]))
     return blocked, about()
@@ -103,7 +103,7 @@ def _missing_package_blocker(fleet: Fleet, host: Host, service: Service) -> Bloc
     other_hosts = fleet.agents[:_COMPARED_AGENTS] if service == "agent" else fleet.hosts
     for other in other_hosts:
         if package := _installed_package(other, service):
-            return _blocker("installed", host, "agent.packages", package=package)
+            return _blocker(text_key="installed", host=host, command_id="agent.packages", package=package)
     return None
 
 
@@ -124,7 +124,7 @@ def _client_port_blocker(host: Host, service: Service) -> Blocker | None:
     port = _CLIENT_PORTS[service](host)
     sockets = _sockets_on_port(host, port)
     if listener := _conflicting_listener(host, service, sockets):
-        return _blocker("has_port", host, "underlay.sockets", port=str(port), program=listener)
+        return _blocker(text_key="has_port", host=host, command_id="underlay.sockets", port=str(port), program=listener)
     age_s = host.process_age_s(*PROGRAMS[service])
     if sockets or age_s is None or _responds(host, service):
         return None
@@ -133,7 +133,7 @@ def _client_port_blocker(host: Host, service: Service) -> Blocker | None:
 
 
 def _responds(host: Host, service: Service) -> bool:
-    """Return whether the server responds on its own host.
+    """Return whether the server responds on its own host. For ZooKeeper, anything but a refused connection counts.
 
     A server in a container or on another port can respond although the expected socket is missing.
     """
@@ -165,10 +165,10 @@ def _conflicting_listener(host: Host, service: Service, sockets: list[NamespaceS
     return None
 
 
-def _blocker(stage: str, host: Host, command_id: str, **values: object) -> Blocker:
-    """Build a blocker from the texts blocker.<stage> and blocker.fix_<stage>, filling their placeholders with `values`."""
-    remedy = t(f"blocker.fix_{stage}", host=host.name, **values)
-    return Blocker(reason=t(f"blocker.{stage}", **values), remedy=remedy, host=host.name, item=command_id)
+def _blocker(text_key: str, host: Host, command_id: str, **values: object) -> Blocker:
+    """Build a blocker from the texts blocker.<text_key> and blocker.fix_<text_key>, filling their placeholders with `values`."""
+    remedy = t(f"blocker.fix_{text_key}", host=host.name, **values)
+    return Blocker(reason=t(f"blocker.{text_key}", **values), remedy=remedy, host=host.name, item=command_id)
 
 
 def listens_elsewhere(host: Host, service: Service, address: str, port: str) -> str | None:

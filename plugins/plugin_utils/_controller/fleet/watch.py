@@ -112,7 +112,7 @@ def outages(host: str, all_series: Iterable[Series]) -> list[str]:
 
     A line describes only the start of its outage, so it does not change while the outage lasts.
     """
-    timelines = [_Timeline(host, "", series) for series in all_series]
+    timelines = [_Timeline(host, peer="", series=series) for series in all_series]
     beginnings: list[tuple[float, str, str]] = []
     for timeline in timelines:
         beginnings += [(episode["start_s"], timeline.label, episode["state"]) for episode in timeline.outages]
@@ -121,18 +121,20 @@ def outages(host: str, all_series: Iterable[Series]) -> list[str]:
 
 
 def _was_watched(host: Host) -> bool:
+    """Return whether a watch (sampling once a second) was attempted on the host, successfully or not."""
     return host.facts["watch"] is not None or _watch_failed(host)
 
 
 def _watch_failed(host: Host) -> bool:
     """Return whether a watch was attempted on the host but produced no usable samples."""
-    return host.collection_state("watch") == "unknown" and "watch" in host.about
+    was_attempted = "watch" in host.about  # only then is a collection status recorded
+    return was_attempted and host.collection_state("watch") == "unknown"
 
 
 def _timeline(fleet: Fleet, host: Host, series: Series) -> _Timeline:
     """Wrap a host's series of samples, resolving the target address of a path or tunnel to the peer's inventory name."""
     if series["kind"] in _TUNNEL_KINDS:
-        return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, _passed_the_test(host, series))
+        return _Timeline(host.name, fleet.test_hosts.get(series["name"], ""), series, worked_before=_passed_connectivity_test(host, series))
     peer = fleet.name_by_address(series["name"]) if series["kind"] == "path" else ""
     return _Timeline(host.name, peer, series)
 
@@ -145,14 +147,14 @@ def _remote_probes(host: Host) -> list[Probe]:
     return [probe for probe in test["probes"] or () if probe["flows"]]
 
 
-def _passed_the_test(host: Host, series: Series) -> bool:
+def _passed_connectivity_test(host: Host, series: Series) -> bool:
     """Return whether a watched tunnel carried the preceding connectivity test's packets without loss.
 
     The test sends a second batch of flows only after a loss, so a probe with exactly FIRST_BATCH flows lost nothing.
     """
-    key = "udp_ms" if series["kind"] == "tunnel" else "full_size_ms"
+    latency_key = "udp_ms" if series["kind"] == "tunnel" else "full_size_ms"
     lossless = (probe for probe in _remote_probes(host) if probe["address"] == series["name"] and probe["flows"] == FIRST_BATCH)
-    return any(probe["times"].get(key) is not None for probe in lossless)
+    return any(probe["times"].get(latency_key) is not None for probe in lossless)
 
 
 def _unwatched_tunnels(fleet: Fleet, host: Host) -> Iterator[Watched]:
@@ -186,8 +188,8 @@ def _host_timelines(paths: Sequence[_Timeline]) -> list[_Timeline]:
         if path.series["samples"] > path.series["bad_samples"]:
             for end in _ends(path):
                 paths_by_end.setdefault(end, []).append(path)
-    observers = {path.host for path in paths}
-    hosts = sorted(observers.union(path.peer for path in paths).intersection(paths_by_end))
+    inventory_hosts = {path.host for path in paths} | {path.peer for path in paths}
+    hosts = sorted(inventory_hosts.intersection(paths_by_end))
     return [_host_timeline(host, paths_by_end) for host in hosts]
 
 
@@ -197,6 +199,7 @@ def _ends(path: _Timeline) -> tuple[str, str]:
 
 
 def _other_end(path: _Timeline, end: str) -> str:
+    """Return the host or address at the opposite end of a ping path from `end`."""
     near, far = _ends(path)
     return far if end == near else near
 
@@ -218,7 +221,7 @@ def _host_timeline(host: str, paths_by_end: Mapping[str, Sequence[_Timeline]]) -
     # Each of these paths worked at some time, so the host has at least one good sample.
     samples = max(bad_samples + 1, *(path.series["samples"] for path in paths))
     series = Series(kind="host", name="", start_s=start_s, end_s=end_s, samples=samples, bad_samples=bad_samples, episodes=episodes)
-    return _Timeline(host, "", series)
+    return _Timeline(host, peer="", series=series)
 
 
 def _is_caused_by_host(host: str, partner: str, outage: BadEpisode, paths_by_end: Mapping[str, Sequence[_Timeline]]) -> bool:
@@ -230,7 +233,8 @@ def _is_caused_by_host(host: str, partner: str, outage: BadEpisode, paths_by_end
     lost_by_host = _lost_partners(host, outage, paths_by_end)
     if len(lost_by_host) < 2:
         return False
-    if lost_by_host == {_other_end(path, host) for path in paths_by_end[host]}:
+    all_partners = {_other_end(path, host) for path in paths_by_end[host]}
+    if lost_by_host == all_partners:
         return len(lost_by_host) > len(_lost_partners(partner, outage, paths_by_end))
     return _lost_partners(partner, outage, paths_by_end) == {host}
 

@@ -119,7 +119,8 @@ def _agent_entry(fleet: Fleet, host: Host, zones: ZoneMembership | None, nsdb: Z
 def _id_from_nsdb(fleet: Fleet, host: Host) -> str | None:
     """Return the host ID that NSDB has for this host's name, or None if there is none or another host claims it too."""
     for host_id in fleet.ids_by_name.get(host.name, ()):
-        if fleet.name_by_host_id(host_id):
+        is_unique = bool(fleet.name_by_host_id(host_id))
+        if is_unique:
             return host_id
     return None
 

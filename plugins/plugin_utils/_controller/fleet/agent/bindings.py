@@ -80,20 +80,20 @@ def build_bindings(
     fleet: Fleet, purposes: Purposes, vm_lookup: VmLookup, transitional_states: TransitionalStates
 ) -> Built[Iterable[Binding] | None]:
     """List the port bindings on inventory hosts, except those of VMs in a transitional state; null if no topology was read."""
-    source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
+    provenance = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link", "overlay.datapath")
     if not fleet.topology.bindings.was_read:
-        return None, source
-    return _bindings(fleet, purposes, vm_lookup, transitional_states), source
+        return None, provenance
+    return _bindings(fleet, purposes, vm_lookup, transitional_states), provenance
 
 
 @fleet_fact("bound_ports")
 def build_bound_ports(fleet: Fleet, transitional_states: TransitionalStates) -> Built[Iterable[BoundPort] | None]:
     """List the port bindings on inventory hosts, compared with those of the whole cloud; null if no topology was read."""
-    source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
+    provenance = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, source
+        return None, provenance
     stable_bindings = (binding for binding in fleet.bindings if binding.host and binding.port not in transitional_states)
-    return map(_CloudBindings(fleet).compare, stable_bindings), source
+    return map(_CloudBindings(fleet).compare, stable_bindings), provenance
 
 
 def tap_name(port_id: str) -> str:
@@ -213,45 +213,50 @@ class _HostLists:
     """
 
     def __init__(self, fleet: Fleet) -> None:
+        """Index by port the binding lists that NSDB keeps under each host.
+
+        Only releases up to 2015.06 ("legacy") need these lists, so on later releases nothing is missing if they were not read.
+        """
         bindings = fleet.topology.host_bindings
         api_host = fleet.by_name.get(fleet.topology.origin.host)
         self._is_legacy = api_host is not None and api_host.info["generation"] == "legacy"
-        self._were_collected = bindings.was_read
+        self._were_lists_read = bindings.was_read
         self._read_host_ids = {host.id for host in fleet.topology.hosts.with_stubs() if host.bindings.was_read}
         self._host_ids_by_port: dict[str | None, set[str]] = {}
         for binding in bindings.known:
             self._host_ids_by_port.setdefault(binding.port_id, set()).add(binding.host_id)
-        if self._were_collected:
+        if self._were_lists_read:
             self.are_complete = fleet.knows_bindings and fleet.is_complete("topology.host_bindings")
         else:
             self.are_complete = not self._is_legacy
 
-    def hosts_with(self, port_id: str, bound_host_id: str) -> set[str]:
+    def hosts_listing_port(self, port_id: str, bound_host_id: str) -> set[str]:
         """Return the IDs of the hosts whose binding lists contain the port. Since 5.0, that is just the host it is bound to."""
-        if self._were_collected or self._is_legacy:
+        if self._were_lists_read or self._is_legacy:
             return self._host_ids_by_port.get(port_id, set())
         return {bound_host_id}
 
     def was_skipped(self, host_id: str) -> bool:
         """Return whether this host's binding list was left out of the collection, which reads only the first thousand lists."""
-        return self._were_collected and host_id not in self._read_host_ids
+        return self._were_lists_read and host_id not in self._read_host_ids
 
 
 class _CloudBindings:
     """Indexes of all bindings in NSDB, including those of hosts outside the inventory."""
 
     def __init__(self, fleet: Fleet) -> None:
+        """Index all of NSDB's bindings by port and by interface, along with each port's active state and each host's name."""
         self._fleet = fleet
-        self._is_complete = fleet.knows_bindings
-        self._hosts_by_port: dict[str, set[str]] = {}  # host IDs
+        self._knows_all_bindings = fleet.knows_bindings
+        self._host_ids_by_port: dict[str, set[str]] = {}  # host IDs
         self._ports_by_interface: dict[tuple[str, str], set[str]] = {}  # by host ID and interface
         for binding in fleet.bindings:
             if UUID.fullmatch(binding.port):  # an ID that lost a digit when it was copied is not a second port
-                self._hosts_by_port.setdefault(binding.port, set()).add(binding.host_id)
+                self._host_ids_by_port.setdefault(binding.port, set()).add(binding.host_id)
                 self._ports_by_interface.setdefault((binding.host_id, binding.interface), set()).add(binding.port)
-        self._host_lists = _HostLists(fleet)
-        self._active = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
-        self._api_omits_states = bool(fleet.topology.ports) and not self._active  # as some releases do
+        self._per_host_lists = _HostLists(fleet)
+        self._is_active_by_port = {port.id: port.active for port in fleet.topology.ports.values() if port.active is not None}
+        self._api_omits_states = bool(fleet.topology.ports) and not self._is_active_by_port  # as some releases do
         self._nsdb_names = {host.id: host.name for host in fleet.topology.hosts.values()}
 
     def compare(self, binding: NsdbBinding) -> BoundPort:
@@ -264,22 +269,22 @@ class _CloudBindings:
         port_id = binding.port
         host_id = binding.host_id
         host = self._fleet.by_name[binding.host]
-        other_hosts = self._hosts_by_port.get(port_id, set()) - {host_id}
+        other_hosts = self._host_ids_by_port.get(port_id, set()) - {host_id}
         dead_hosts = set(filter(self._fleet.is_agent_dead, other_hosts))
-        listing_hosts = self._host_lists.hosts_with(port_id, host_id)
+        listing_hosts = self._per_host_lists.hosts_listing_port(port_id, host_id)
         entry = BoundPort(
             host=host.name,
             interface=interface,
             key=port_id,
-            also_on=self._host_names(other_hosts - dead_hosts, self._is_complete),
-            also_on_dead=self._host_names(dead_hosts, self._is_complete),
+            also_on=self._host_names(other_hosts - dead_hosts, self._knows_all_bindings),
+            also_on_dead=self._host_names(dead_hosts, self._knows_all_bindings),
             more_ports=self._other_ports(host_id, interface, port_id),
             is_shared_device=_SHARED_DEVICE.fullmatch(interface) is not None,
             interface_up=_is_up(host, interface),
-            active=self._active.get(port_id),
+            active=self._is_active_by_port.get(port_id),
             active_told=self._reports_active_state(port_id),
-            told_to_host=host_id in listing_hosts or self._has_unlisted_binding(host, host_id, interface),
-            stale_on=self._host_names(listing_hosts - {host_id}, self._host_lists.are_complete),
+            told_to_host=host_id in listing_hosts or self._agent_knows_unlisted_binding(host, host_id, interface),
+            stale_on=self._host_names(listing_hosts - {host_id}, self._per_host_lists.are_complete),
             stale_host_id=min(listing_hosts - {host_id}, key=self._host_name, default=None),
         )
         entry.reason = self._why_unknown(host, host_id, entry)
@@ -298,7 +303,7 @@ class _CloudBindings:
         ports = self._ports_by_interface.get((host_id, interface), set())
         if port_id in ports and len(ports) > 1:
             return sorted(ports - {port_id})
-        return [] if self._is_complete else None
+        return [] if self._knows_all_bindings else None
 
     def _reports_active_state(self, port_id: str) -> bool | None:
         """Return whether the topology includes the port's active state.
@@ -306,19 +311,19 @@ class _CloudBindings:
         False means that no state can be expected, because the API release omits it or the port's ID is malformed. None means that the state
         is missing for an unknown reason.
         """
-        if port_id in self._active:
+        if port_id in self._is_active_by_port:
             return True
         if self._api_omits_states or not UUID.fullmatch(port_id):
             return False
         return None
 
-    def _has_unlisted_binding(self, host: Host, host_id: str, interface: str) -> bool | None:
+    def _agent_knows_unlisted_binding(self, host: Host, host_id: str, interface: str) -> bool | None:
         """Return whether the agent knows of a binding that was not found in its host's binding list; None if unknown.
 
         This can be true only if that host's list was not collected.
         """
-        if not self._host_lists.was_skipped(host_id):
-            return False if self._host_lists.are_complete else None
+        if not self._per_host_lists.was_skipped(host_id):
+            return False if self._per_host_lists.are_complete else None
         # If the agent has plugged the port in, it must have the binding.
         return is_in_datapath(host, interface) or None
 
@@ -328,9 +333,9 @@ class _CloudBindings:
             return host.why_missing("links")
         if entry.active_told is None:
             return self._fleet.topology.origin.reason or f"{self._fleet.topology.origin.source_name} does not list this port"
-        if not self._is_complete:
+        if not self._knows_all_bindings:
             return "the list of bindings was truncated"
-        if not self._host_lists.are_complete or self._host_lists.was_skipped(host_id):
+        if not self._per_host_lists.are_complete or self._per_host_lists.was_skipped(host_id):
             return f"{self._fleet.topology.origin.source_name} did not list the bindings of every host"
         return None
 
@@ -382,7 +387,10 @@ def _purpose(fleet: Fleet, binding: NsdbBinding, bgp_ports: Container[str | None
 
 
 def leads_off_host(host: Host, interface: str) -> bool:
-    """Guess whether a bound interface leads to a physical network. On a compute host, only NICs, bonds, teams and VLANs do."""
+    """Guess whether a bound interface leads to a physical network.
+
+    On a compute host, only NICs, bonds, teams and VLANs do. Other hosts run no VMs, so all their bound interfaces count.
+    """
     if not host.is_in("compute"):
         return True
     link = host.link(interface)

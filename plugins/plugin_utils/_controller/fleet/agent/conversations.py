@@ -100,10 +100,11 @@ def addresses_of(conversations: Iterable[Conversation]) -> list[str]:
 def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Conversation]:
     """Build a conversation for each forwarded TCP or UDP flow, with its replies from the flow samples of all hosts."""
     flows = [replay for replay in replays if replay.flow.received.protocol in (TCP, UDP)]
-    by_ends = group_by(flows, lambda replay: _protocol_and_addresses(replay.flow.received))
+    flows_by_addresses = group_by(flows, lambda replay: _protocol_and_addresses(replay.flow.received))
     live_hosts = {binding.host for binding in fleet.bindings if not fleet.is_agent_dead(binding.host_id)}
-    # A missing reply proves nothing unless all flows were sampled. An empty name is a live host outside the inventory.
-    sees_all_flows = "" not in live_hosts and all(has_whole_sample(fleet, host) for host in fleet.agents)
+    has_host_outside_inventory = "" in live_hosts  # such a host has no inventory name
+    # A missing reply proves nothing unless all flows were sampled.
+    sees_all_flows = not has_host_outside_inventory and all(has_whole_sample(fleet, host) for host in fleet.agents)
     conversations = []
     for replay in flows:
         sent = replay.flow.sent
@@ -111,10 +112,9 @@ def build_conversations(fleet: Fleet, replays: list[FlowReplay]) -> list[Convers
         # Skip drops, and requests that the topology would not deliver: the agent itself diverts BGP and metadata traffic.
         if sent is None or (replay.flow.is_opening and replay.outcome.disposition is not Disposition.DELIVERED):
             continue
-        egress_id = (
-            revalidator.host_id if replay.flow.output in revalidator.interfaces else revalidator.tunnel_hosts.get(replay.flow.output, "")
-        )
-        reverse_flows = by_ends.get(_protocol_and_addresses(sent.reply()), [])
+        is_delivered_locally = replay.flow.output in revalidator.interfaces
+        egress_id = revalidator.host_id if is_delivered_locally else revalidator.tunnel_hosts.get(replay.flow.output, "")
+        reverse_flows = flows_by_addresses.get(_protocol_and_addresses(sent.reply()), [])
         replies = [other for other in reverse_flows if _is_reply(other, replay, sent)]
         conversation = Conversation(replay, sent, fleet.name_by_host_id(egress_id), replies)
         conversations.append(_with_handshake_counts(conversation, has_no_reply=sees_all_flows and not reverse_flows))
@@ -144,7 +144,7 @@ def _is_reply(candidate: FlowReplay, request: FlowReplay, sent: Packet) -> bool:
 def _with_handshake_counts(conversation: Conversation, has_no_reply: bool) -> Conversation:
     """Return the conversation with its counts of completed and failed TCP handshakes.
 
-    Older records lack these counts. They show only whether the one sampled connection has a forwarded reply.
+    Flow samples from older runs lack these counts. The one sampled connection then counts as completed if a reply to it is forwarded.
 
     Args:
         has_no_reply: All flows of all hosts were sampled, and none runs in the opposite direction.

@@ -102,7 +102,7 @@ class FlowReplay(Struct, frozen=True):
         return self.termination, names.service(self.outcome.terminations[0].packet)
 
     @property
-    def traffic(self) -> str:
+    def traffic_key(self) -> str:
         """The key "<ingress port> <destination> <termination> <service>".
 
         If a later flow with the same key agrees with the topology, the agent has caught up.
@@ -208,12 +208,13 @@ def build_revalidated_flows(fleet: Fleet, replays: list[FlowReplay]) -> Built[It
         host_replays = by_host.get(host.name, [])
         entries += _disagreements(host_replays, outvoted, window, recent_window) or [_agreement_entry(host, host_replays)]
         if host.is_collected_again:
-            entries[-1].agreeing = sorted({replay.traffic for replay in host_replays if replay.verdict == "agrees"})
+            # A confirmation round needs the correct flows too, to see whether the agent has caught up. One entry per host holds them.
+            entries[-1].agreeing = sorted({replay.traffic_key for replay in host_replays if replay.verdict == "agrees"})
     # If a missed topology change explains a disagreement on any host, the simulator is right about that termination.
-    explained = {entry.ending for entry in entries if entry.changed}
+    explained_terminations = {entry.ending for entry in entries if entry.changed}
     for entry in entries:
-        if entry.ending in explained:
-            entry.outvotes_us = False
+        if entry.ending in explained_terminations:
+            entry.outvotes_us = False  # the agents' majority no longer casts doubt on the simulator
     return entries, about(evidence=[COMMAND])
 
 
@@ -291,7 +292,8 @@ def _outdated_at(recent_window: HistoryWindow | None, replay: FlowReplay, path: 
     Args:
         path: The UUIDs of the topology objects that decide what happens to the flow's packet.
     """
-    written_at = max(filter(None, map(replay.revalidator.topology.versions.get, path)), default=0)
+    write_times_s = map(replay.revalidator.topology.versions.get, path)
+    written_at = max(filter(None, write_times_s), default=0)
     if recent_window is None or written_at * 1000 > recent_window.history.until_ms:
         return written_at or None
     event = _missed_change(recent_window, replay, path)
@@ -319,7 +321,7 @@ def _disagreement_entry(replay: FlowReplay) -> RevalidatedFlows:
         interface=str(topology.port(flow.port_id).interface),
         ending=replay.termination,
         sampled_at=replay.host.collected_at,
-        traffic=replay.traffic,
+        traffic=replay.traffic_key,
         source=flow.received.source,
         destination=flow.received.destination,
         actual=_describe_actual(replay.revalidator, flow),

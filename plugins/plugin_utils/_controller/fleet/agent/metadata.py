@@ -59,7 +59,8 @@ def build_metadata_proxies(fleet: Fleet) -> Built[Iterable[MetadataProxy]]:
     disabled_hosts = states.count(False)
     results = Counter(host.facts["metadata"]["nova_result"] for host in hosts if host.facts["metadata"])
     # One timeout while all other hosts connect may be just a lost probe.
-    has_single_timeout = results["timeout"] == 1 and results.keys() - {None, "timeout"} == {"open"}
+    all_others_connected = results.keys() - {None, "timeout"} == {"open"}
+    has_single_timeout = results["timeout"] == 1 and all_others_connected
     proxies = []
     for host, enabled in zip(hosts, states, strict=True):
         proxy = MetadataProxy(host=host.name, enabled=enabled, enabled_hosts=enabled_hosts, disabled_hosts=disabled_hosts)

@@ -44,7 +44,7 @@ class _Observation(Struct, frozen=True):
     seconds: float
 
 
-_NOT_SHOWN = _Observation("not_shown", 0, 0)
+_INCONCLUSIVE = _Observation("not_shown", 0, 0)
 _MIN_PACKETS = 10  # fewer may be keepalives, or may all have arrived just before the counters were read
 _MIN_PACKETS_TO_WATCH = 2  # this many packets without a visible result justify watching the agent for longer
 FLOW_LIFETIME_S = 60  # for packets from local ports, whether the flow is in use or not (FlowExpirationIndexer)
@@ -76,7 +76,7 @@ def _processing_entry(host: Host) -> PacketProcessing:
     """
     if host.collection_state("datapath") == "unknown":
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason=host.why_missing("datapath"))
-    observation = _observe(host)
+    observation = _classify_activity(host)
     if observation.activity == "not_shown" and host.is_collected_again and host.datapath["delta"] is None:
         return PacketProcessing(host=host.name, packets=0, seconds=0, reason="its datapath could not be watched")
     is_undecided = observation.activity in ("just_frozen", "no_result")
@@ -85,7 +85,7 @@ def _processing_entry(host: Host) -> PacketProcessing:
     )
 
 
-def _observe(host: Host) -> _Observation:
+def _classify_activity(host: Host) -> _Observation:
     """Classify the agent's activity from its own metrics and from the datapath's counter deltas between two samples.
 
     The result is "not_shown" if the evidence proves neither that the agent forwards packets nor that something is wrong.
@@ -93,12 +93,12 @@ def _observe(host: Host) -> _Observation:
     delta = _delta_without_drops(host)
     # The counters take precedence, because they are newer than the metrics.
     if delta and _is_forwarding(delta):
-        return _if_enough_packets("forwarding", _upcalls(delta), delta["seconds"]) or _NOT_SHOWN
+        return _if_enough_packets("forwarding", _upcalls(delta), delta["seconds"]) or _INCONCLUSIVE
     metrics = current_metrics(host)
     if metrics and (failure := _reported_failure(metrics, delta)):
         return failure
-    if delta and _shows_progress(host, delta, metrics):
-        return _NOT_SHOWN
+    if delta and _shows_progress(host, delta, metrics):  # it is not frozen, but that does not prove that it forwards
+        return _INCONCLUSIVE
     return _classify_by_demand(host, delta, metrics)
 
 
@@ -116,7 +116,8 @@ def _reported_failure(metrics: Throughput, delta: Delta | None) -> _Observation 
 
     Flow state messages do not count as successes. They need no simulation, so even an agent that abandons all else processes them.
     """
-    if metrics["processed"] > metrics["flow_state"]:
+    has_simulated_packets = metrics["processed"] > metrics["flow_state"]
+    if has_simulated_packets:
         return None
     if abandoning := _if_enough_packets("abandoning", metrics["abandoned"] or 0, metrics["seconds"]):
         return abandoning
@@ -139,7 +140,8 @@ def _shows_progress(host: Host, delta: Delta, metrics: Throughput | None) -> boo
     pipeline = host.agent["pipeline"]
     if metrics is None or pipeline is None or 2 * metrics["seconds"] > WATCH_LIMIT_S:
         # No metrics report will arrive in time, but a working agent answers a VM's ARP requests about twice a minute.
-        return (delta["sent_packets"] or 0) - (delta["hits"] or 0) >= _MIN_PACKETS_TO_WATCH
+        sent_by_agent = (delta["sent_packets"] or 0) - (delta["hits"] or 0)
+        return sent_by_agent >= _MIN_PACKETS_TO_WATCH
     reported_s = delta["seconds"] - (pipeline["age_s"] or 0)  # how much of the watch the last report covers
     has_kept_up = reported_s > 0 and not _count_backlog(metrics)
     return metrics["processed"] > 0 and (has_kept_up or reported_s >= metrics["seconds"])
@@ -159,9 +161,9 @@ def _classify_by_demand(host: Host, delta: Delta | None, metrics: Throughput | N
         return _Observation(activity, _count_backlog(metrics), metrics["seconds"])
     if delta and upcalls >= _MIN_PACKETS_TO_WATCH:
         return _Observation(activity, upcalls, delta["seconds"])
-    if delta and upcalls and host.is_collected_again:  # the watch goes on, in case more follow
+    if delta and upcalls and host.is_collected_again:  # too few to decide; "no_result" keeps the agent under observation
         return _Observation("no_result", upcalls, delta["seconds"])
-    return _NOT_SHOWN
+    return _INCONCLUSIVE
 
 
 def _count_backlog(metrics: Throughput) -> int:
@@ -243,7 +245,8 @@ def _is_forwarding(delta: Delta) -> bool:
 def _classify_by_flow_expiry(host: Host, delta: Delta, metrics: Throughput | None) -> Activity:
     """Decide whether an agent that got many upcalls, but sent no packets and added no flows, is frozen.
 
-    It may only be dropping pings by a rule. But the same thread expires flows, so a working agent would have removed some tunnel flows.
+    It may only be dropping pings that a security rule denies. But the packet thread also expires flows, so a working agent would have
+    removed some tunnel flows.
 
     Returns:
         "frozen" if enough flows were due to expire, none did, and there are no current metrics. "just_frozen" (frozen, but unconfirmed) if

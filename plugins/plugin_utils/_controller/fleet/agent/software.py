@@ -137,6 +137,7 @@ class _Version(Struct, frozen=True, order=True):
 
     @property
     def is_numbered_by_year(self) -> bool:
+        """Whether this is a version like 2015.06, as MidoNet used between 1.x and 5.0."""
         return self.major > 2000
 
     @property
@@ -224,7 +225,7 @@ def _is_agent_installed(host: Host) -> bool | None:
     packages = host.agent["packages"]
     if packages is None:
         return None
-    return certain(any(package["name"] == _AGENT_PACKAGE for package in packages), host.is_complete("agent", "agent.packages"))
+    return certain(any(package["name"] == _AGENT_PACKAGE for package in packages), is_complete=host.is_complete("agent", "agent.packages"))
 
 
 # --- log levels

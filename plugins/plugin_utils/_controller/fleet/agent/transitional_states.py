@@ -83,18 +83,18 @@ def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
     """
     topology = fleet.topology
     for port in topology.ports.values():
-        state = topology.directory.states.get(port.server or "")
-        activity = activity_of(state.task) if state else None
-        if state is None or activity is None:
+        nova_state = topology.directory.states.get(port.server or "")
+        activity = activity_of(nova_state.task) if nova_state else None
+        if nova_state is None or activity is None:
             continue
-        is_bound_elsewhere = bool(port.host_id and state.host) and short_name(names.host(topology, port.host_id)) != short_name(state.host)
+        is_bound_elsewhere = bool(port.host_id and nova_state.host) and short_name(names.host(topology, port.host_id)) != short_name(nova_state.host)
         if activity != "migrating":
-            yield _transitional_state(fleet, port, activity, state.unchanged_s)
+            yield _transitional_state(fleet, port, activity, nova_state.unchanged_s)
         elif is_bound_elsewhere:
             # Nova keeps updating the VM's timestamp while it copies the memory, so measure the outage from the new binding instead.
             yield _transitional_state(fleet, port, activity, _outage_s(fleet, port))
         else:
-            yield _transitional_state(fleet, port, "waiting to migrate", state.unchanged_s)
+            yield _transitional_state(fleet, port, "waiting to migrate", nova_state.unchanged_s)
 
 
 def _states_from_hosts(fleet: Fleet) -> Iterator[TransitionalState]:
@@ -139,7 +139,8 @@ def _activity_on_host(
     awaits_vm = reason == "starting up" or (has_never_run and not has_carrier)
     if not awaits_vm or not is_newly_bound(topology, port):
         return None
-    if reason is None and port.server in topology.directory.states:  # Nova's state outweighs a guess from the tap alone
+    is_known_to_nova = port.server in topology.directory.states
+    if reason is None and is_known_to_nova:  # Nova's state outweighs a guess from the tap alone
         return None
     return "migrating" if runs_elsewhere else "starting"
 
@@ -153,7 +154,8 @@ def states_by_tap(host: Host) -> dict[str | None, _DomainState]:
 
 def is_newly_bound(topology: Topology, port: Port) -> bool:
     """Return whether the port may have been bound within Nova's vif_plugging_timeout (300 s)."""
-    return port.id in topology.last_changes and (_binding_age_s(topology, port) or 0) <= PLUG_LIMIT_S
+    is_among_latest_writes = port.id in topology.last_changes
+    return is_among_latest_writes and (_binding_age_s(topology, port) or 0) <= PLUG_LIMIT_S
 
 
 def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int | None:
@@ -191,7 +193,7 @@ def _outage_s(fleet: Fleet, port: Port) -> int | None:
     qemu_ages_s = []
     if host and states_by_tap(host).get(port.interface) == ("paused", "migration"):
         qemu_ages_s = [process["age_s"] or 0 for process in host.facts["processes"] or () if process["program"] == "qemu"]
-    return _binding_age_s(fleet.topology, port, min(qemu_ages_s, default=0))
+    return _binding_age_s(fleet.topology, port, at_least_s=min(qemu_ages_s, default=0))
 
 
 def _transitional_state(fleet: Fleet, port: Port, activity: Activity, seconds: int | None) -> TransitionalState:

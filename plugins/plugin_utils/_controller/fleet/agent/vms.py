@@ -74,9 +74,10 @@ class VmLookup:
     def hosts_running(self, vm_id: str | None, tap: str | None) -> set[str]:
         """Return the names of the hosts that run a VM, found by its UUID in libvirt or by a carrier on its tap."""
         hosts: set[str] = set()
-        for key in (vm_id, tap):
-            if key:
-                hosts.update(self._hosts_by_vm_or_tap.get(key, ()))
+        if vm_id:
+            hosts.update(self._hosts_by_vm_id.get(vm_id, ()))
+        if tap:
+            hosts.update(self._hosts_by_attached_tap.get(tap, ()))
         return hosts
 
     def _port_on_host(self, host: Host, binding: NsdbBinding) -> PortOnHost:
@@ -94,16 +95,24 @@ class VmLookup:
         return replace(port, tap_exists=True, carrier=link["carrier"] if link["admin_up"] else None)
 
     @cached_property
-    def _hosts_by_vm_or_tap(self) -> dict[str | None, list[str]]:
-        """The hosts that run each VM, keyed both by VM UUID and by tap name. A tap reveals a VM even if libvirt cannot be read."""
+    def _hosts_by_vm_id(self) -> dict[str | None, list[str]]:
+        """The hosts on which libvirt has a live domain for each VM, by the VM's UUID."""
         hosts: dict[str | None, list[str]] = {}
         for host in self._fleet.agents:
-            libvirt = host.facts["libvirt"]
-            vm_ids = [domain["uuid"] for domain in libvirt["domains"] if is_live(domain)] if libvirt else []
-            # Only a name derived from a port's UUID, which has a hyphen, is unique in the cloud. Any host may have a tap0.
-            taps = [name for name, tap in host.taps.items() if tap["carrier"] and "-" in name]
-            for key in (*vm_ids, *taps):
-                hosts.setdefault(key, []).append(host.name)
+            if libvirt := host.facts["libvirt"]:
+                for domain in filter(is_live, libvirt["domains"]):
+                    hosts.setdefault(domain["uuid"], []).append(host.name)
+        return hosts
+
+    @cached_property
+    def _hosts_by_attached_tap(self) -> dict[str, list[str]]:
+        """The hosts on which each tap has a carrier, by the tap's name. This reveals a running VM even if libvirt cannot be read."""
+        hosts: dict[str, list[str]] = {}
+        for host in self._fleet.agents:
+            for name, tap in host.taps.items():
+                # Only a name derived from a port's UUID, which has a hyphen, is unique in the cloud. Any host may have a tap0.
+                if tap["carrier"] and "-" in name:
+                    hosts.setdefault(name, []).append(host.name)
         return hosts
 
     @cached_property
@@ -153,10 +162,10 @@ def build_bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Tran
 @fleet_fact("vm_copies")
 def build_vm_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Built[Iterable[VmCopy] | None]:
     """List the extra copies of VMs that also run where their ports are bound; null if no topology was read."""
-    source = fleet.provenance_of(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
+    provenance = fleet.provenance_of(fleet.topology.bindings, "vm.libvirt", "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
-        return None, source
-    return _find_copies(fleet, vm_lookup, transitional_states), source
+        return None, provenance
+    return _find_copies(fleet, vm_lookup, transitional_states), provenance
 
 
 def _find_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[VmCopy]:
@@ -185,16 +194,15 @@ def _may_be_migrating(fleet: Fleet, port: Port, bound_host: str, other_host: str
     Either libvirt shows a migration, or the port is newly bound and one may have finished between the samples of the two hosts. Neither
     counts if Nova has had no task for the VM for longer than its plugging timeout.
     """
-    reasons = []
-    for host in (bound_host, other_host):
-        _state, reason = states_by_tap(fleet.by_name[host]).get(port.interface, (None, None))
-        reasons.append(reason)
+    _state, bound_host_reason = states_by_tap(fleet.by_name[bound_host]).get(port.interface, (None, None))
+    _state, other_host_reason = states_by_tap(fleet.by_name[other_host]).get(port.interface, (None, None))
+    libvirt_reasons = (bound_host_reason, other_host_reason)
     nova = fleet.topology.directory.states.get(port.server or "")
     if nova and not nova.task and (nova.unchanged_s or 0) > PLUG_LIMIT_S:
         return False
-    if "migration" in reasons or "post-copy" in reasons:
+    if "migration" in libvirt_reasons or "post-copy" in libvirt_reasons:
         return True
-    return reasons[0] in ("migrated", None) and is_newly_bound(fleet.topology, port)
+    return bound_host_reason in ("migrated", None) and is_newly_bound(fleet.topology, port)
 
 
 def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: TransitionalStates) -> Iterator[BoundVm]:

@@ -60,22 +60,22 @@ class FleetSettings:
         if None not in (root_key, self._common_root_key):
             settings.same_root_key = root_key == self._common_root_key
         if servers and self._ensemble:
-            owners = {server: self._fleet.resolve_host(host_of(server), host.name) for server in servers}
+            owners = {server: self._fleet.resolve_host(host_of(server), seen_from=host.name) for server in servers}
             settings.foreign_servers = self._foreign_servers(host, owners)
-            settings.one_server = len(servers) == 1 and self._is_member(owners[servers[0]])
+            settings.one_server = len(servers) == 1 and self._is_ensemble_member(owners[servers[0]])
         return settings
 
     def _most_common_servers(self) -> tuple[str, ...]:
         """Return the sorted server list that most agents have, or (). A tie goes to the list with the most ensemble members."""
         server_lists = (tuple(sorted(host.configured_servers("zookeeper"))) for host in self._fleet.agents)
         counts = Counter(filter(None, server_lists))
-        return max(counts, key=lambda servers: (counts[servers], self._count_members(servers), servers), default=())
+        return max(counts, key=lambda servers: (counts[servers], self._count_ensemble_members(servers), servers), default=())
 
-    def _count_members(self, servers: Iterable[str]) -> int:
+    def _count_ensemble_members(self, servers: Iterable[str]) -> int:
         """Count the "address:port" entries that belong to the ZooKeeper ensemble."""
-        return sum(self._is_member(server.rsplit(":", 1)[0]) for server in servers)
+        return sum(self._is_ensemble_member(server.rsplit(":", 1)[0]) for server in servers)
 
-    def _is_member(self, address: str | None) -> bool:
+    def _is_ensemble_member(self, address: str | None) -> bool:
         """Return whether an address or name belongs to an ensemble member, even if zoo.cfg lists that host under another one."""
         if address is None:
             return False
@@ -96,7 +96,7 @@ class FleetSettings:
             return None
         if tuple(servers) == self._common_servers and not any(map(_is_on_own_host, servers)):
             return True
-        configured = self._resolve(servers, host.name)
+        configured = self._resolve(servers, client=host.name)
         common = self._resolve(self._common_servers)
         if configured <= common:
             return True
@@ -114,7 +114,7 @@ class FleetSettings:
         for server in servers:
             address = host_of(server)
             port = server.rpartition(":")[2]
-            resolved.add((self._fleet.resolve_host(address, client) or address, port))
+            resolved.add((self._fleet.resolve_host(address, seen_from=client) or address, port))
         return resolved
 
     def _foreign_servers(self, host: Host, owners: dict[str, str | None]) -> list[str]:
@@ -125,7 +125,7 @@ class FleetSettings:
         """
         foreign = []
         for server, owner in owners.items():
-            if not owner or self._is_member(owner):
+            if not owner or self._is_ensemble_member(owner):
                 continue
             # Assume a load balancer if most agents use the address, no host owns it, and it accepts connections.
             is_load_balancer = server in self._common_servers and owner not in self._fleet.by_name and _can_connect(host, server)

@@ -21,7 +21,7 @@ WORKING_STATES = ("established", "restarting")
 
 def bgp_hosts(fleet: Fleet) -> list[Host]:
     """Return all gateways, with or without a MidoNet agent."""
-    return [host for host in fleet.hosts if host.is_in("gateway") or host.is_plain_router]
+    return [host for host in fleet.hosts if host.is_midonet_gateway or host.is_plain_router]
 
 
 def daemons_of(host: Host) -> list[Daemon] | None:
@@ -32,7 +32,7 @@ def daemons_of(host: Host) -> list[Daemon] | None:
     bgp = host.facts["bgp"]
     if bgp is None:
         return None
-    daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_in("gateway")]
+    daemons = [daemon for daemon in bgp["routers"] if _is_run_by_agent(daemon) == host.is_midonet_gateway]
     if not daemons and _hides_namespaces(host, bgp["routers"]):
         return None
     return daemons
@@ -50,9 +50,10 @@ def _hides_namespaces(host: Host, visible_daemons: list[Daemon]) -> bool:
     """
     agents = [process for process in host.processes if process["program"] == "agent"]
     # If MidoNet is installed on the host and the collector ran as root, it would have found any container.
-    is_plain_host = bool(host.agent["packages"]) and not host.info["uid"]
+    ran_as_root = not host.info["uid"]
+    is_native_install = bool(host.agent["packages"]) and ran_as_root
     was_container_found = any(agent["entered_by"] for agent in agents)
-    if is_plain_host or not agents or was_container_found:
+    if is_native_install or not agents or was_container_found:
         return False
     visible_pids = {pid for daemon in visible_daemons for pid in daemon["daemon_pids"] or ()}
     has_unseen_daemon = any(process["program"] == "bgpd" and process["pid"] not in visible_pids for process in host.processes)
@@ -183,5 +184,6 @@ def works_in_nsdb(fleet: Fleet, host: Host, daemon: Daemon) -> bool | None:
     has_routes = any(route.learned and route.port_id in ports for route in fleet.topology.routes.known)
     has_session = any(session.state in WORKING_STATES for port in ports.values() for session in port.bgp_sessions or ())
     # Only 5.x keeps the state of sessions with the port.
-    is_complete = bool(ports and nsdb_lists_as_numbers(fleet)) and fleet.has_read_nsdb and fleet.is_complete()
+    has_v5_ports = bool(ports and nsdb_lists_as_numbers(fleet))
+    is_complete = has_v5_ports and fleet.has_read_nsdb and fleet.is_complete()
     return certain(has_routes or has_session, is_complete)

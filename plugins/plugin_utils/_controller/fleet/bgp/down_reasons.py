@@ -22,7 +22,7 @@ class DownReason(Struct, frozen=True):
     """A reason why a BGP session is down, with its remedy.
 
     Attributes:
-        direction: "received" if the peer closed the session, "sent" if this host did, and "" to match either.
+        direction: "received" if the peer closed the session, "sent" if this host did, or _EITHER_DIRECTION.
         pattern: The regular expression that identifies the reason in a message.
     """
 
@@ -32,6 +32,7 @@ class DownReason(Struct, frozen=True):
     remedy: str
 
 
+_EITHER_DIRECTION = ""
 BAD_AS = "Bad Peer AS"
 _TOO_MANY_PREFIXES = "Notification sent (Cease/Maximum Number of Prefixes Reached)"
 _BAD_AS_SENT = f"Notification sent (OPEN Message Error/{BAD_AS})"
@@ -60,14 +61,14 @@ _KNOWN_REASONS = (
         "the peer exceeded the local prefix limit",
         "Correct what the peer announces or raise the limit here (neighbor … maximum-prefix), then clear the session",
     ),
-    DownReason("", BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
-    DownReason("", "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
-    DownReason("", "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
+    DownReason(_EITHER_DIRECTION, BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
+    DownReason(_EITHER_DIRECTION, "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
+    DownReason(_EITHER_DIRECTION, "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
     DownReason(
-        "", "Unsupported Capability|Role Mismatch", "the ends do not agree on capabilities", "Compare the neighbor's settings at both ends"
+        _EITHER_DIRECTION, "Unsupported Capability|Role Mismatch", "the ends do not agree on capabilities", "Compare the neighbor's settings at both ends"
     ),
     DownReason(
-        "",
+        _EITHER_DIRECTION,
         _OPEN_REFUSED,
         "the peer connects and is refused: its AS number or router ID is not the expected one",
         "Compare AS numbers and router IDs of both ends",
@@ -80,16 +81,16 @@ _KNOWN_REASONS = (
         "the peer's operator reset it",
         f"Check again in two minutes; then {_ASK_OPERATOR.lower()}",
     ),
-    DownReason("", "BFD [Dd]own", "BFD lost the peer", _CHECK_LOSS),
+    DownReason(_EITHER_DIRECTION, "BFD [Dd]own", "BFD lost the peer", _CHECK_LOSS),
     DownReason("received", "Hold Timer Expired", "the peer heard nothing from this host within the hold time", _CHECK_LOSS),
     DownReason("sent", "Hold Timer Expired", "nothing came from the peer within the hold time", f"{_CHECK_LOSS}; make sure the peer is up"),
     DownReason(
-        "",
+        _EITHER_DIRECTION,
         "No path to specified Neighbor|Waiting for NHT",
         "there is no route to the peer",
         "Restore the uplink or the route to the peer",
     ),
-    DownReason("", "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
+    DownReason(_EITHER_DIRECTION, "closed the session", "the peer closed the connection", "Check that the peer's BGP daemon is running"),
 )
 _QUOTED_MESSAGE = re.compile(r'"(.+)"')
 _NOTIFICATION = re.compile(r"(?i)notification[^(]{1,100}\(([^()]{1,100})\)")
@@ -137,7 +138,7 @@ def _match_known_reason(messages: list[str]) -> DownReason | None:
     """Return the first of the known reasons whose pattern and direction match any of the messages, or None."""
     for down_reason in _KNOWN_REASONS:
         for message in messages:
-            if re.search(down_reason.pattern, message) and down_reason.direction in ("", _direction(message)):
+            if re.search(down_reason.pattern, message) and down_reason.direction in (_EITHER_DIRECTION, _direction(message)):
                 return _with_quoted_message(down_reason, message)
     return None
 
@@ -179,10 +180,10 @@ def _daemon_messages(peer: Peer, log: Log | None) -> Iterator[str]:
     if log is None:
         return
     mention = re.compile(rf"(?<![\w.:]){re.escape(peer['address'])}(?![\w:]|\.\d)")
-    records: list[Signature | Message] = [*log["signatures"], *log["newest"]]
-    for record in sorted(records, key=lambda record: record["age_s"] or 0):
-        if mention.search(record["message"]) and _is_since_session_ended(record["age_s"], peer):
-            yield record["message"]
+    entries: list[Signature | Message] = [*log["signatures"], *log["newest"]]
+    for entry in sorted(entries, key=lambda entry: entry["age_s"] or 0):
+        if mention.search(entry["message"]) and _is_since_session_ended(entry["age_s"], peer):
+            yield entry["message"]
 
 
 def _kernel_messages(peer: Peer, log: KernelLog | None) -> Iterator[str]:

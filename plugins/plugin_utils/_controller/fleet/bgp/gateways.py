@@ -102,8 +102,8 @@ def _gateway_entry(fleet: Fleet, host: Host, uplinks: int | None) -> Gateway:
     if daemons is None:
         return replace(gateway, reason=why_daemons_are_unknown(host))
     all_sessions_known = all(map(are_sessions_known, daemons)) and host.is_complete("bgp", "bgp.namespaces", "bgp.summary")
-    gateway.namespaces = certain(len(daemons), host.is_complete("bgp", "bgp.namespaces"))
-    gateway.established = certain(sum(map(count_working_sessions, daemons)), all_sessions_known)
+    gateway.namespaces = certain(len(daemons), is_complete=host.is_complete("bgp", "bgp.namespaces"))
+    gateway.established = certain(sum(map(count_working_sessions, daemons)), is_complete=all_sessions_known)
     if uplinks is None:
         gateway.reason = fleet.topology.origin.reason
     return gateway

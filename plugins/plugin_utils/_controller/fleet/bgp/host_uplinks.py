@@ -49,6 +49,8 @@ class _ProxyArpGap(Struct, frozen=True):
     is_floating_ip: bool = False
 
 
+_NO_GAP = _ProxyArpGap(target="")
+_UNKNOWN_GAP = _ProxyArpGap(target=None)
 _EVIDENCE = ("underlay.ip_route", "underlay.resources", "underlay.firewall")
 # A firewall counts as closed only if it blocks all of these. Blocking just some is taken to be deliberate.
 _TRIAL_SERVICES = (("icmp", None), ("tcp", 22), ("tcp", 80), ("tcp", 443))
@@ -73,7 +75,7 @@ def _host_uplinks(fleet: Fleet, bindings: list[Binding]) -> Iterator[HostUplink]
         host = fleet.by_name[binding.host]
         address = port.address.partition("/")[0]
         routes = [route for route in host.routes if route["gateway"] == address]
-        if _ends_on_host(host, binding.interface, port, bool(routes)):
+        if _ends_on_host(host, binding.interface, port, is_next_hop=bool(routes)):
             yield _host_uplink(host, binding, address, routes, _floating_ips(fleet))
 
 
@@ -136,11 +138,11 @@ def _host_uplink(host: Host, binding: Binding, address: str, routes: list[Route]
 def _first_proxy_arp_gap(host: Host, routes: list[Route], floating_ips: list[str]) -> _ProxyArpGap:
     """Return the first floating IP on these routes that lacks proxy ARP, or else the first network that does or may lack it.
 
-    The result's target is "" if nothing lacks proxy ARP.
+    Return _NO_GAP if nothing lacks proxy ARP.
     """
     candidates = [_find_proxy_arp_gap(host, route, floating_ips) for route in routes]
-    lacking = [candidate for candidate in candidates if candidate.target != ""]
-    return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_ProxyArpGap(""))
+    lacking = [candidate for candidate in candidates if candidate.target != _NO_GAP.target]
+    return max(lacking, key=lambda candidate: candidate.is_floating_ip, default=_NO_GAP)
 
 
 def _find_proxy_arp_gap(host: Host, route: Route, floating_ips: list[str]) -> _ProxyArpGap:
@@ -150,25 +152,25 @@ def _find_proxy_arp_gap(host: Host, route: Route, floating_ips: list[str]) -> _P
     Either the proxy_arp sysctl or proxy entries for single addresses can provide it.
 
     Returns:
-        The gap. Its target is "" if nothing is missing, and None if the host's proxy ARP settings are unknown.
+        The gap, _NO_GAP if nothing is missing, or _UNKNOWN_GAP if the host's proxy ARP settings are unknown.
     """
     network = route["destination"]
     links = _links_with_enclosing_subnet(host, route)
     if not links:
-        return _ProxyArpGap("")
+        return _NO_GAP
     proxy_arp = host.stack["proxy_arp"]
     if proxy_arp is None:
-        return _ProxyArpGap(None)
+        return _UNKNOWN_GAP
     if {"all", *links}.intersection(proxy_arp["links"]):
-        return _ProxyArpGap("")
+        return _NO_GAP
     if proxy_arp["entries"] is None:
-        return _ProxyArpGap(None)
+        return _UNKNOWN_GAP
     proxied = {entry["address"] for entry in proxy_arp["entries"] if entry["link"] in (None, *links)}
     for floating_ip in floating_ips:
         if ip.is_in_network(network, floating_ip) and floating_ip not in proxied:
             return _ProxyArpGap(floating_ip, links[0], is_floating_ip=True)
     if any(ip.is_in_network(network, address) for address in proxied):
-        return _ProxyArpGap("")
+        return _NO_GAP
     return _ProxyArpGap(network, links[0])
 
 
@@ -197,9 +199,10 @@ def _find_blocking_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
         return "", ""
     vm_address = str(network[network.size // 2])
     inner_link = routes[0]["link"] or ""
-    outer_link = egress(host, "").link
-    outbound = FirstPacket("", source=vm_address, link=inner_link, forwarded_by=outer_link)
-    inbound = FirstPacket("", destination=vm_address, link=outer_link, forwarded_by=inner_link)
+    outer_link = egress(host, destination="").link  # without a destination, the default route applies
+    # _find_blocking_rule() fills in each protocol that it tries.
+    outbound = FirstPacket(protocol="", source=vm_address, link=inner_link, forwarded_by=outer_link)
+    inbound = FirstPacket(protocol="", destination=vm_address, link=outer_link, forwarded_by=inner_link)
     return _find_blocking_rule(host, outbound), _find_blocking_rule(host, inbound)
 
 
@@ -210,4 +213,5 @@ def _find_blocking_rule(host: Host, packet: FirstPacket) -> str:
         return ""
     verdicts = [verdict_of(firewall, replace(packet, protocol=protocol, port=port)) for protocol, port in _TRIAL_SERVICES]
     is_closed = all(verdict.outcome in ("drop", "reject") for verdict in verdicts)
-    return verdicts[0].rule if is_closed else ""
+    ping_verdict = verdicts[0]
+    return ping_verdict.rule if is_closed else ""

@@ -31,7 +31,9 @@ _FIRST_UPDATE_S = 60  # by then, a new session has sent its routes
 
 
 def outward_stop(daemon: Daemon, routes: Routes, network: str) -> RouteStop | None:
-    """Return the first stage that a network fails on its way to being announced.
+    """Return the first requirement for being announced that a network fails.
+
+    In order, it must be "configured", "in_table", "valid", "chosen" as the best path, and then get through to a peer.
 
     Args:
         network: A network in canonical CIDR notation.
@@ -50,10 +52,10 @@ def outward_stop(daemon: Daemon, routes: Routes, network: str) -> RouteStop | No
 
 
 def _stop_towards(daemon: Daemon, routes: Routes, peer: Peer, network: str) -> RouteStop | None:
-    """Return the stage at which a network is kept from an established peer, or None if nothing is known to stop it.
+    """Return the requirement that a network fails for being announced to an established peer, or None if none is known to fail.
 
-    The stage is "has_policy" if a required outbound policy is missing, "permitted" if a filter is in the way, and "sent" if the session has
-    been up for a minute without sending any prefix.
+    The result names what is NOT met: "has_policy" if a required outbound policy is missing, "permitted" if a filter is in the way, and
+    "sent" if the session has been up for a minute without sending any prefix. A filter is harmless if an aggregate covers the network.
     """
     if peer["policy_blocked"] and peer["prefixes_sent"] is None:
         return RouteStop(stage="has_policy")
@@ -83,10 +85,11 @@ def _sends_aggregate(daemon: Daemon, routes: Routes, peer: Peer, network: str) -
 
 
 def default_route_stop(daemon: Daemon, routes: Routes) -> RouteStop:
-    """Return the stage that the default route fails, for a daemon that has none in use.
+    """Return the first requirement that the default route fails, for a daemon that has none in use.
 
-    A route in the table is dampened ("steady"), invalid or not the best path. Without one, IPv4 was not negotiated with a peer, an inbound
-    filter denies the route ("permitted"), or no reason is known ("in_table").
+    The result names what is NOT met. A route in the table is not "steady" (it is dampened), not "valid", or not "chosen" as the best path.
+    Without a route, IPv4 was not "negotiated" with a peer, the route is not "permitted" by an inbound filter, or it is not "in_table" for
+    an unknown reason.
     """
     if routes["default"]:
         path = max(routes["default"], key=lambda path: path["valid"])

@@ -92,7 +92,7 @@ def build_bgp_routers(fleet: Fleet) -> Built[list[BgpRouter]]:
     for host in bgp_hosts(fleet):
         daemons = daemons_of(host)
         if daemons is None:
-            routers.append(BgpRouter(host=host.name, by_agent=host.is_in("gateway"), reason=why_daemons_are_unknown(host)))
+            routers.append(BgpRouter(host=host.name, by_agent=host.is_midonet_gateway, reason=why_daemons_are_unknown(host)))
             continue
         for daemon in daemons:
             router = _router_entry(fleet, host, daemon)
@@ -110,28 +110,28 @@ def _router_entry(fleet: Fleet, host: Host, daemon: Daemon) -> BgpRouter:
 
     A vtysh timeout counts as a hang only if NSDB confirms that the daemon has neither a session nor a learned route.
     """
-    by_agent = host.is_in("gateway")
+    by_agent = host.is_midonet_gateway
     router = BgpRouter(
         host=host.name,
         namespace=namespace_label(daemon),
         by_agent=by_agent,
         generation=host.info["generation"],
-        lost_peers=_lost_peers(fleet, host, daemon),
+        lost_peers=_nsdb_peers_if_unconfigured(fleet, host, daemon),
         daemon=daemon,
         hangs=daemon["timed_out"] and works_in_nsdb(fleet, host, daemon) is False,
         nsdb_as=_local_as_in_nsdb(fleet, host, daemon),
         numbers_told=nsdb_lists_as_numbers(fleet) if by_agent else False,
         refused_as_peers=_peers_refused_for_as(host, daemon),
-        listens=host.is_listening(_BGP_PORT, daemon["namespace"] if by_agent else ""),
+        listens=host.is_listening(_BGP_PORT, namespace=daemon["namespace"] if by_agent else ""),
         has_default=_has_default_route(host, daemon),
         reason=_why_values_may_be_null(fleet, host),
     )
     if daemon["routes"] and router.has_default is False:
         router.inward = default_route_stop(daemon, daemon["routes"])
     if daemon["daemon_pids"] is not None:
-        router.daemons = certain(len(daemon["daemon_pids"]), host.is_complete("bgp", "bgp.namespaces"))
+        router.daemons = certain(len(daemon["daemon_pids"]), is_complete=host.is_complete("bgp", "bgp.namespaces"))
     if daemon["peers"] is not None:
-        router.established = certain(count_working_sessions(daemon), host.is_complete("bgp", "bgp.summary"))
+        router.established = certain(count_working_sessions(daemon), is_complete=host.is_complete("bgp", "bgp.summary"))
     return router
 
 
@@ -140,7 +140,7 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 
     A gateway without an agent depends only on its daemon's output. A MidoNet gateway also needs the topology.
     """
-    if not host.is_in("gateway"):
+    if not host.is_midonet_gateway:
         return "the daemon's output was incomplete, or it has too many routes to list"
     if not (fleet.topology.ports.was_read and fleet.topology.routers.was_read):
         return fleet.topology.origin.reason
@@ -149,11 +149,11 @@ def _why_values_may_be_null(fleet: Fleet, host: Host) -> str | None:
 
 def _add_interfaces(router: BgpRouter, host: Host, daemon: Daemon) -> None:
     """Fill in the addresses and interfaces in the daemon's namespace, and whether any of them can carry a session."""
-    router.addresses = certain(_addresses(daemon), host.is_complete("bgp", "bgp.addresses"))
+    router.addresses = certain(_addresses(daemon), is_complete=host.is_complete("bgp", "bgp.addresses"))
     if daemon["links"] is None:
         return
     links = list(filter(_is_in_use, daemon["links"]))
-    router.links = certain(len(links), host.is_complete("bgp", "bgp.links"))
+    router.links = certain(len(links), is_complete=host.is_complete("bgp", "bgp.links"))
     router.links_down = sorted(link["name"] for link in links if _is_down(link))
     if host.is_complete("bgp", "bgp.links", "bgp.addresses"):
         router.cut_off = _is_cut_off(links)
@@ -192,7 +192,7 @@ def _is_in_use(link: RouterLink) -> bool:
 
 
 def _is_down(link: RouterLink) -> bool:
-    return False in (link["admin_up"], link["carrier"])
+    return link["admin_up"] is False or link["carrier"] is False
 
 
 def _is_cut_off(links: list[RouterLink]) -> bool | None:
@@ -263,7 +263,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         router.unknown_peers = sorted(configured.keys() - running.keys())
         router.other_as_peers = _peers_with_other_as(running, configured)
     expected = (
-        _peer_as_numbers_in_nsdb(fleet, host, daemon) if host.is_in("gateway") else _as_numbers_of_inventory_peers(fleet, host, daemon)
+        _peer_as_numbers_in_nsdb(fleet, host, daemon) if host.is_midonet_gateway else _as_numbers_of_inventory_peers(fleet, host, daemon)
     )
     if expected is None:
         return
@@ -273,7 +273,7 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
         router.as_mismatches = [f"AS {running[peer]} from BGP peer {peer}, but NSDB has AS {expected[peer]}" for peer in mismatched]
 
 
-def _lost_peers(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
+def _nsdb_peers_if_unconfigured(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
     """Return the addresses of the peers that NSDB lists for the daemon's ports, if the daemon is known to have no neighbour at all."""
     configured = daemon["configured"]
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
@@ -338,8 +338,9 @@ def _add_announcements(router: BgpRouter, host: Host, daemon: Daemon, wanted: an
     router.wanted_from = wanted.source
     stops = announcements.missing_networks(host, daemon, wanted.networks)
     if stops is not None:
-        router.outward = next(iter(stops.values()), None)
-        router.missing_networks = [network for network, stop in stops.items() if stop == router.outward]
+        first_stop = next(iter(stops.values()), None)
+        router.outward = first_stop
+        router.missing_networks = [network for network, stop in stops.items() if stop == first_stop]
 
 
 def _has_default_route(host: Host, daemon: Daemon) -> bool | None:
@@ -359,11 +360,11 @@ def default_route_learners(fleet: Fleet) -> dict[int | None, set[str]]:
     learners: dict[int | None, set[str]] = {}
     for host in bgp_hosts(fleet):
         for daemon in daemons_of(host) or ():
-            if daemon["local_as"] and _has_default_route(host, daemon) and any(map(_is_settled, peers_of(daemon))):
+            if daemon["local_as"] and _has_default_route(host, daemon) and any(map(_is_long_established, peers_of(daemon))):
                 learners.setdefault(daemon["local_as"], set()).add(host.name)
     return learners
 
 
-def _is_settled(peer: Peer) -> bool:
+def _is_long_established(peer: Peer) -> bool:
     """Return whether the session has been established for long enough that its routes should be in NSDB."""
     return peer["state"] == "established" and (peer["uptime_s"] or 0) >= _SETTLED_AFTER_S

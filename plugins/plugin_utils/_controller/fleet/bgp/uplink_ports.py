@@ -43,17 +43,17 @@ _COMMAND_IDS = ("topology.rest", "topology.rest_details")
 @fleet_fact("uplink_ports")
 def build_uplink_ports(fleet: Fleet, router_bindings: list[Binding]) -> Built[list[UplinkPort]]:
     """List the router ports bound to gateways, and the gateways that have none. Without a topology, the values are null."""
-    source = about(evidence=["bgp.addresses"], shared=fleet.topology_evidence("topology.rest"))
+    provenance = about(evidence=["bgp.addresses"], shared=fleet.topology_evidence("topology.rest"))
     gateways = fleet.in_group("gateway")
     topology = fleet.topology
     if not (topology.ports.was_read and topology.routers.was_read):
-        return [UplinkPort(host=host.name, reason=topology.origin.reason) for host in gateways], source
+        return [UplinkPort(host=host.name, reason=topology.origin.reason) for host in gateways], provenance
     router_ports = _RouterPorts(fleet, router_bindings)
     uplinks: list[UplinkPort] = []
     for host in gateways:
         host_bindings = [binding for binding in router_bindings if binding.host == host.name and binding.purpose == "uplink"]
         uplinks += router_ports.uplinks_of(host, host_bindings)
-    return uplinks, source
+    return uplinks, provenance
 
 
 class _RouterPorts:
@@ -61,8 +61,8 @@ class _RouterPorts:
 
     def __init__(self, fleet: Fleet, bindings: list[Binding]) -> None:
         self._fleet = fleet
-        self._by_id = {port.id: port for port in fleet.topology.router_ports}
-        self._free = _free_ports(fleet, bindings)
+        self._ports_by_id = {port.id: port for port in fleet.topology.router_ports}
+        self._unbound_edge_ports = _free_ports(fleet, bindings)
         self._alive_by_host = {fleet.name_by_host_id(host.id): host.alive for host in fleet.topology.hosts.values()}
 
     def uplinks_of(self, host: Host, bindings: list[Binding]) -> Iterator[UplinkPort]:
@@ -75,18 +75,18 @@ class _RouterPorts:
             bindings: The uplink bindings of this host.
         """
         for binding in bindings:
-            if binding.key in self._by_id:
-                yield self._bound_uplink(host, self._by_id[binding.key], binding)
+            if binding.key in self._ports_by_id:
+                yield self._bound_uplink(host, self._ports_by_id[binding.key], binding)
         why_incomplete = _why_bindings_may_be_missing(self._fleet, host)
         if why_incomplete is not None:
             if not bindings:
                 yield UplinkPort(host=host.name, reason=why_incomplete)
             return
-        used_by_daemon = [port for port in self._free if _daemon_namespace(host, port)]
+        used_by_daemon = [port for port in self._unbound_edge_ports if _daemon_namespace(host, port)]
         if used_by_daemon:
             yield self._unbound_uplink(host, used_by_daemon)
         elif not bindings:
-            yield self._unbound_uplink(host, self._free)
+            yield self._unbound_uplink(host, self._unbound_edge_ports)
 
     def _bound_uplink(self, host: Host, port: Port, binding: Binding) -> UplinkPort:
         """Build the entry for a bound uplink, with the state of its interface, its port and its agent."""
@@ -132,7 +132,7 @@ class _RouterPorts:
 
 def _why_bindings_may_be_missing(fleet: Fleet, host: Host) -> str | None:
     """Return why the host may have uplink bindings that were not seen, or None if all are known."""
-    has_unique_id = [host.name] in fleet.by_id.values()
+    has_unique_id = any(names == [host.name] for names in fleet.by_id.values())
     if not has_unique_id:
         return f"the ID of {host.name} in NSDB is unknown"
     if not fleet.knows_routers(*_COMMAND_IDS):

@@ -52,7 +52,7 @@ class UplinkTraffic(HostEntry, kw_only=True):
     sent_mean_bytes: Annotated[int, "Their mean size, in bytes."] = 0
 
 
-class _Results(Struct, frozen=True):
+class _OutcomeCounts(Struct, frozen=True):
     """The numbers of connections, or of remote addresses, that succeeded and failed."""
 
     successes: int
@@ -66,7 +66,7 @@ class _Results(Struct, frozen=True):
 # An uplink counts as lossy from this number and this share of failed connections.
 _MIN_LOST = 3
 _LOSSY_RATIO = 0.25
-_MIN_CONTROLS = 10  # on a path that loses half of all connections, this many succeed in a row only once in a thousand times
+_MIN_OTHER_SUCCESSES = 10  # on a path that loses half of all connections, this many succeed in a row only once in a thousand times
 # Healthy uplinks have some failures in every run, so a partial loss needs a far lower p-value than a total loss.
 _PARTIAL_LOSS_SIGNIFICANCE = 0.001
 
@@ -122,7 +122,7 @@ def _traffic_entry(
     failing_vms = {request.port_id for request in requests if request.failed}
     succeeding = [conversation for conversation in via_others if conversation.completed]
     # Rule out a fault of one VM: several VMs must fail here, or the failing VM must succeed through another uplink.
-    has_control = len(failing_vms) > 1 or any(conversation.port_id in failing_vms for conversation in succeeding)
+    is_vm_fault_ruled_out = len(failing_vms) > 1 or any(conversation.port_id in failing_vms for conversation in succeeding)
     address_p_value = _p_value_by_address(comparable, via_others)
     entry = UplinkTraffic(
         host=host.name,
@@ -135,7 +135,7 @@ def _traffic_entry(
         silent_servers=_count_addresses(requests).failures,
         failing_vms=len(failing_vms),
         lossy_servers=_count_lossy_servers(requests, via_others),
-        is_worse=has_control and address_p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
+        is_worse=is_vm_fault_ruled_out and address_p_value <= _PARTIAL_LOSS_SIGNIFICANCE,
         shows_dropped_replies=all(has_conclusive_sample(fleet, fleet.by_name[gateway]) for gateway in gateways),
         loses_some=_has_partial_loss(via_uplink, via_others),
         working=sorted({conversation.egress_host for conversation in succeeding}),
@@ -193,11 +193,11 @@ def _has_partial_loss(via_uplink: Sequence[Conversation], via_others: Sequence[C
     This happens if a fault is new, or affects only one return path. Losses that a single remote server explains do not count.
     """
     working_services = {_service_key(conversation) for conversation in (*via_uplink, *via_others) if conversation.completed}
-    viable = [conversation for conversation in via_uplink if _service_key(conversation) in working_services]
-    results = _count_connections(viable)
-    failing_vms = {conversation.port_id for conversation in viable if conversation.failed}
+    to_working_services = [conversation for conversation in via_uplink if _service_key(conversation) in working_services]
+    results = _count_connections(to_working_services)
+    failing_vms = {conversation.port_id for conversation in to_working_services if conversation.failed}
     is_lossy = len(failing_vms) > 1 and results.failures >= max(_MIN_LOST, _LOSSY_RATIO * results.total)
-    return is_lossy and not _is_one_servers_fault(viable)
+    return is_lossy and not _is_one_servers_fault(to_working_services)
 
 
 def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
@@ -206,7 +206,7 @@ def _is_one_servers_fault(conversations: Sequence[Conversation]) -> bool:
     other_successes = sum(
         conversation.completed for conversation in conversations if conversation.sent.destination not in failing_addresses
     )
-    return len(failing_addresses) == 1 and other_successes >= _MIN_CONTROLS
+    return len(failing_addresses) == 1 and other_successes >= _MIN_OTHER_SUCCESSES
 
 
 def _count_lossy_servers(requests: Sequence[Conversation], via_others: Sequence[Conversation]) -> int:
@@ -228,22 +228,25 @@ def _count_lossy_servers(requests: Sequence[Conversation], via_others: Sequence[
 
 
 def _by_direction(conversations: Sequence[Conversation]) -> tuple[list[Conversation], list[Conversation]]:
-    """Split conversations into the VMs' (requests, responses). Scanners often leave responses unanswered, so the two differ."""
+    """Split conversations into (those that a VM is known to have opened, the rest).
+
+    The two fail at different rates even on a healthy uplink, because port scanners often leave a VM's response unanswered.
+    """
     requests = [conversation for conversation in conversations if conversation.is_request]
     responses = [conversation for conversation in conversations if not conversation.is_request]
     return requests, responses
 
 
-def _count_connections(conversations: Sequence[Conversation]) -> _Results:
+def _count_connections(conversations: Sequence[Conversation]) -> _OutcomeCounts:
     completed = sum(conversation.completed for conversation in conversations)
-    return _Results(completed, sum(conversation.failed for conversation in conversations))
+    return _OutcomeCounts(completed, sum(conversation.failed for conversation in conversations))
 
 
-def _count_addresses(conversations: Sequence[Conversation]) -> _Results:
+def _count_addresses(conversations: Sequence[Conversation]) -> _OutcomeCounts:
     """Count the remote addresses with a completed connection (successes), and those with only failed connections (failures)."""
     answering = {conversation.sent.destination for conversation in conversations if conversation.completed}
     silent = {conversation.sent.destination for conversation in conversations if conversation.failed} - answering
-    return _Results(len(answering), len(silent))
+    return _OutcomeCounts(len(answering), len(silent))
 
 
 def _p_value_by_address(via_uplink: Sequence[Conversation], via_others: Sequence[Conversation]) -> float:
@@ -268,7 +271,7 @@ def _p_value_by_connection(via_uplink: Sequence[Conversation], via_others: Seque
     return _fisher_exact(_count_connections(tested), _count_connections(control))
 
 
-def _fisher_exact(group: _Results, control: _Results) -> float:
+def _fisher_exact(group: _OutcomeCounts, control: _OutcomeCounts) -> float:
     """Return the one-sided p-value of Fisher's exact test for `group` failing more often than `control`.
 
     This is the probability that the group would have at least as many failures if all results were distributed at random.

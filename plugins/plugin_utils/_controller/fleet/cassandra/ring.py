@@ -61,7 +61,7 @@ def build_ring(fleet: Fleet) -> Built[list[RingNode]]:
     """List every node of the Cassandra ring, as seen by all nodes that responded."""
     nodes = fleet.in_group("cassandra")
     viewers = [host for host in nodes if host.cassandra["ring"] is not None]
-    ring = _combine_views(fleet, viewers) if viewers else [_unseen_node(host) for host in nodes]
+    ring = _combine_views(fleet, viewers) if viewers else [_placeholder_node(host) for host in nodes]
     return ring, about(shared=[{"host": host.name, "item": _STATUS_COMMAND_ID} for host in viewers])
 
 
@@ -79,13 +79,13 @@ class _DownReports(Struct, frozen=True):
     """The hosts that see a node as down, and those that do not list it."""
 
     down_for: list[str]
-    missing_for: list[str]
+    not_listed_by: list[str]
 
     def without(self, hosts: set[str]) -> _DownReports:
         """Return a copy without the reports made by these hosts."""
         down_for = [host for host in self.down_for if host not in hosts]
-        missing_for = [host for host in self.missing_for if host not in hosts]
-        return _DownReports(down_for, missing_for)
+        not_listed_by = [host for host in self.not_listed_by if host not in hosts]
+        return _DownReports(down_for, not_listed_by)
 
 
 def _combine_views(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
@@ -119,7 +119,7 @@ def _combine_views(fleet: Fleet, viewers: list[Host]) -> list[RingNode]:
                 up_views=sum(row.member["up"] is True for row in rows),
                 down_views=len(down_reports[address].down_for),
                 down_for=down_reports[address].down_for,
-                missing_views=len(down_reports[address].missing_for),
+                missing_views=len(down_reports[address].not_listed_by),
                 states=states,
                 normal=states == ["normal"] if states else None,
                 down_nodes=down_nodes,
@@ -141,7 +141,8 @@ def _credible_down_reports(
 ) -> dict[str, _DownReports]:
     """Return, by node address, the hosts that see the node as down or do not list it.
 
-    A node that most hosts report is isolated, and reports the same of them. Its reports therefore count only against other isolated nodes.
+    A node that most hosts see as down or missing is isolated. From its own side, the healthy nodes look down, so its reports count only
+    against other isolated nodes.
 
     Args:
         complete_viewers: The hosts whose `nodetool status` was not truncated. Only they can show that a node is missing.
@@ -151,9 +152,9 @@ def _credible_down_reports(
     isolated_hosts = set()
     for address, rows in rows_by_address.items():
         down_for = [row.viewer for row in rows if row.member["up"] is False]
-        missing_for = sorted(complete_viewers - {row.viewer for row in rows})
-        down_reports[address] = _DownReports(down_for, missing_for)
-        if 2 * len(down_for + missing_for) > viewer_count:
+        not_listed_by = sorted(complete_viewers - {row.viewer for row in rows})
+        down_reports[address] = _DownReports(down_for, not_listed_by)
+        if 2 * len(down_for + not_listed_by) > viewer_count:
             isolated_hosts.add(fleet.name_by_address(address))
     for address, report in down_reports.items():
         if fleet.name_by_address(address) not in isolated_hosts:
@@ -176,15 +177,15 @@ def _rejects_tables(host: Host | None) -> bool:
     """Return whether a node logged a request for an unknown table in the last ten minutes."""
     if host is None or host.cassandra["log"] is None:
         return False
-    for record in host.cassandra["log"]["newest"]:
-        is_recent = (record["age_s"] or 0) < _RECENT_REJECTION_S
-        is_rejection = "UnknownColumnFamily" in record["message"] or "UnknownTable" in record["message"]
+    for entry in host.cassandra["log"]["newest"]:
+        is_recent = (entry["age_s"] or 0) < _RECENT_REJECTION_S
+        is_rejection = "UnknownColumnFamily" in entry["message"] or "UnknownTable" in entry["message"]
         if is_recent and is_rejection:
             return True
     return False
 
 
-def _unseen_node(host: Host) -> RingNode:
+def _placeholder_node(host: Host) -> RingNode:
     """Build a placeholder entry for a Cassandra host, for when no node listed the ring."""
     reason = "no node reported the state of the ring"
     if host.facts["cassandra"] is None:
@@ -244,7 +245,7 @@ def _has_address(fleet: Fleet, host: Host, listen_address: str | None) -> bool |
     if not ip.is_address(listen_address):
         return True if fleet.name_by_address(listen_address) == host.name else None
     addresses = {assigned["address"] for assigned in host.facts["addresses"] or ()}
-    return certain(listen_address in addresses, host.lists_all("addresses"))
+    return certain(listen_address in addresses, is_complete=host.lists_all("addresses"))
 
 
 def _has_remote_clients(fleet: Fleet, node: Host) -> bool:
