@@ -151,7 +151,8 @@ class Finding(Struct):
     @property
     def is_inconclusive(self) -> bool:
         """Whether the observed traffic suggests packet loss, but the sample is too small to be sure."""
-        return self.is_doubt and SAMPLE_HOSTS in self.values
+        requests_another_sample = SAMPLE_HOSTS in self.values
+        return self.is_doubt and requests_another_sample
 
     @property
     def is_provisional(self) -> bool:
@@ -160,7 +161,11 @@ class Finding(Struct):
 
     @property
     def is_unsettled(self) -> bool:
-        """Whether the finding may be a fault that rechecking could neither confirm nor rule out, which makes the run incomplete."""
+        """Whether the finding may be a fault that could be neither confirmed nor ruled out, which makes the run incomplete.
+
+        That is so if collecting again did not decide it, if too little traffic was sampled, or if the check itself declares its result for
+        a traffic flow unknown.
+        """
         if self.values.get(CONFIRMATION) == "unsettled" or self.is_inconclusive:
             return True
         return self.subject.kind == "flow" and self.is_doubt
@@ -278,7 +283,7 @@ class Cause(Struct, frozen=True):
         certainty: "direct evidence" if the fault was observed, "inferred" if it was concluded from several findings, or "possible" if it
             may itself be an effect of one of the `suspects`.
         suspects: Findings that could not be evaluated, and might explain this cause.
-        folded: The rule that grouped several findings into this cause; empty for a single finding.
+        grouped_by: The step of causes/grouping.py that combined several findings, such as "host" or "path"; empty for a single finding.
         group: What the grouped findings have in common, such as a rack, a server or a configuration value.
         unproven: The cause is predicted to break traffic, but no measurement confirms that.
         differences: How the suspected hosts differ from their peers, if the cause may only be an effect.
@@ -291,7 +296,7 @@ class Cause(Struct, frozen=True):
     certainty: Certainty = "direct evidence"
     suspects: tuple[PossibleCause, ...] = ()
     remedy: str = ""
-    folded: str = ""
+    grouped_by: str = ""
     group: str = ""
     unproven: bool = False
     differences: tuple[Difference, ...] = ()

@@ -94,7 +94,8 @@ def _schema_of_record(kind: Any) -> dict[str, Any]:
     """Return the JSON Schema for a TypedDict or Struct class. All fields of a Struct count as required."""
     hints = get_type_hints(kind, include_extras=True)
     description = {"description": kind.__doc__.strip()} if kind.__doc__ else {}
-    return {**description, **schema_of_fields(hints, getattr(kind, "__required_keys__", hints))}
+    required = getattr(kind, "__required_keys__", hints)  # only a TypedDict has this attribute
+    return {**description, **schema_of_fields(hints, required)}
 
 
 def schema_of_fields(types: Mapping[str, Any], required: Collection[str]) -> dict[str, Any]:
@@ -162,6 +163,7 @@ def convert(value: Any, kind: type[T], place: str, error_type: type[Exception] =
     except (msgspec.ValidationError, UnicodeError) as error:
         path, mistake = _locate_error(value, kind, str(error))
     message = ": ".join(filter(None, (place, path.removeprefix("."), mistake)))
+    # The message quotes the data, which may contain line breaks or invalid Unicode.
     raise error_type(" ".join(message.splitlines()).encode(errors="backslashreplace").decode())
 
 
@@ -247,7 +249,8 @@ def _reword_error(message: str, value: Any, kind: Any) -> str:
         if match := re.fullmatch(pattern, message):
             return wording.format(*match.groups(), value=value)
     if match := re.fullmatch(r"Expected `(.*?)(?: \| null)?`, got `(.*)`", message):
-        return f"is {_types_in_words(match[2])}, not {_types_in_words(match[1])}"
+        expected, actual = match.groups()
+        return f"is {_types_in_words(actual)}, not {_types_in_words(expected)}"
     return message
 
 

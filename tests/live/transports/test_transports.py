@@ -289,7 +289,7 @@ def test_a_host_that_accepts_and_never_responds(controller):
         silent.bind(("127.0.0.1", 0))
         silent.listen()
         collected = controller.collect(Question({"ansible_port": silent.getsockname()[1]}, deadline=2), ANSIBLE_TIMEOUT="60")
-    assert collected["error"] == "HostSlow" and "no response within 7 s" in collected["reason"]
+    assert collected["error"] == "NoUsableOutput" and "no response within 7 s" in collected["reason"]
     assert collected["seconds"] < 40  # well before the timeout of SSH, however long Ansible takes to start
 
 

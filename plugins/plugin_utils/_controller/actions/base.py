@@ -142,16 +142,18 @@ class PlanAction(BaseAction):
 
         The result sets midonet_step to a step without hosts, so that the remaining plays do nothing. If the run ended in an error, that is
         returned instead, except in a run_once task: such a task cannot cause exit code 4, so the verdict task reports the error.
+
+        "screen" is the path of the text report, and "findings" holds the findings of a role that runs in the user's own playbook.
         """
         if outcome.error and not self._task.run_once:
             return outcome.error
-        result = self.with_step(affected_host=outcome.affected_host)
+        result = self.result_with_step(affected_host=outcome.affected_host)
         if outcome.artifacts:  # as set_stats does
             result["ansible_stats"] = {"data": outcome.artifacts, "per_host": False, "aggregate": False}
         return {**result, "is_final": True, "screen": outcome.screen_file, "findings": outcome.guard.get("findings", [])}
 
     @staticmethod
-    def with_step(**step: Any) -> dict[str, Any]:
+    def result_with_step(**step: Any) -> dict[str, Any]:
         """Return a task result that sets the fact midonet_step, which gives the next play its title, hosts and strategy.
 
         Omitted keys get defaults. Otherwise, with hash_behaviour=merge, they would keep their values from the previous step.
@@ -165,10 +167,10 @@ class FleetAction(BaseAction):
 
     def on_crash(self, error: BaseException, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Log the exception to the run's record, if it has one, and return a result that lets the playbook continue."""
-        action = str(self._task.action).rpartition(".")[2]
-        with contextlib.suppress(errors.UserError):
+        action_name = str(self._task.action).rpartition(".")[2]
+        with contextlib.suppress(errors.UserError):  # no run has been started
             if record := load_outcome().record:
-                errors.log_internal_error(record, f"{action} for {task_vars.get('inventory_hostname', '?')}", error)
+                errors.log_internal_error(record, f"{action_name} for {task_vars.get('inventory_hostname', '?')}", error)
         return {"changed": False, "state": "failed", "msg": errors.crashed(error)["msg"]}
 
 

@@ -59,6 +59,7 @@ gc.freeze()  # otherwise garbage collection in a worker would copy the pages tha
 # The minimum time between the two datapath samples. Our own pings add another second, so a ping that runs in a VM sends the three
 # packets that are needed to test a tunnel.
 _SAMPLE_GAP_S = 2
+_TRACE_COMMAND = "overlay.path"  # samples the flows of the traced traffic
 
 _AGENT_WATCH_STEP_S = 10
 # Ansible returns output only when a remote call ends. A watch uses short calls, so that Ctrl-C or a broken connection loses little data.
@@ -69,7 +70,7 @@ _FIRST_WATCH_ROUND = 3  # each call is kept as a round of its own
 class ActionModule(FleetAction):
     """The `collect` action, which runs one job that the `plan` action has assigned to a host."""
 
-    _run: RunInfo
+    _run_info: RunInfo
     _record: Record
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -97,13 +98,13 @@ class ActionModule(FleetAction):
         return task_result
 
     def _prepare_job(self, assignment: Assignment, task_vars: Mapping[str, Any]) -> TaskHost:
-        """Open the record that the job writes to, and return the host to run the job on.
+        """Open the run's output directory (its record) as self._record, and return the host to run the job on.
 
         A confirmation round, which collects again to recheck findings, has a record of its own inside the run's record.
         """
-        self._run = assignment.run
-        self._record = Record.for_writing(self._run.record)
-        host = replace(TaskHost.of(self, task_vars, self._run.default_groups), run_id=self._run.record)
+        self._run_info = assignment.run
+        self._record = Record.for_writing(self._run_info.record)
+        host = replace(TaskHost.of(self, task_vars, self._run_info.default_groups), run_id=self._run_info.record)
         if not assignment.confirmation:
             return host
         self._record = Record.for_writing(self._record.path / CONFIRMATION_DIR / str(assignment.confirmation))
@@ -115,13 +116,13 @@ class ActionModule(FleetAction):
             case jobs.Round():
                 return self._run_round(host, job)
             case jobs.WatchAgent():
-                return self._watch_agent(host, jobs.Round(2, job.params))
+                return self._watch_agent(host, jobs.Round(number=2, params=job.params))
             case jobs.Watch():
                 return self._watch(host, job)
             case jobs.RunTestCommand():
                 return self._run_test_command(host, job)
             case jobs.ReadTopology():
-                TopologyReader(self._record, playbook_named(self._run.playbook)).read(host, job.source)
+                TopologyReader(self._record, playbook_named(self._run_info.playbook)).read(host, job.source)
         return {}
 
     def _transfer_files(self, job: jobs.Fetch | jobs.Store) -> jobs.Result:
@@ -177,7 +178,8 @@ class ActionModule(FleetAction):
             next_s = time.time() + _AGENT_WATCH_STEP_S
             result = self._run_round(host, job)
             host.add_to_round_1(self._record, host.run(host.commands(METRICS)))
-            if is_last or not result["answered"] or not pipeline.needs_watch(Record.open(self._record.path), host.name):
+            finished_commands = result["answered"]
+            if is_last or not finished_commands or not pipeline.needs_watch(Record.open(self._record.path), host.name):
                 return result
 
     def _run_round(self, host: TaskHost, job: jobs.Round) -> dict[str, Any]:
@@ -189,11 +191,11 @@ class ActionModule(FleetAction):
         commands = self._choose_commands(host, job)
         if not commands:
             return _task_result("complete", "")
-        skipped = [command.id for command in commands if command.id in self._run.skipped_commands]
+        skipped = [command.id for command in commands if command.id in self._run_info.skipped_commands]
         commands = [command for command in commands if command.id not in skipped]
         if job.number == 2 and not host.options.replay:
             time.sleep(sample_pause_s(commands, time.time() - self._record.collected_at(host.name)))
-        run = host.run if job.tools else host.collect  # only collect() retries commands that missed the deadline
+        run = host.run if job.tools else host.run_with_retry
         collected = run(commands, job.number, job.params)
         collected = replace(collected, skipped=(*collected.skipped, *skipped))
         try:
@@ -203,7 +205,8 @@ class ActionModule(FleetAction):
         except RecordError as error:
             return _task_result("failed", one_line(f"its output could not be saved: {error}"), requested=len(commands))
         result = _task_result(collected.state, collected.reason, requested=len(commands), finished=collected.count_finished())
-        return {**result, "changed": bool(job.tools and collected.count_finished())}
+        has_run_tool = bool(job.tools) and collected.count_finished() > 0
+        return {**result, "changed": has_run_tool}
 
     def _watch(self, host: TaskHost, job: jobs.Watch) -> dict[str, Any]:
         """Sample the host's paths, links and sessions for job.seconds, and return the task result.
@@ -216,12 +219,12 @@ class ActionModule(FleetAction):
             return _task_result("complete", "")
         commands += _tunnel_watch_commands(job.params)
         host = host.with_options(host_deadline=host.options.host_deadline + _WATCH_CALL_S)
-        end = time.monotonic() + job.seconds
+        watch_end = time.monotonic() + job.seconds
         shown: set[str] = set()
         call_count = math.ceil(job.seconds / _WATCH_CALL_S)
         for round_number in range(_FIRST_WATCH_ROUND, _FIRST_WATCH_ROUND + call_count):
             started = time.monotonic()
-            seconds = min(_WATCH_CALL_S, math.ceil(end - started))
+            seconds = min(_WATCH_CALL_S, math.ceil(watch_end - started))
             if seconds < 1:
                 break
             collected = host.run(commands, round_number, {**job.params, "watch_seconds": seconds})
@@ -233,8 +236,8 @@ class ActionModule(FleetAction):
             self._show_new_outages(host.name, shown)
             if not host.options.replay:  # after a call that failed at once, try again when it would have ended
                 time.sleep(max(0, started + seconds - time.monotonic()))
-        entry = self._record.host(host.name)
-        return _task_result(entry.state, entry.reason, requested=1, finished=int(entry.state == "complete"))
+        host_state = self._record.host(host.name)
+        return _task_result(host_state.state, host_state.reason, requested=1, finished=int(host_state.state == "complete"))
 
     def _show_new_outages(self, host: str, shown: set[str]) -> None:
         """Print the host's outages that are not in `shown`, and add them to it."""
@@ -254,26 +257,27 @@ class ActionModule(FleetAction):
         # records have their output on every API host.
         if not host.options.replay:
             commands = topology_readers.without_api_details(commands)
-        return adapt_to_playbook(commands, playbook_named(self._run.playbook))
+        return adapt_to_playbook(commands, playbook_named(self._run_info.playbook))
 
 
-def _replayed_confirmation_round(source: str, number: int) -> str:
+def _replayed_confirmation_round(replay_path: str, number: int) -> str:
     """Return the path of the record from which to replay confirmation round `number`, counted from 1.
 
     If the replayed record has fewer rounds, its last round is used, and if it has none, the record itself.
 
     Args:
-        source: The path in midonet_replay. In a live run it is empty, and so is the result.
+        replay_path: The path in midonet_replay. In a live run it is empty, and so is the result.
     """
-    if not source:
-        return source
-    round_records = loaders.open_record(source).confirmation_rounds()[:number]
-    return str(round_records[-1].path) if round_records else source
+    if not replay_path:
+        return replay_path
+    round_records = loaders.open_record(replay_path).confirmation_rounds()[:number]
+    return str(round_records[-1].path) if round_records else replay_path
 
 
 def _tunnel_watch_commands(params: Mapping[str, Any]) -> list[Command]:
     """Return a list with the command that watches tunnels, or an empty list if no connectivity test gave the host peers to watch."""
-    return [command for command in loaders.commands() if command.id == TUNNEL_COMMAND and params.get("test_watched")]
+    peers_to_watch = params.get("test_watched")
+    return [command for command in loaders.commands() if command.id == TUNNEL_COMMAND and peers_to_watch]
 
 
 def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> float:
@@ -282,8 +286,10 @@ def sample_pause_s(commands: Iterable[Command], first_sample_age_s: float) -> fl
     In a large fleet this is 0, because collecting from the other hosts has already taken long enough.
     """
     command_ids = {command.id for command in commands}
+    samples_datapath = "overlay.datapath" in command_ids
     # A trace waits between two samples of its own, which all hosts take at the same time.
-    if "overlay.datapath" not in command_ids or "overlay.path" in command_ids:
+    is_trace = _TRACE_COMMAND in command_ids
+    if not samples_datapath or is_trace:
         return 0
     return min(_SAMPLE_GAP_S, max(0, _SAMPLE_GAP_S - first_sample_age_s))
 
@@ -299,7 +305,7 @@ def _list_vms(host: TaskHost, job: jobs.ListVms) -> jobs.Result:
     Nothing is saved in the record, because most hosts have no such VM. `has_all_vms` is set only if libvirt's list was complete.
     """
     commands = host.commands(LIBVIRT_COMMAND)
-    collected = host.collect(commands)
+    collected = host.run_with_retry(commands)
     vms, is_complete = vms_on(host.name, {(output.command_id, output.round): output for output in collected.outputs})
     queried = " ".join(job.names)
 
@@ -318,5 +324,5 @@ def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Comma
     changes = playbook.changed_commands
     adapted = [dataclasses.replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
     if playbook.question:  # it is about particular VMs, as locate and trace are
-        adapted.sort(key=lambda command: command.id != "overlay.path")
+        adapted.sort(key=lambda command: command.id != _TRACE_COMMAND)
     return adapted

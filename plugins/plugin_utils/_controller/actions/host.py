@@ -24,13 +24,13 @@ from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.record import CollectionState, Record
 from ..run import loaders, topology_readers
-from ..run import options as public
+from ..run import options as run_options
 from ..run.errors import one_line
 from ..run.options import HostOptions
 from ..texts import t
 from . import auth_failures, display, neutron, nsdb_call
 from .base import BaseAction
-from .transport import HostSlow, NotReached, Transport
+from .transport import NoUsableOutput, NotReached, Transport
 
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)
@@ -84,7 +84,7 @@ class TaskHost(Struct, frozen=True):
         Raises:
             UserError: A midonet_* variable is invalid.
         """
-        options = public.read(HostOptions, task_vars, action.template)
+        options = run_options.read(HostOptions, task_vars, action.template)
         groups = [group for group, name in options.group_names.items() if name in task_vars.get("group_names", ())]
         # Before ansible-core 2.19, a templated name is a str subclass that msgspec cannot encode. str() keeps it; join() does not.
         name = "".join(str(task_vars["inventory_hostname"]))
@@ -114,7 +114,7 @@ class TaskHost(Struct, frozen=True):
             return HostOutput("complete")
         return redact(self._call(commands, round_number, params or {}), commands, self.options)
 
-    def collect(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
+    def run_with_retry(self, commands: list[Command], round_number: int = 1, params: Mapping[str, Any] | None = None) -> HostOutput:
         """Run commands like run(), and retry any read-only commands that missed the deadline once, with a longer deadline.
 
         Nothing is retried in a replay, or after Ansible has been killed.
@@ -130,8 +130,8 @@ class TaskHost(Struct, frozen=True):
                 display.erase_line()
                 + t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining))
             )
-            second = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
-            collected = _merge_retry(collected, second, remaining)
+            retry = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
+            collected = _merge_retry(collected, retry, remaining)
         return redact(collected, commands, self.options)
 
     def _call(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
@@ -141,9 +141,11 @@ class TaskHost(Struct, frozen=True):
         further attempts could lock the account.
         """
         if refusal := auth_failures.load(self.run_id, self.name):
-            return HostOutput(*refusal)
+            state, reason = refusal
+            return HostOutput(state, reason)
         collected = collect_or_replay(self.action, self.variables, self.name, commands, round_number, params, self.options)
-        if self.run_id and access_problem(collected.state, collected.reason) in REFUSALS:
+        is_part_of_run = bool(self.run_id)  # an info module runs on its own
+        if is_part_of_run and access_problem(collected.state, collected.reason) in REFUSALS:
             auth_failures.save(self.run_id, self.name, collected.state, redact(collected, commands, self.options).reason)
         return collected
 
@@ -165,7 +167,7 @@ class TaskHost(Struct, frozen=True):
             record.forget_outputs(self.name, [output.command_id for output in collected.outputs])
             record.add_evidence(self.name, collected.outputs)
         else:
-            self.save(record, 1, collected)
+            self.save(record, round_number=1, collected=collected)
         return collected.outputs
 
 
@@ -191,30 +193,30 @@ def _commands_to_repeat(commands: list[Command], collected: HostOutput) -> list[
     return [command for command in commands if command.id in missed and command.effect == "reads" and command.after not in failed]
 
 
-def _merge_retry(first: HostOutput, second: HostOutput, repeated: list[Command]) -> HostOutput:
+def _merge_retry(first: HostOutput, retry: HostOutput, repeated: list[Command]) -> HostOutput:
     """Merge the output of a first attempt with the output of a second, which retried the commands in `repeated`.
 
     The retry's output of a command wins, unless it is unfinished and shorter than before. A command that the collector left out of the
     retry is dropped. The more precise of the two clock measurements is kept.
     """
-    if not second.outputs:
-        return replace(first, reason=f"{first.reason}; then {second.reason}")
-    left_out = {command.id for command in repeated} - {output.command_id for output in second.outputs}
+    if not retry.outputs:  # the retry failed as a whole, so only its error is added
+        return replace(first, reason=f"{first.reason}; then {retry.reason}")
+    left_out = {command.id for command in repeated} - {output.command_id for output in retry.outputs}
     outputs = {output.command_id: output for output in first.outputs if output.command_id not in left_out}
-    for output in second.outputs:
+    for output in retry.outputs:
         earlier = outputs.get(output.command_id)
         if earlier is None or output.state in FINISHED or len(output.stdout) >= len(earlier.stdout):
             outputs[output.command_id] = output
     reason = describe_unfinished(outputs.values())
-    clocks = [clock for clock in (first.clock, second.clock) if clock]
+    clocks = [clock for clock in (first.clock, retry.clock) if clock]
     clock = min(clocks, key=itemgetter("skew_error_s"), default=None)
-    return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or second.generation)
+    return HostOutput("partial" if reason else "complete", reason, tuple(outputs.values()), clock, first.generation or retry.generation)
 
 
 def list_neutron_on_controller(command: Command, options: HostOptions) -> Output:
     """List Neutron's objects with the controller's credentials, and return the result as the redacted output of `command`."""
     output = neutron.list_on_controller(command)
-    if not output.stdout:  # the reason is our own text, and redaction would garble what it says about a login
+    if not output.stdout:  # the listing failed; redaction would mistake parts of our own error message for credentials
         return output
     return redact(HostOutput("complete", outputs=(output,)), [command], options).outputs[0]
 
@@ -255,6 +257,7 @@ def collect_or_replay(
     """
     if options.replay:
         return replay(options.replay, host, commands, round_number)
+    # Some midonet_* options are also parameters of the collector script, under the same name.
     optional_params = {name: getattr(options, name) for name in script.OPTIONAL if getattr(options, name, None) is not None}
     token_key = Pseudonymiser(pseudonym_key(options.pseudonym_key)).host_key
     transport = Transport(action, task_vars)
@@ -267,7 +270,7 @@ def collect_or_replay(
         collected = nsdb_call.run(call, commands, options.host_deadline, action.say)
     except NotReached as error:
         return HostOutput("not_reached", one_line(error))
-    except HostSlow as error:
+    except NoUsableOutput as error:
         return HostOutput("failed", one_line(error))
     was_cut_off = not collected.complete and not collected.reason.startswith(DEADLINE_PASSED)
     reason = one_line(collected.reason) if was_cut_off else describe_unfinished(collected.outputs)
@@ -298,11 +301,12 @@ def replay(source: str, host: str, commands: Iterable[Command], round_number: in
     if host not in record.hosts():
         return HostOutput("not_reached", f"{source} does not contain this host")
     entry = record.host(host)
-    recorded = _with_neutron_in_round_1(_with_retired_listings(record.outputs(host)))
+    recorded = _with_neutron_in_round_1(_with_rules_from_retired_commands(record.outputs(host)))
     outputs = tuple(recorded[command.id, round_number] for command in commands if (command.id, round_number) in recorded)
     state: CollectionState = entry.state
-    reason = entry.rounds.get(round_number, entry.reason)
-    round_was_complete = round_number in entry.rounds and not reason
+    problem_by_round = entry.rounds  # the text is empty for a round without a problem
+    reason = problem_by_round.get(round_number, entry.reason)
+    round_was_complete = round_number in problem_by_round and not reason
     if state == "partial" and round_was_complete:
         state = "complete"
     return HostOutput(state, reason, outputs, dict(entry.clock) or None, entry.generation, entry.skipped)
@@ -320,7 +324,7 @@ def _with_neutron_in_round_1(recorded: Mapping[tuple[str, int], Output]) -> Mapp
     return {(listing.command_id, 1): dataclasses.replace(listing, round=1), **recorded}
 
 
-def _with_retired_listings(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
+def _with_rules_from_retired_commands(recorded: Mapping[tuple[str, int], Output]) -> Mapping[tuple[str, int], Output]:
     """Add an output for the current command that lists chain rules, by joining the outputs of the commands that it replaced.
 
     Older records of locate and trace have the rules under command IDs that no longer exist. Other records are returned unchanged.

@@ -67,21 +67,21 @@ class InfoQuery(Struct, frozen=True):
 
     Attributes:
         subsystems: The sections of the host's facts to collect. Each is a key of the result, unless there is a `view`.
-        leaves_out: IDs of commands of these subsystems that the result does not need.
+        excluded_commands: IDs of commands of these subsystems that the result does not need.
         view: Builds the result, except `about`, from the facts.
         arguments: The module's options, as an Ansible argument spec.
-        second_round: Computes the parameters of a second remote call (see Command.needs) from the first call's facts and the module's
-            arguments.
-        learns_from: IDs of commands that run only to provide facts for `second_round`.
+        second_round_params: Computes the parameters of a second remote call (see Command.needs) from the first call's facts and the
+            module's arguments.
+        preparatory_commands: IDs of commands that run only to provide facts for `second_round_params`.
         user_queries: If not empty, only the part of NSDB around the endpoints of these queries is read.
     """
 
     subsystems: tuple[str, ...]
-    leaves_out: tuple[str, ...] = ()
+    excluded_commands: tuple[str, ...] = ()
     view: Callable[[QueryFacts], dict[str, Any]] | None = None
     arguments: Mapping[str, Any] = field(default_factory=dict)
-    second_round: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
-    learns_from: tuple[str, ...] = ()
+    second_round_params: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
+    preparatory_commands: tuple[str, ...] = ()
     user_queries: tuple[UserQuery, ...] = ()
 
 
@@ -234,13 +234,13 @@ _TOPOLOGY_DETAILS = (
 )
 
 QUERIES: dict[str, InfoQuery] = {
-    "bgp_info": InfoQuery(("bgp",), arguments={"prefix": {"type": "str"}}, second_round=_prefix_params),
+    "bgp_info": InfoQuery(("bgp",), arguments={"prefix": {"type": "str"}}, second_round_params=_prefix_params),
     "cassandra_info": InfoQuery(("cassandra",)),
     "datapath_info": InfoQuery(("datapath", "upcalls", "tunnels")),
     "firewall_info": InfoQuery(("firewall",)),
     "host_bindings_info": InfoQuery(
         ("agent", "links", "datapath", "topology"),
-        leaves_out=(
+        excluded_commands=(
             "agent.processes",
             "agent.packages",
             "agent.config",
@@ -256,7 +256,7 @@ QUERIES: dict[str, InfoQuery] = {
         ),
         view=_bindings_view,
     ),
-    "nsdb_info": InfoQuery(("nsdb",), second_round=_server_params),
+    "nsdb_info": InfoQuery(("nsdb",), second_round_params=_server_params),
     "ping_info": InfoQuery(
         ("probes",),
         arguments={
@@ -264,13 +264,13 @@ QUERIES: dict[str, InfoQuery] = {
             "source": {"type": "str"},
             "payload_bytes": {"type": "int"},
         },
-        second_round=_ping_params,
-        learns_from=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
+        second_round_params=_ping_params,
+        preparatory_commands=("underlay.ip_addr", "underlay.ip_link", "underlay.ip_route"),
     ),
     "topology_info": InfoQuery(("topology",), arguments={"id": {"type": "str"}, "port": {"type": "str"}}),
     "tunnel_zone_info": InfoQuery(
         ("topology",),
-        leaves_out=_TOPOLOGY_DETAILS,
+        excluded_commands=_TOPOLOGY_DETAILS,
         view=_zones_view,
     ),
     "zookeeper_info": InfoQuery(("zookeeper",)),
@@ -299,8 +299,8 @@ def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task
     """Collect the facts for the info module `name`, and return its task result.
 
     Returns:
-        The facts, and under `about` how complete they are. With several subsystems, `about` has an entry for each. If the host could not be
-        queried, the result marks it as unreachable.
+        The facts, and under `about` how complete they are. With several subsystems, `about` has an entry for each. The result of
+        topology_info for a single port has no `about`. If the host could not be queried, the result marks it as unreachable.
 
     Raises:
         UserError: An argument is invalid.
@@ -326,17 +326,17 @@ def _narrow_to_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQue
         UserError: The options conflict, or the value is neither a UUID nor an IPv4 address.
     """
     port = arguments.get("port")
-    uuid = str(port or arguments.get("id") or "").strip().lower()
-    if not uuid:
+    uuid_or_address = str(port or arguments.get("id") or "").strip().lower()
+    if not uuid_or_address:
         return query
     if arguments.get("query") or (port and arguments.get("id")):
         raise UserError("topology_info takes only one of id, port and query")
-    if not UUID.fullmatch(uuid) and not ip.is_ipv4_address(uuid):
-        raise UserError(f"topology_info: {uuid!r} is not a whole UUID")
+    if not UUID.fullmatch(uuid_or_address) and not ip.is_ipv4_address(uuid_or_address):
+        raise UserError(f"topology_info: {uuid_or_address!r} is not a whole UUID")
     if not port:
-        return replace(query, view=lambda facts: object_by_source(facts["topology"] or Topology(), uuid))
-    query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid)})
-    return replace(query, leaves_out=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid,), ANY),))
+        return replace(query, view=lambda facts: object_by_source(facts["topology"] or Topology(), uuid_or_address))
+    query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid_or_address)})
+    return replace(query, excluded_commands=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid_or_address,), ANY),))
 
 
 def validate_arguments(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
@@ -384,7 +384,7 @@ def host_facts_of(
     facts = run.build_facts(collected)
     why_no_second_round = ""
     try:
-        params = query.second_round(facts, arguments) if query.second_round else None
+        params = query.second_round_params(facts, arguments) if query.second_round_params else None
         if params:
             run.collect_second_round(params)
             facts = run.build_facts(collected)
@@ -394,7 +394,7 @@ def host_facts_of(
         about = facts["about"][name]
         if about["crash"]:
             raise RuntimeError(about["crash"])
-        about = _ignore_left_out(about, query.leaves_out)
+        about = _ignore_left_out(about, query.excluded_commands)
         if why_no_second_round:
             about["state"] = "unknown" if facts.get(name) is None else "partial"
             about["reason"] = why_no_second_round
@@ -415,7 +415,7 @@ class QueryRun:
         self._host = TaskHost.of(action, task_vars)
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
-        self._fallback_ids = _api_fallback_command_ids(query)
+        self._api_fallback_ids = _api_fallback_command_ids(query)
         commands = [
             nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)
         ]
@@ -439,16 +439,16 @@ class QueryRun:
             if not ran_on_controller:
                 commands.append(command)
         tries_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        fallback = [command for command in commands if tries_nsdb and command.id in self._fallback_ids]
-        collected = self._run([command for command in commands if command not in fallback], 1, {})
+        fallback = [command for command in commands if tries_nsdb and command.id in self._api_fallback_ids]
+        collected = self._run([command for command in commands if command not in fallback], round_number=1, params={})
         if collected.state in COLLECTED and not topology_readers.has_read_nsdb(collected.outputs):
-            self._run(fallback, 1, {})
+            self._run(fallback, round_number=1, params={})
         return collected
 
     def collect_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands of round 2 that need parameters, if `params` has all that they need."""
         waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
-        self._run([command for command in waiting if set(command.needs) <= set(params)], 2, params)
+        self._run([command for command in waiting if set(command.needs) <= set(params)], round_number=2, params=params)
 
     def _collect_on_controller(self, command: Command) -> bool:
         """Try to run a command on the controller, and return whether it succeeded, so that the host need not run it.
@@ -459,7 +459,7 @@ class QueryRun:
             return False
         output = list_neutron_on_controller(command, self._host.options)
         self._outputs[output.command_id, output.round] = output
-        return neutron.has_lists(output)
+        return neutron.is_complete_listing(output)
 
     def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
         """Run commands on the host, and keep their output for build_facts().
@@ -467,7 +467,7 @@ class QueryRun:
         A call that reads NSDB gets twice the deadline. In any other call, commands that miss the deadline are retried.
         """
         reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        run = self._host.with_double_deadline().run if reads_nsdb else self._host.collect
+        run = self._host.with_double_deadline().run if reads_nsdb else self._host.run_with_retry
         collected = run(commands, round_number, params)
         for output in collected.outputs:
             self._outputs[output.command_id, output.round] = output
@@ -531,11 +531,11 @@ def _groups_to_collect(host_groups: list[str], commands: Iterable[Command]) -> l
 
 
 def commands_of(query: InfoQuery) -> set[str]:
-    """Return the IDs of the commands that an info module runs: all that its subsystems need, except `leaves_out`."""
-    command_ids = set(query.learns_from)
+    """Return the IDs of the commands that an info module runs: all that its subsystems need, except `excluded_commands`."""
+    command_ids = set(query.preparatory_commands)
     for name in query.subsystems:
         command_ids.update(DECLARED_SUBSYSTEMS[name].commands, EXTRA_COMMANDS.get(name, ()))
-    return command_ids - set(query.leaves_out)
+    return command_ids - set(query.excluded_commands)
 
 
 def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> CollectionStatus:

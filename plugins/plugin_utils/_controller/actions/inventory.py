@@ -22,9 +22,9 @@ class Inventory:
     """The inventory as a task sees it.
 
     Attributes:
-        members: The hosts in each of the five MidoNet groups, regardless of --limit.
+        hosts_by_group: The hosts in each of the five MidoNet groups, regardless of --limit.
         batch: The hosts of the current `serial` batch that have not failed.
-        available: All hosts of the play.
+        play_hosts: All hosts of the play.
         has_other_batches: Whether the play has active hosts outside this batch.
         is_replay: Whether midonet_replay is set for the task or any host. It is complete only after hosts_of_play().
         has_live_host: Whether any host is contacted rather than replayed. It is set by hosts_of_play().
@@ -33,53 +33,53 @@ class Inventory:
 
     def __init__(self, task_vars: Mapping[str, Any], options: GroupOptions, template: Template) -> None:
         self._template = template
-        self._vars = task_vars
+        self._task_vars = task_vars
         self._group_names = options.group_names
-        self._groups: Mapping[str, list[str]] = task_vars.get("groups", {})
-        self.members = {group: set(self._groups.get(name) or ()) for group, name in self._group_names.items()}
+        self._inventory_groups: Mapping[str, list[str]] = task_vars.get("groups", {})
+        self.hosts_by_group = {group: set(self._inventory_groups.get(name) or ()) for group, name in self._group_names.items()}
         self.batch = set(task_vars.get("ansible_play_batch") or ())
-        self.available = set(task_vars.get("ansible_play_hosts_all") or ())
+        self.play_hosts = set(task_vars.get("ansible_play_hosts_all") or ())
         self.has_other_batches = not self.batch.issuperset(task_vars.get("ansible_play_hosts") or ())
         # The value is not templated, because it may use variables that the implicit localhost lacks. Host variables can also set it.
         self.is_replay = bool(task_vars.get("midonet_replay"))
         self.has_live_host = False
         self.limit = task_vars.get("ansible_limit")
 
-    def hosts_of_run(self, extra_vars: Collection[str], fallback: Sequence[str] = ()) -> Hosts:
+    def hosts_of_run(self, extra_vars: Collection[str], default_groups: Sequence[str] = ()) -> Hosts:
         """Validate the group options, and return the play's MidoNet hosts by inventory name.
 
         Args:
             extra_vars: The names of the variables that were passed with -e.
-            fallback: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
+            default_groups: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
 
         Raises:
             UserError: There are no hosts, or a midonet_*_group option is invalid.
         """
         self._validate_group_options(extra_vars)
-        hosts = self.hosts_of_play(fallback)
+        hosts = self.hosts_of_play(default_groups)
         if hosts:
             return hosts
 
         listed_groups = ", ".join(self._group_names.values())
-        if self.limit and any(self.members.values()):
+        if self.limit and any(self.hosts_by_group.values()):
             raise UserError(f"--limit {self.limit} matches no host in the groups {listed_groups}")
         raise UserError(
             f"the inventory has no host in any of the groups {listed_groups}: pass -i INVENTORY with these groups, "
             "or map your own with -e midonet_compute_group=… (see inventories/example)"
         )
 
-    def hosts_of_play(self, fallback: Sequence[str] = ()) -> Hosts:
+    def hosts_of_play(self, default_groups: Sequence[str] = ()) -> Hosts:
         """Return the play's hosts by inventory name, each with its MidoNet groups, address and labels.
 
         Args:
-            fallback: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
+            default_groups: The groups to assume for a host that is in no MidoNet group. If empty, such hosts are left out.
 
         Raises:
             UserError: midonet_dry_run is set for only some hosts.
         """
         hosts = {}
-        for host in sorted(self.available):
-            groups = [group for group, members in self.members.items() if host in members] or list(fallback)
+        for host in sorted(self.play_hosts):
+            groups = [group for group, members in self.hosts_by_group.items() if host in members] or list(default_groups)
             if groups:
                 hosts[host] = _planned_host(self._read_host_variables(host), groups)
         return hosts
@@ -92,11 +92,11 @@ class Inventory:
         """
         variables: Mapping[str, Any] = {}
         with contextlib.suppress(Exception):  # an inventory may hold variables that cannot be evaluated; they matter to Ansible, not here
-            variables = self._vars["hostvars"].raw_get(host)
-        if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._vars, self._template):
+            variables = self._task_vars["hostvars"].raw_get(host)
+        if dry_run.is_set(variables, self._template) and not dry_run.is_set(self._task_vars, self._template):
             raise UserError(dry_run.PARTIAL)
         self.is_replay |= bool(variables.get("midonet_replay"))
-        self.has_live_host |= not (variables.get("midonet_replay") or self._vars.get("midonet_replay"))
+        self.has_live_host |= not (variables.get("midonet_replay") or self._task_vars.get("midonet_replay"))
         return variables
 
     def hosts_of_batch(self, hosts: Hosts) -> Hosts:
@@ -107,16 +107,16 @@ class Inventory:
         return {name: host for name, host in hosts.items() if name in self.batch or layers.REDUNDANT_GROUPS.intersection(host.groups)}
 
     def _validate_group_options(self, extra_vars: Collection[str]) -> None:
-        """Raise UserError if a midonet_*_group option names a group without hosts, or was not passed with -e."""
-        for group, name in self._group_names.items():
-            option = f"midonet_{group}_group"
+        """Raise UserError if a midonet_*_group option names a group without hosts, or changes the default name without using -e."""
+        for default_name, name in self._group_names.items():
+            option = f"midonet_{default_name}_group"
             if option not in extra_vars:
-                if name != group:
+                if name != default_name:
                     why = "Ansible chooses the hosts of a play before it reads an inventory's variables"
                     raise UserError(f"{option}={name} must be given with -e: {why}")
-            elif name not in self._groups:
-                raise UserError(f"{option}={name}: the group {name} is not in the inventory{did_you_mean(name, self._groups)}")
-            elif not self._groups[name]:
+            elif name not in self._inventory_groups:
+                raise UserError(f"{option}={name}: the group {name} is not in the inventory{did_you_mean(name, self._inventory_groups)}")
+            elif not self._inventory_groups[name]:
                 raise UserError(f"{option}={name}: the group {name} is empty")
 
 

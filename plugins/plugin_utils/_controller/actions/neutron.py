@@ -41,7 +41,7 @@ class NeutronListCache:
 
     def has_succeeded(self) -> bool:
         """Return whether a complete listing of Neutron's objects is stored."""
-        return self._file.exists() and has_lists(self._read())
+        return self._file.exists() and is_complete_listing(self._read())
 
     def take(self) -> Output | None:
         """Remove and return the stored output, which may be a failed listing; None if nothing is stored."""
@@ -95,7 +95,7 @@ def _run_listing_script(connection: Any) -> str:
         raise ApiError(str(error)) from None
 
 
-def has_lists(output: Output) -> bool:
+def is_complete_listing(output: Output) -> bool:
     """Return whether a command's output holds a complete listing of Neutron's objects."""
     return output.state == "ok" and bool(output.stdout) and not output.truncated
 

@@ -62,6 +62,7 @@ def run(call: Call, commands: Sequence[Command], deadline_s: float, say: Callabl
     with _showing_progress(object_count, say):
         retry = call([extended_reader], deadline_s + extra_s)
     others = [output for output in collected.outputs if output is not estimate]
+    # The result has the status of the first call, unless the rerun was cut off.
     return replace(collected if retry.complete else retry, outputs=[*others, *_unpack_nsdb_outputs(retry).outputs])
 
 
@@ -121,6 +122,6 @@ def _bytes_read() -> int:
     This measures a transfer's progress, because Ansible returns no output until a remote call ends.
     """
     try:
-        return int(Path("/proc/self/io").read_text("ascii").split()[1])
+        return int(Path("/proc/self/io").read_text("ascii").split()[1])  # the file starts with "rchar: <bytes>"
     except (OSError, ValueError, IndexError):
         return 0

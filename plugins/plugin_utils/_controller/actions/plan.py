@@ -68,13 +68,13 @@ class ActionModule(PlanAction):
         for position, (host, job) in enumerate(delegated):
             Assignment(reply.run, step.confirmation, host, job, position).save()
         if not parallel and not delegated:
-            return self.with_step()
+            return self.result_with_step()
 
         # This task's host is in every play, so that the next step is planned even if no other host can run a task.
         # Special characters in its name become wildcards. Any extra host that this matches has no job, and skips the task.
         planning_host = re.sub(r"[^\w.@+-]", "?", task_vars["inventory_hostname"])
         strategy = constants.DEFAULT_STRATEGY
-        result = self.with_step(
+        result = self.result_with_step(
             title=step.title,
             hosts=[planning_host, *parallel],
             fleet=[planning_host, *filter(_PLAIN_NAME.fullmatch, reply.fleet)],
@@ -92,9 +92,10 @@ def _ansible_error(assignment: Assignment, task_vars: Mapping[str, Any]) -> Resu
     """Build an error result for a job that saved no result, using the message that Ansible registered for its task."""
     registered = {}
     with contextlib.suppress(Exception):  # the host's variables are invalid, or the task has not run
-        if assignment.position is None:
+        if assignment.position is None:  # the host ran the job as a member of the play
             registered = as_dict(task_vars["hostvars"].raw_get(assignment.host).get("_common_collected"))
         else:
+            # Delegated jobs run in a loop. If it has no result for this job, the message of the whole task is used.
             registered = as_dict(task_vars["_common_delegated"])
             registered = as_dict(registered["results"][assignment.position])
     return Result(error=one_line(registered.get("msg") or "a condition skipped its task, or the host had failed earlier in the playbook"))

@@ -51,12 +51,14 @@ def start(invocation: Invocation, ansible_pid: int) -> None:
         _call_with_socket_path(listener.bind)
         listener.listen()
         socket_inode = address.stat().st_ino
-        if os.fork():
+        is_parent = os.fork() != 0
+        if is_parent:
             return
         try:
             _detach(keep=listener.fileno())
-            threading.Thread(target=_exit_with_run, args=(ansible_pid, socket_inode), daemon=True).start()
-            gc.disable()  # facts and topology are millions of objects that live to the end; stages that make garbage collect it
+            threading.Thread(target=_exit_when_run_ends, args=(ansible_pid, socket_inode), daemon=True).start()
+            # Facts and topology are millions of long-lived objects. Code that creates garbage runs the collector explicitly.
+            gc.disable()
             _Planner(invocation).serve(listener)
         finally:
             os._exit(0)
@@ -96,19 +98,19 @@ class _Planner:
         Every request but the first brings the results of the previous step.
         """
         run = self._run
-        self._receive(listener)
-        while step := self._plan():
+        self._receive_results(listener)
+        while step := self._plan_next_step():
             self._reply(assignments.PlannerReply(step, assignments.RunInfo.of(run), list(run.invocation.hosts), run.options.host_deadline))
-            _warm_up()
-            step.results = self._receive(listener)
+            _preload_checks()
+            step.results = self._receive_results(listener)
         self._reply(assignments.PlannerReply())
 
-    def _plan(self) -> Step | None:
+    def _plan_next_step(self) -> Step | None:
         """Resume the run's stages until they yield the next step for the hosts; return None when they have finished."""
         with progress.shown_by(self._send):  # restarted for each step, so that waiting for hosts is not timed as computation
             return next(self._steps, None)
 
-    def _receive(self, listener: socket.socket) -> dict[str, Result]:
+    def _receive_results(self, listener: socket.socket) -> dict[str, Result]:
         """Wait for the next `plan` task to connect, and return the job results that it sends, by host."""
         self._connection, _address = listener.accept()
         return msgspec.convert(json.loads(self._connection.makefile("rb").readline()), dict[str, Result])
@@ -128,8 +130,8 @@ class _Planner:
 
 
 @cache
-def _warm_up() -> None:
-    """Load and cache the checks while the planner waits for the hosts' first step.
+def _preload_checks() -> None:
+    """Load and cache the checks and the known log messages while the planner waits for the hosts' first step.
 
     Errors are ignored here, because the stage that needs the checks reports them.
     """
@@ -166,7 +168,7 @@ def _detach(keep: int) -> None:
         os.dup2(devnull, descriptor)
 
 
-def _exit_with_run(ansible_pid: int, socket_inode: int) -> None:
+def _exit_when_run_ends(ansible_pid: int, socket_inode: int) -> None:
     """Wait until Ansible exits or the planner's socket is removed or replaced, then kill this process and its children.
 
     A new run replaces the socket, which changes its inode.

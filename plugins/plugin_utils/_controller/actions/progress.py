@@ -40,27 +40,27 @@ class Progress:
             watches: The round is a watch, in which hosts finish only at the end. The line then counts the hosts being watched, and is
                 logged less often.
         """
-        self._hosts = hosts
-        self._watches = watches
+        self._host_count = hosts
+        self._is_watch = watches
         self._deadline_s = deadline_s
-        self._output = output
-        self._terminal = is_terminal(output)
-        self._waiting: dict[str, float] = {}  # the start time of each host that has not finished
-        self._responded = 0
-        self._done = 0
+        self._output_fd = output
+        self._is_terminal = is_terminal(output)
+        self._pending_since: dict[str, float] = {}  # the start time of each host that has not finished
+        self._responded_count = 0
+        self._finished_count = 0
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._update_until_stopped, daemon=True)
         self._thread.start()
 
     def started(self, host: str, now: float) -> None:
         """Record that collection from a host began at `now`, a value of time.monotonic()."""
-        self._waiting[host] = now
+        self._pending_since[host] = now
 
     def done(self, host: str, responded: bool) -> None:
         """Record that collection from a host has ended, and whether the host responded."""
-        self._waiting.pop(host, None)
-        self._done += 1
-        self._responded += responded
+        self._pending_since.pop(host, None)
+        self._finished_count += 1
+        self._responded_count += responded
 
     def line(self, now: float) -> str:
         """Return the progress line, such as "812 of 1,000 responded, waiting for compute7, compute8, 21 s left".
@@ -70,24 +70,24 @@ class Progress:
         Args:
             now: The current value of time.monotonic().
         """
-        waiting = dict(self._waiting)  # a copy, because the main thread changes it
-        parts = [t("progress.watching", n=len(waiting))] if self._watches else self._collection_status(list(waiting))
-        all_started = self._done + len(waiting) >= self._hosts
-        if waiting and (all_started or self._watches):
-            last_deadline = max(waiting.values()) + self._deadline_s
+        pending_since = dict(self._pending_since)  # a copy, because the main thread changes it
+        parts = [t("progress.watching", n=len(pending_since))] if self._is_watch else self._collection_status(list(pending_since))
+        all_started = self._finished_count + len(pending_since) >= self._host_count
+        if pending_since and (all_started or self._is_watch):
+            last_deadline = max(pending_since.values()) + self._deadline_s
             parts.append(t("progress.left", n=max(0, round(last_deadline - now))))
         return plain(", ".join(parts))
 
     def _collection_status(self, pending_hosts: list[str]) -> list[str]:
         """Return the parts of the progress line that count the hosts that responded and name the first few pending ones."""
-        parts = [t("progress.responded", n=self._responded, hosts=self._hosts)]
+        parts = [t("progress.responded", n=self._responded_count, hosts=self._host_count)]
         if pending_hosts:
             parts.append(t("progress.waiting", hosts=", ".join(pending_hosts[:_HOSTS_NAMED]), more=len(pending_hosts[_HOSTS_NAMED:])))
         return parts
 
     def erase(self) -> None:
         """Erase the counter from the terminal until its next update, so that another line can be printed."""
-        if self._terminal:
+        if self._is_terminal:
             self._write(ERASE_LINE)
 
     def stop(self) -> None:
@@ -98,11 +98,11 @@ class Progress:
 
     def _update_until_stopped(self) -> None:
         """Redraw the progress line on a terminal, or append it to a log, at regular intervals until stop() is called."""
-        log_interval_s = _WATCH_LOG_S if self._watches else _LOG_S
-        interval_s = _TERMINAL_S if self._terminal else log_interval_s
+        log_interval_s = _WATCH_LOG_S if self._is_watch else _LOG_S
+        interval_s = _TERMINAL_S if self._is_terminal else log_interval_s
         while not self._stopped.wait(interval_s):
             line = self.line(time.monotonic())
-            if self._terminal:
+            if self._is_terminal:
                 columns = shutil.get_terminal_size().columns
                 self._write(ERASE_LINE + set_cell_size(line, columns - 1).rstrip())
             else:
@@ -110,4 +110,4 @@ class Progress:
 
     def _write(self, text: str) -> None:
         with contextlib.suppress(OSError):
-            os.write(self._output, text.encode("utf-8", "replace"))
+            os.write(self._output_fd, text.encode("utf-8", "replace"))

@@ -17,7 +17,7 @@ from msgspec.structs import asdict
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..run import nova_lookup
-from ..run import options as public
+from ..run import options as run_options
 from ..run.errors import UserError, internal_error_result
 from ..run.gc_tuning import without_garbage_collection
 from ..texts import t
@@ -60,7 +60,7 @@ _UNNEEDED_COMMANDS = ("topology.host_bindings", "topology.neutron", "topology.re
 class _QuestionGroup(Struct, frozen=True):
     """One entry of the `questions` option as the user gave it, and the question to simulate for each of its sources."""
 
-    given: Mapping[str, str]
+    option_entry: Mapping[str, str]
     questions: list[Question]
 
 
@@ -96,7 +96,7 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
     if arguments["questions"] is None:
-        record = public.read_one("midonet_record", task_vars, action.template)
+        record = run_options.read_one("midonet_record", task_vars, action.template)
         record_option = {"midonet_record": record} if record else {}
         cli_options = command_line_options(load_extra_vars(action.loader), action._task) | record_option
         matrix = _build_and_save_matrix(topology, arguments["dest"], facts["started"], cli_options)
@@ -143,24 +143,24 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
         The facts that hold the topology, or an error message if the host could not be queried.
     """
     questions = arguments["questions"] or ()
-    user_queries = tuple(UserQuery((entry["from"], entry["to"]), public.service(entry["service"])) for entry in questions)
+    user_queries = tuple(UserQuery((entry["from"], entry["to"]), run_options.service(entry["service"])) for entry in questions)
     covers_all_vms = not questions or any(entry["from"] == _ALL for entry in questions)
     directory = _look_up_vm_names(action, task_vars, None if covers_all_vms else user_queries)
 
     def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
         """Read the part of the topology that these queries need, or all of it if there are none."""
         query = InfoQuery(
-            ("topology",), leaves_out=_UNNEEDED_COMMANDS, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
+            ("topology",), excluded_commands=_UNNEEDED_COMMANDS, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
         )
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:
             facts["topology"].directory = directory
         return facts
 
-    facts = read(() if covers_all_vms else user_queries)
+    facts = read(only_for=() if covers_all_vms else user_queries)
     if isinstance(facts, str) or facts["topology"] is None or not needs_whole(facts["topology"], user_queries):
         return facts
-    return read(())
+    return read(only_for=())
 
 
 def _look_up_vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_queries: Sequence[UserQuery] | None) -> NameDirectory:
@@ -169,8 +169,8 @@ def _look_up_vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_que
     Raises:
         UserError: An option is invalid, or the record cannot be opened.
     """
-    replay = public.read_one("midonet_replay", task_vars, action.template)
-    record = public.read_one("midonet_record", task_vars, action.template)
+    replay = run_options.read_one("midonet_replay", task_vars, action.template)
+    record = run_options.read_one("midonet_record", task_vars, action.template)
     queried_names = None
     if user_queries is not None:
         queried_names = [name for user_query in user_queries for name in user_query.names]
@@ -215,7 +215,7 @@ def _build_questions(topology: Topology, entry: Mapping[str, str]) -> list[Quest
     Raises:
         UserError: An endpoint is unknown, or the service is invalid or lacks a port.
     """
-    traffic = Traffic(public.service(entry["service"]))
+    traffic = Traffic(run_options.service(entry["service"]))
     if traffic.is_assumed:
         raise UserError(f"service {entry['service']} needs a port, such as {traffic.simulated}")
     destinations = _resolve_endpoints(topology, entry["to"])
@@ -246,7 +246,7 @@ def _answer_group(topology: Topology, explainer: DropExplainer, group: _Question
         return [answer["source"] for answer in answers if Reachability(answer["verdict"]) in verdicts]
 
     return {
-        **group.given,
+        **group.option_entry,
         "reaching": sources_with([Reachability.REACHES]),
         "blocked": sources_with([Reachability.BLOCKED]),
         "undecided": sources_with([Reachability.DEPENDS, Reachability.UNKNOWN]),

@@ -16,7 +16,7 @@ from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import COLLECTED, Record
 from ..run import loaders, nsdb_partial_read, topology_readers
-from ..run import options as public
+from ..run import options as run_options
 from ..run.host_facts import topology_of
 from ..run.nsdb_files import Accepts, preceded_by
 from ..run.vm_names import directory_of_lookup
@@ -92,16 +92,16 @@ class TopologyReader:
         if not commands:
             return
         output = list_neutron_on_controller(commands[0], host.options)
-        if not neutron.has_lists(output) and "api" in host.groups:
+        if not neutron.is_complete_listing(output) and "api" in host.groups:
             collected = host.run(commands)
             if collected.state not in COLLECTED and not self._record.host(host.name).rounds:
                 # Record that the host did not respond, so that later attempts do not wait for it again.
-                host.save(self._record, 1, collected)
+                host.save(self._record, round_number=1, collected=collected)
             if collected.outputs:
                 host_output = collected.outputs[0]
             else:
                 host_output = Output(topology_readers.NEUTRON_COMMAND, state="not_run", reason=f"{host.name}: {collected.reason}")
-            output = host_output if neutron.has_lists(host_output) else neutron.combine_failures(output, host_output)
+            output = host_output if neutron.is_complete_listing(host_output) else neutron.combine_failures(output, host_output)
         neutron.NeutronListCache(self._record).keep(output)
 
     def _read_api(self, host: TaskHost, progress: topology_readers.Progress) -> None:
@@ -146,9 +146,9 @@ class TopologyReader:
         ]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
-        is_for_question = bool(user_queries) and not progress.part
+        is_for_locate_or_trace = bool(user_queries) and not progress.part
         if (
-            is_for_question
+            is_for_locate_or_trace
             and nsdb_partial_read.has_part(outputs)
             and needs_whole(topology_of(Record.open(self._record.path)), user_queries)
         ):
@@ -166,7 +166,7 @@ class TopologyReader:
         """
         if progress.part:
             return [UserQuery(tuple(progress.part), ANY)]
-        options = public.read(public.Options, host.variables, host.action.template)
+        options = run_options.read(run_options.Options, host.variables, host.action.template)
         names = options.question(self._playbook)
         if not names or options.since:
             return []
@@ -206,7 +206,7 @@ class TopologyReader:
                 without a quorum; that output is saved, but does not count as a successful read.
         """
         ensemble = progress.ensemble
-        since = public.read_one("midonet_since", host.variables, host.action.template)
+        since = run_options.read_one("midonet_since", host.variables, host.action.template)
         began = time.monotonic()
         collected = host.run(
             [ensemble.with_request(command, host.name, accepts, since) for command in host.commands(topology_readers.FILES_COMMAND)]

@@ -25,7 +25,7 @@ from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
 from ..run import layers, loaders
-from ..run import options as public
+from ..run import options as run_options
 from ..run.check_config import with_own_checks
 from ..run.connection_changes import WAIVABLE
 from ..run.errors import UserError
@@ -40,7 +40,7 @@ from .base import BaseAction
 from .current_run import chosen_cloud
 from .inventory import Inventory
 
-_SLOW_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
+_LARGE_INVENTORY_HOSTS = 200  # a larger inventory is slow to read, so a progress message is printed
 _BUILTIN_TAGS = {"all", "always", "never", "tagged", "untagged"}
 
 
@@ -68,17 +68,17 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         raise UserError("this role needs `strategy: linear`, because it checks all of its hosts together")
     if playbook.is_role:
         criteria.roles = [arguments["role"]]
-        default_groups = layers.ROLES[arguments["role"]][:1]
-        public.validate_fail_on(task_vars, action.template, criteria.roles)
+        default_groups = layers.ROLES[arguments["role"]][:1]  # the first of the inventory groups that the role checks
+        run_options.validate_fail_on(task_vars, action.template, criteria.roles)
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
-        if len(inventory.available) > _SLOW_HOSTS:
-            action.say(t("progress.inventory", n=len(inventory.available)))
+        if len(inventory.play_hosts) > _LARGE_INVENTORY_HOSTS:
+            action.say(t("progress.inventory", n=len(inventory.play_hosts)))
         hosts = _hosts_to_collect(playbook, settings, default_groups)
         tests_connectivity = _wants_connectivity(playbook, settings, criteria)
-    command_options = command_line_options(settings.extra_vars, task) | settings.given_thresholds()
-    if tests_connectivity and not task.check_mode:
+    command_options = command_line_options(settings.extra_vars, task) | settings.command_line_thresholds()
+    if tests_connectivity and not task.check_mode:  # suggested commands must repeat the test, if it really ran
         command_options["midonet_connectivity"] = "true"
     return Invocation(
         playbook=playbook,
@@ -88,8 +88,8 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         log_in=api_access.log_in,
         hosts=hosts,
         default_groups=default_groups,
-        available=inventory.available,
-        members={**inventory.members, "all": set(task_vars.get("groups", {}).get("all", ()))},
+        available=inventory.play_hosts,
+        members={**inventory.hosts_by_group, "all": set(task_vars.get("groups", {}).get("all", ()))},
         given=command_options,
         thresholds=settings.thresholds,
         cloud=chosen_cloud(),
@@ -110,17 +110,18 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
 def _validate_options(playbook: Playbook, settings: Settings) -> None:
     """Raise UserError if an option is set that the playbook would ignore, or if a required option is missing.
 
-    A run that only analyses an existing record is validated against the options of the `analyse` playbook.
+    A run that only analyses an existing record rejects the opt-in tools that `analyse` lacks, and midonet_since unless its playbook
+    supports that. A dry run cannot be split into slices (midonet_handover).
     """
     options = settings.options
     if options.dry_run and ("dry_run" not in playbook.options or options.handover):
         raise UserError(dry_run.UNSUPPORTED)
     if options.is_offline(playbook) and not playbook.merges:
-        settings.refuse_unused(playbook_named("analyse"), TOOL_OPTIONS, ", and not on a record")
-        settings.refuse_unused(playbook, ["since"])
+        settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
+        settings.reject_unsupported_options(playbook, ["since"])
         return
     slices.validate_options(playbook, options, settings.extra_vars)
-    settings.refuse_unused(playbook, RESTRICTED_OPTIONS)
+    settings.reject_unsupported_options(playbook, RESTRICTED_OPTIONS)
     if "repair" in playbook.options and not (options.repair and options.object):
         raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
 
@@ -190,7 +191,7 @@ def layers_of_run(task_vars: Mapping[str, Any], options: Options) -> list[str]:
 # Options that apply to one run only, such as the choice of record. Suggested commands do not repeat them.
 _SINGLE_RUN_OPTIONS = (
     *(f"midonet_{name}" for name in ("record", "records", "before", "after", "anonymise", "slice", "handover", "minutes", "wait")),
-    public.SECRET,
+    run_options.SECRET,
 )
 
 
@@ -213,9 +214,9 @@ def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str,
     options["become"] = any(str(value).lower() in BOOLEANS_TRUE for value in become_settings)
     options["remote_user"] = variables.get("ansible_user") or task.remote_user or options["remote_user"]
     options["inventory"] = _inventory_sources(options["inventory"])
-    options |= {name: value for name, value in extra_vars.items() if name in public.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
+    options |= {name: value for name, value in extra_vars.items() if name in run_options.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
     # Under AWX, files are deleted when the job ends, so a later command cannot use their paths.
-    short_lived = ("inventory", "private_key_file", *public.FILE_OPTIONS) if is_under_runner() else ()
+    short_lived = ("inventory", "private_key_file", *run_options.FILE_OPTIONS) if is_under_runner() else ()
     return {name: value for name, value in options.items() if value and name not in short_lived}
 
 
@@ -234,14 +235,14 @@ class Settings:
 
     def __init__(self, action: BaseAction, task_vars: Mapping[str, Any]) -> None:
         """Read the options, thresholds and inventory from the task's variables, and reject unknown options in -e."""
-        self._vars = task_vars
+        self._task_vars = task_vars
         self.extra_vars: dict[str, Any] = load_extra_vars(action.loader)
         self._default_thresholds = loaders.default_thresholds()
-        public.refuse_unknown(self.extra_vars, self._default_thresholds)
-        self.options = public.read(Options, task_vars, action.template)
+        run_options.refuse_unknown(self.extra_vars, self._default_thresholds)
+        self.options = run_options.read(Options, task_vars, action.template)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
             raise UserError(dry_run.PARTIAL)
-        self.thresholds = public.read_variables(task_vars, action.template, self._default_thresholds)
+        self.thresholds = run_options.read_variables(task_vars, action.template, self._default_thresholds)
         self.inventory = Inventory(task_vars, self.options, action.template)
 
     def is_set_on_command_line(self, field: str) -> bool:
@@ -249,16 +250,16 @@ class Settings:
 
         Values from the inventory do not count, because they may be meant for other playbooks.
         """
-        return public.variable_of(field) in self.extra_vars and getattr(self.options, field) != getattr(Options(), field)
+        return run_options.variable_of(field) in self.extra_vars and getattr(self.options, field) != getattr(Options(), field)
 
-    def refuse_unused(self, playbook: Playbook, fields: Sequence[str], message_suffix: str = "") -> None:
+    def reject_unsupported_options(self, playbook: Playbook, fields: Sequence[str], message_suffix: str = "") -> None:
         """Raise UserError if -e sets one of these fields of Options although the playbook would ignore it."""
         for field in fields:
             if self.is_set_on_command_line(field) and field not in playbook.options:
                 supporting_playbooks = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
-                raise UserError(f"{public.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
+                raise UserError(f"{run_options.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
 
-    def given_thresholds(self) -> dict[str, Any]:
+    def command_line_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""
         return {name: value for name, value in self.extra_vars.items() if name in self._default_thresholds}
 
@@ -284,7 +285,7 @@ class Settings:
 
     def maintenance(self) -> list[str]:
         """Return the host names and patterns in midonet_maintenance, with inventory groups expanded to their hosts."""
-        groups = self._vars.get("groups", {})
+        groups = self._task_vars.get("groups", {})
         patterns: list[str] = []
         for name in self.options.maintenance:
             patterns.extend(map(str, groups.get(name, [name])))
@@ -318,7 +319,7 @@ class Settings:
             waivers=self.waivers(),
             maintenance=self.maintenance(),
             checks=self.checks(),
-            roles=layers_of_run(self._vars, self.options),
+            roles=layers_of_run(self._task_vars, self.options),
             options=RecordedOptions(self.options.layers),
             threshold=self.options.fail_on,
             accept_incomplete=self.options.accept_incomplete,

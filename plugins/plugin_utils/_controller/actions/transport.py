@@ -52,11 +52,11 @@ class NotReached(TransportError):
     """The host was unreachable: DNS, network, SSH or login failed."""
 
 
-class HostSlow(TransportError):
+class NoUsableOutput(TransportError):
     """The host was reached but returned no usable output."""
 
 
-class HostFailed(HostSlow):
+class HostFailed(NoUsableOutput):
     """The collector could not start: privilege escalation failed, or there is no shell."""
 
 
@@ -67,11 +67,11 @@ class _Alarm(BaseException):
 class _Reply(Struct, frozen=True):
     """A remote command's result, with the controller's send and receive times in seconds since 1970."""
 
-    code: int
+    exit_code: int
     stdout: str
     stderr: str
-    sent: float
-    received: float
+    sent_at: float
+    received_at: float
 
 
 class Transport:
@@ -104,7 +104,7 @@ class Transport:
 
         Raises:
             NotReached: If the connection failed before any output arrived.
-            HostSlow: If no output arrived in time, or (as HostFailed) if the collector could not start.
+            NoUsableOutput: If no output arrived in time, or (as HostFailed) if the collector could not start.
         """
         nonce = secrets.token_hex(16)
         replies: list[_Reply] = []
@@ -115,21 +115,22 @@ class Transport:
                 if self._supports_stdin():
                     reply = self._run_from_stdin(script.compile_script(commands, nonce, deadline_s, params, token_key=token_key), nonce)
                 if reply is None:
-                    met_deadline = self._run_as_arguments(commands, nonce, params, deadline_s, replies)
+                    timed_out = not self._run_as_arguments(commands, nonce, params, deadline_s, replies)
                 else:
                     replies.append(reply)
-                    met_deadline = True
+                    timed_out = False
         except (_Alarm, NotReached) as error:
-            met_deadline = isinstance(error, NotReached)
+            connection_failed = isinstance(error, NotReached)
+            timed_out = not connection_failed
             # Salvage whatever the interrupted call had received. "hello" marks the start of the collector's output.
             if received := interrupted_call.received_text(error.__cause__ or error, f"=={nonce} hello"):
-                replies.append(_Reply(0, received, "", sent, time.time()))
-            if not replies and met_deadline:
+                replies.append(_Reply(exit_code=0, stdout=received, stderr="", sent_at=sent, received_at=time.time()))
+            if not replies and connection_failed:
                 raise
             if not replies:
-                raise HostSlow(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
+                raise NoUsableOutput(f"{NO_OUTPUT} {deadline_s + GRACE_S:.0f} s") from None
         collected = self._decode(replies, nonce, commands, round_number)
-        return collected if met_deadline else _ended_by_deadline(collected)
+        return _ended_by_deadline(collected) if timed_out else collected
 
     def _supports_stdin(self) -> bool:
         """Return whether both the connection plugin and the become plugin can pass standard input to a remote command."""
@@ -150,7 +151,7 @@ class Transport:
             if _NEEDS_TERMINAL.search(str(failure)):
                 return None
             raise
-        never_started = reply.code != 0 and nonce not in reply.stdout
+        never_started = reply.exit_code != 0 and nonce not in reply.stdout
         if never_started and _NEEDS_TERMINAL.search(reply.stderr + reply.stdout):
             return None
         return reply
@@ -175,11 +176,11 @@ class Transport:
             batch = [commands[position] for position in positions]
             command_line = script.compile_argument(batch, nonce, max(remaining_s, 1.0), params, numbers=positions)
             try:
-                replies.append(self._call(command_line, None))
+                replies.append(self._call(command_line, stdin=None))
             except HostFailed:
                 if not replies:
                     raise
-                break
+                break  # keep the output of the earlier batches
             if f"=={nonce} hello" not in replies[-1].stdout:  # the collector did not start, so the next call would fail too
                 break
         return True
@@ -194,11 +195,11 @@ class Transport:
                 f"{environment} {command_line}".strip(), in_data=stdin, sudoable=True, encoding_errors="surrogateescape"
             )
         except AnsibleError as error:
-            raise self._translate(error) from error
+            raise self._as_transport_error(error) from error
         received = sent + time.monotonic() - started
         return _Reply(result["rc"], result["stdout"], result["stderr"], sent, received)
 
-    def _translate(self, error: AnsibleError) -> TransportError:
+    def _as_transport_error(self, error: AnsibleError) -> TransportError:
         """Convert an Ansible error to NotReached if the connection or login failed, and otherwise to HostFailed.
 
         sudo-rs is recognised by the way it wraps Ansible's password prompt in its own, and gets a specific message.
@@ -232,18 +233,18 @@ class Transport:
     def _startup_error(self, reply: _Reply) -> TransportError:
         """Return the exception that explains why a reply contains no collector output: ssh, become or the shell failed."""
         message = _last_line(reply.stderr) or _last_line(reply.stdout)
-        if reply.code == 255:  # ssh's own failure
+        if reply.exit_code == 255:  # ssh's own failure
             return NotReached(message or "the connection ended with code 255 and no output")
         if self._action._connection.become is not None:
             become_failure = _become_failure(reply.stdout + reply.stderr)
             if become_failure:
                 return HostFailed(f"{self._become_name()}: {become_failure}")
-        message = message or f"exit code {reply.code} and no output"
+        message = message or f"exit code {reply.exit_code} and no output"
         return HostFailed(f"{NOT_RUN}: {message}")
 
     @contextlib.contextmanager
     def _connection_settings(self) -> Iterator[None]:
-        """Hide the stream from -vvv, keep standard input open during a password prompt, and turn off Ansible's retries.
+        """Hide the unredacted output from -vvv, keep standard input open during a password prompt, and turn off Ansible's retries.
 
         Ansible would also retry a refused login or become, which can lock the account.
         """
@@ -308,10 +309,10 @@ def _clock_skew(collected: CollectorOutput, reply: _Reply) -> dict[str, float] |
     if collected.host_epoch_s is None:
         return None
     script_duration_s = (collected.after_hello_ms or 0) / 1000
-    latest_start = max(reply.sent, reply.received - script_duration_s)
-    half_window_s = (latest_start - reply.sent) / 2
+    latest_start = max(reply.sent_at, reply.received_at - script_duration_s)
+    half_window_s = (latest_start - reply.sent_at) / 2
     return {
-        "skew_s": round(collected.host_epoch_s - reply.sent - half_window_s, 3),
+        "skew_s": round(collected.host_epoch_s - reply.sent_at - half_window_s, 3),
         "skew_error_s": round(half_window_s + collected.host_epoch_error_s + _CLOCK_RESOLUTION_S, 3),
     }
 

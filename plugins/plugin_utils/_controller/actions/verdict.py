@@ -42,16 +42,19 @@ class ActionModule(BaseAction):
         crashes = list(dict.fromkeys([*logged, *outcome.tool_errors]))
         if not outcome.is_final:
             crashes.append("the run has not reached its end")
-        if "fail_on" in arguments:
+        is_standalone_role = "fail_on" in arguments
+        if is_standalone_role:
             return _role_verdict({**outcome.guard, **arguments}, crashes, str(task_vars.get("inventory_hostname", "")))
-        if crashes or outcome.fails is None:
+        has_diagnosis = outcome.fails is not None
+        if crashes or not has_diagnosis:
             return _crash_verdict(outcome, crashes, is_logged=bool(logged))
         message = outcome.message or outcome.summary
         return {"failed": outcome.fails, "changed": outcome.changed, "verdict": outcome.verdict, "summary": outcome.summary, "msg": message}
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Return the task result for an error. A standalone role reports an ordinary failure, so that the user's `rescue` works."""
-        return errors.as_failure(result) if "fail_on" in self._task.args else result
+        is_standalone_role = "fail_on" in self._task.args
+        return errors.as_failure(result) if is_standalone_role else result
 
 
 def _crash_verdict(outcome: Outcome, crashes: list[str], is_logged: bool) -> dict[str, Any]:
@@ -112,6 +115,7 @@ def _refusals_for_uncollected(host: str, arguments: Mapping[str, Any]) -> list[s
     """Return a failure message for each of the host's redundancy groups that has members of unknown state.
 
     The host may be the last working member of such a group. arguments["unasked"] holds the message for each group.
+    With arguments["accept_incomplete"], the user accepts that risk and the list is empty.
     """
     if arguments.get("accept_incomplete"):
         return []
@@ -124,7 +128,7 @@ def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, A
     """Return the unwaived findings that make a standalone role fail on this host, the most relevant first.
 
     First come the host's own and fleet-wide findings with one of `statuses`, then failures on the other members of its redundancy groups,
-    and last the essential checks that gave no result.
+    and last the essential checks that gave no result, unless arguments["accept_incomplete"] is set.
     """
     findings = [finding for finding in arguments["findings"] or () if not finding["waived"]]
     other_members = _other_members(arguments.get("members") or {}, host)
@@ -152,7 +156,8 @@ def _is_coverage_gap(finding: Mapping[str, Any]) -> bool:
 
 def _failure_message(finding: Mapping[str, Any], host: str) -> str:
     """Format a finding as "check: message; fix: remedy", and name its host if that is another member of this host's group."""
-    where = "" if finding["host"] in (host, "") else f" on {finding['host']} (in the same group as {host})"
+    is_local_or_fleet_wide = finding["host"] in (host, "")
+    where = "" if is_local_or_fleet_wide else f" on {finding['host']} (in the same group as {host})"
     unchecked = " could not be checked" if _is_coverage_gap(finding) else ""
     fix = f"; fix: {finding['remedy']}" if finding.get("remedy") else ""
     return f"{finding['check']}{unchecked}{where}: {finding['message']}{fix}"

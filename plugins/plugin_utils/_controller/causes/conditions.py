@@ -45,6 +45,7 @@ class Test(Struct, frozen=True):
             return not _is_among(value, self.operand)
         if self.operator == "contains_any":
             return any(_is_among(element, self.operand) for element in _as_sequence(value))
+        # The remaining operator is "at_least".
         is_number = isinstance(value, (int, float)) and not isinstance(value, bool)
         return is_number and value >= self.operand
 
@@ -110,7 +111,7 @@ def all_hold(conditions: Iterable[Condition], finding: Finding, index: FindingIn
 
 
 def find_witnesses(rule: ConfirmationRule, index: FindingIndex) -> dict[str, set[str]]:
-    """Map each unreachable host to the other hosts that failed to reach it in one of the rule's witness checks.
+    """Map each unreachable host to the other hosts that failed to reach it (its witnesses) in a check in rule.witnesses.
 
     A host that replied to any probe is left out. Only checks with the trait `shows_partition` prove a reply. A passing ARP check does not,
     because an ARP entry outlives its host.
@@ -122,7 +123,8 @@ def find_witnesses(rule: ConfirmationRule, index: FindingIndex) -> dict[str, set
     for check, allowed_values in rule.witnesses.items():
         for finding in index.of_check(check):
             subject = finding.subject
-            if not subject.peer or subject.host in ("", subject.peer):
+            is_between_two_hosts = subject.host and subject.peer and subject.host != subject.peer
+            if not is_between_two_hosts:
                 continue
             if finding.status in FAILED and has_allowed_values(finding, allowed_values, index):
                 unreachable_from.setdefault(subject.peer, set()).add(subject.host)
@@ -144,11 +146,11 @@ def has_allowed_values(finding: Finding, allowed_values: AllowedValues, index: F
 def confirm_host_down(rule: ConfirmationRule, host: str, index: FindingIndex, unreachable_from: Mapping[str, set[str]]) -> Certainty | None:
     """Return how certain it is that an unresponsive host is down, or None if the other hosts do not confirm it.
 
-    If the check rule.confirmed_by failed for the host, one witness is enough. If it passed, the host is not down. Otherwise rule.at_least
-    witnesses are needed.
+    A witness is another host that failed to reach it. If the check rule.confirmed_by failed for the host, one witness is enough. If it
+    passed, the host is not down. Otherwise rule.at_least witnesses are needed.
 
     Args:
-        unreachable_from: The witnesses for each host, which are the hosts that failed to reach it.
+        unreachable_from: The witnesses for each host.
     """
     witnesses = unreachable_from.get(host, ())
     if not witnesses or index.passed(rule.confirmed_by, host):

@@ -138,7 +138,7 @@ def _expand_mechanisms(entry: EdgeEntry) -> list[EdgeEntry]:
         return [entry]
     if entry.checks or entry.join:
         raise EdgeError('"through" replaces "checks" and "join"; use one or the other')
-    from_warning = entry.from_warning is not False
+    from_warning = entry.from_warning is not False  # None means that the key was omitted
     expanded = []
     for name in entry.through:
         if name not in mechanisms():
@@ -194,7 +194,7 @@ def _parse_clause(clause: Mapping[str, Any], checks: Checks) -> Condition | Matc
     """
     keys = set(clause)
     if keys - {"or_missing"} == {"match"}:
-        return Match(clause["match"], clause.get("or_missing", False))
+        return Match(clause["match"], or_missing=clause.get("or_missing", False))
     if keys == {"any"}:
         tests = tuple(map(_parse_test, clause["any"]))
         if len({test.side for test in tests}) != 1:
@@ -225,7 +225,7 @@ def _parse_test(clause: Mapping[str, Any]) -> Test:
     operand = clause[operator]
     if isinstance(operand, list):
         operand = tuple(operand)
-    return Test(side, clause[side], operator, operand, clause.get("or_missing", False))
+    return Test(side, clause[side], operator, operand, or_missing=clause.get("or_missing", False))
 
 
 def _values_needed(clauses: Iterable[Condition | Match]) -> list[str]:

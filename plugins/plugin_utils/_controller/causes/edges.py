@@ -50,7 +50,7 @@ class Edges(Struct, frozen=True, dict=True):
 
     @cached_property
     def host_conditions(self) -> list[HostCondition]:
-        """The conditions of all edges that test another check's result."""
+        """The conditions of all edges that test a check's results on a finding's host or peer."""
         conditions: list[Condition] = []
         for edge in self:
             conditions += edge.on_cause + edge.on_effect

@@ -59,10 +59,10 @@ class FindingIndex:
         self._passed_findings_of = passed_findings_of
         self._by_check = by_check(findings)
         self._status_cache: dict[str, dict[str, set[str]]] = {}
-        self._failed: dict[str, set[str]] = {}
-        self._shares: dict[str, float] = {}
-        self._on_host: dict[str, dict[str, list[Finding]]] = {}
-        self._partners: dict[tuple[str, str], dict[str, set[str]]] = {}
+        self._failed_hosts_cache: dict[str, set[str]] = {}
+        self._failure_share_cache: dict[str, float] = {}
+        self._findings_by_host_cache: dict[str, dict[str, list[Finding]]] = {}
+        self._partner_cache: dict[tuple[str, str], dict[str, set[str]]] = {}
         self._member_cache: dict[str, tuple[str, ...]] = {}
 
     def of_check(self, check: str, with_unreported: bool = True) -> Iterator[Finding]:
@@ -76,23 +76,23 @@ class FindingIndex:
 
     def on_host(self, check: str, host: str) -> Sequence[Finding]:
         """Return the findings of one check on one host, including passed and skipped ones."""
-        if check not in self._on_host:
-            self._on_host[check] = group_by(self.of_check(check), attrgetter("subject.host"))
-        return self._on_host[check].get(host, ())
+        if check not in self._findings_by_host_cache:
+            self._findings_by_host_cache[check] = group_by(self.of_check(check), attrgetter("subject.host"))
+        return self._findings_by_host_cache[check].get(host, ())
 
     def failed(self, check: str, host: str) -> bool:
         """Return whether the check failed on the host. Warnings and failures based on old evidence don't count."""
-        if check not in self._failed:
+        if check not in self._failed_hosts_cache:
             failures = (finding for finding in self.of_check(check, with_unreported=False) if finding.status == "fail")
-            self._failed[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
-        return host in self._failed[check]
+            self._failed_hosts_cache[check] = {failure.subject.host for failure in failures if not is_historic(failure)}
+        return host in self._failed_hosts_cache[check]
 
     def failed_unanimously(self, check: str, host: str) -> bool:
         """Return whether the check failed or warned on the host, and passed for none of the host's subjects.
 
         Reaching a server does not count as a pass if that server is not serving, according to the check in the trait `served_by`.
         """
-        if FAILED.isdisjoint(self._statuses(check).get(host, ())):
+        if FAILED.isdisjoint(self._statuses_by_host(check).get(host, ())):
             return False
         if not self.passed(check, host):
             return True
@@ -104,23 +104,23 @@ class FindingIndex:
 
     def has_finding(self, check: str, host: str) -> bool:
         """Return whether the check has a finding of any status for the host."""
-        return host in self._statuses(check)
+        return host in self._statuses_by_host(check)
 
     def passed(self, check: str, host: str) -> bool:
         """Return whether the check gave pass or info for at least one subject on the host."""
-        return not PASSED.isdisjoint(self._statuses(check).get(host, ()))
+        return not PASSED.isdisjoint(self._statuses_by_host(check).get(host, ()))
 
     def evaluated_hosts(self, check: str) -> list[str]:
         """Return the sorted names of the hosts on which the check gave a result: pass, info, warn or fail."""
-        return sorted(host for host, statuses in self._statuses(check).items() if host and not statuses.isdisjoint(EVALUATED))
+        return sorted(host for host, statuses in self._statuses_by_host(check).items() if host and not statuses.isdisjoint(EVALUATED))
 
     def failure_share(self, check: str) -> float:
         """Return the fraction of checked hosts on which the check failed, from 0 to 1."""
-        if check not in self._shares:
+        if check not in self._failure_share_cache:
             hosts = self.evaluated_hosts(check)
             failures = sum(self.failed(check, host) for host in hosts)
-            self._shares[check] = failures / len(hosts) if hosts else 0.0
-        return self._shares[check]
+            self._failure_share_cache[check] = failures / len(hosts) if hosts else 0.0
+        return self._failure_share_cache[check]
 
     def blamed_hosts(self, finding: Finding) -> tuple[str, ...]:
         """Return the hosts that are most likely at fault for a finding.
@@ -129,7 +129,8 @@ class FindingIndex:
         is the hosts that the finding is about.
         """
         ends = (finding.subject.host, finding.subject.peer)
-        if not all(ends):
+        is_pair = all(ends)
+        if not is_pair:
             return self.hosts_of(finding)
         partners = self._partners_by_host(finding.check, finding.status)
         counts = {end: len(partners[end]) for end in ends}
@@ -138,14 +139,14 @@ class FindingIndex:
 
     def _partners_by_host(self, check: str, status: str) -> dict[str, set[str]]:
         """Map each host to the hosts with which it has a finding of this check and status, in either direction."""
-        if (check, status) not in self._partners:
+        if (check, status) not in self._partner_cache:
             partners = defaultdict(set)
             for finding in self.of_check(check, with_unreported=False):
                 if finding.status == status:
                     partners[finding.subject.host].add(finding.subject.peer)
                     partners[finding.subject.peer].add(finding.subject.host)
-            self._partners[check, status] = partners
-        return self._partners[check, status]
+            self._partner_cache[check, status] = partners
+        return self._partner_cache[check, status]
 
     def members(self, check: str) -> tuple[str, ...]:
         """Return the hosts that a fleet-wide check is about, such as the voters for a quorum check.
@@ -162,7 +163,7 @@ class FindingIndex:
                 listed_hosts = finding.values.get(self.traits[check].except_hosts)
                 if isinstance(listed_hosts, (list, tuple)):
                     excluded_hosts.update(map(str, listed_hosts))
-            self._member_cache[check] = tuple(sorted(self._statuses(member_check).keys() - excluded_hosts - {""}))
+            self._member_cache[check] = tuple(sorted(self._statuses_by_host(member_check).keys() - excluded_hosts - {""}))
         return self._member_cache[check]
 
     def hosts_of(self, finding: Finding) -> tuple[str, ...]:
@@ -180,11 +181,11 @@ class FindingIndex:
             return tuple(sorted(hosts))
         if subject.host:
             return (subject.host,)
-        if self.is_shared(finding):
+        if self.is_about_host_group(finding):
             return self.members(finding.check)
         return ()
 
-    def is_shared(self, finding: Finding) -> bool:
+    def is_about_host_group(self, finding: Finding) -> bool:
         """Return whether a finding is about a group of hosts as a whole, such as an ensemble or the fleet.
 
         It is not if it names particular hosts, or if it identifies an object by its key and the check declares no members.
@@ -193,7 +194,7 @@ class FindingIndex:
             return False
         return bool(self.traits[finding.check].members_from) or not finding.subject.key
 
-    def _statuses(self, check: str) -> dict[str, set[str]]:
+    def _statuses_by_host(self, check: str) -> dict[str, set[str]]:
         """Map each host to the statuses of the check's findings there. Failures and warnings based on old evidence count as unknown."""
         if check not in self._status_cache:
             by_host = self._status_cache[check] = defaultdict(set)

@@ -43,16 +43,16 @@ def suspected_hosts(cause: Cause, effect_checks: Collection[str]) -> list[str]:
     Args:
         effect_checks: The IDs of the checks that show an effect but not its reason.
     """
-    if not cause.fails or cause.folded == "partition":
+    if not cause.fails or cause.grouped_by == "partition":
         return []
-    is_clue = cause.certainty == "inferred" and all(finding.status == "warn" for finding in cause.findings)
-    is_effect = all(finding.check in effect_checks for finding in cause.findings)
-    if not (is_clue or is_effect):
+    is_inferred_from_warnings = cause.certainty == "inferred" and all(finding.status == "warn" for finding in cause.findings)
+    shows_only_effects = all(finding.check in effect_checks for finding in cause.findings)
+    if not (is_inferred_from_warnings or shows_only_effects):
         return []
     mentions: Counter[str] = Counter()
     for finding in cause.findings:
         mentions.update({finding.subject.host, finding.subject.peer} - {""})
-    min_mentions = len(cause.findings) if cause.folded == "path" else max(mentions.values(), default=0)
+    min_mentions = len(cause.findings) if cause.grouped_by == "path" else max(mentions.values(), default=0)
     return sorted(host for host, count in mentions.items() if count >= min_mentions)
 
 

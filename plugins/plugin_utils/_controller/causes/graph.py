@@ -55,22 +55,22 @@ class Graph:
         """Link the findings over all edges, and then let warnings explain the failures that are still unexplained."""
         self.nodes = list(nodes)
         self.effect_groups: list[EffectGroup] = []
-        self.links: list[list[int]] = [[] for _node in nodes]  # for each node, the indices of the effect groups that it explains
-        self.explained = [False] * len(nodes)
-        self.work = 0  # key comparisons, counted to test for linear growth
+        self.groups_explained_by: list[list[int]] = [[] for _node in nodes]  # for each node, indices into effect_groups
+        self.is_explained = [False] * len(nodes)
+        self.operation_count = 0  # key comparisons, counted to test for linear growth
         self._index = index
-        self._keys: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
+        self._join_key_cache: dict[tuple[KeyFunction, str], dict[int, list[Key]]] = defaultdict(dict)
 
         explainers = [node for node, finding in enumerate(nodes) if explains(finding)]
         self._apply_edges(edges, explainers, range(len(nodes)))
         warning_edges = [edge for edge in edges if edge.from_warning]
         unexplained_failures = self._with_status("fail", self.roots())
         self._apply_edges(warning_edges, self._with_status("warn", explainers), unexplained_failures, from_warning=True)
-        self._keys.clear()
+        self._join_key_cache.clear()
 
     def roots(self) -> list[int]:
         """Return the nodes of the findings that no other finding explains."""
-        return [node for node, explained in enumerate(self.explained) if not explained]
+        return [node for node, explained in enumerate(self.is_explained) if not explained]
 
     def add_fault(self, shown_by: Sequence[int], effects: Sequence[int], because: str) -> None:
         """Add a fault that only shows in a pattern of several findings, such as a network partition.
@@ -82,16 +82,16 @@ class Graph:
             because: The sentence that explains the link in the report.
         """
         self._link_directly(shown_by, effects, because)
-        fault_and_symptoms = {*shown_by, *(step.node for step in self.reach(shown_by))}
+        fault_and_symptoms = {*shown_by, *(symptom.node for symptom in self.symptoms_of(shown_by))}
         outside_groups: set[int] = set()
-        for node, effect_groups in enumerate(self.links):
+        for node, effect_groups in enumerate(self.groups_explained_by):
             if node not in fault_and_symptoms:
                 outside_groups.update(effect_groups)
         explained_from_outside: set[int] = set()
         for group in outside_groups:
             explained_from_outside.update(self.effect_groups[group].effects)
         for node in shown_by:
-            self.explained[node] = node in explained_from_outside
+            self.is_explained[node] = node in explained_from_outside
 
     def add_effects(self, causes: Sequence[int], effects: Iterable[int], because: str) -> None:
         """Make the nodes in `effects` symptoms of the nodes in `causes`, which must all belong to one check.
@@ -104,7 +104,7 @@ class Graph:
         for node in effects:
             if node in cause_nodes:
                 continue
-            symptoms = (step.node for step in self.reach([node]))
+            symptoms = (symptom.node for symptom in self.symptoms_of([node]))
             if cause_nodes.isdisjoint(symptoms):
                 independent.append(node)
         self._link_directly(causes, independent, because)
@@ -113,7 +113,7 @@ class Graph:
         """Link cause nodes, all from one check, to effect nodes without a declared edge, by creating edges with the reason `because`."""
         cause_check = self.nodes[causes[0]].check
         for effect_check, nodes in self._by_check(effects).items():
-            self._add_effect_group(EffectGroup(Edge(cause_check, effect_check, "pair", because), tuple(nodes)), causes)
+            self._add_effect_group(EffectGroup(Edge(cause_check, effect_check, join="pair", because=because), tuple(nodes)), causes)
 
     def add_clues(self, clues: Sequence[Finding], roots: Sequence[int], edges: Iterable[Edge]) -> None:
         """Add clues as new nodes, and link them to the given roots wherever an edge applies.
@@ -122,22 +122,22 @@ class Graph:
         """
         clue_nodes = range(len(self.nodes), len(self.nodes) + len(clues))
         self.nodes += clues
-        self.links += [[] for _clue in clues]
+        self.groups_explained_by += [[] for _clue in clues]
         causes = self._by_check(clue_nodes)
         effects = self._by_check(roots)
         for edge in edges:
-            self._link(edge, causes[edge.cause], effects[edge.effect], edge.from_warning)
+            self._apply_edge(edge, causes[edge.cause], effects[edge.effect], from_warning=edge.from_warning)
         # Marking an unused clue as explained keeps it from becoming a root.
-        self.explained += [not self.links[node] for node in clue_nodes]
+        self.is_explained += [not self.groups_explained_by[node] for node in clue_nodes]
 
-    def reach(self, sources: Iterable[int]) -> list[Effect]:
+    def symptoms_of(self, sources: Iterable[int]) -> list[Effect]:
         """Return all direct and indirect symptoms of these nodes in breadth-first order, each with the first edge that reached it."""
         seen = set(sources)
         seen_groups: set[int] = set()
-        steps = []
+        symptoms = []
         queue = deque(sorted(seen))
         while queue:
-            for group_number in self.links[queue.popleft()]:
+            for group_number in self.groups_explained_by[queue.popleft()]:
                 if group_number in seen_groups:
                     continue
                 seen_groups.add(group_number)
@@ -146,8 +146,8 @@ class Graph:
                     if effect not in seen:
                         seen.add(effect)
                         queue.append(effect)
-                        steps.append(Effect(effect, group.edge))
-        return steps
+                        symptoms.append(Effect(effect, group.edge))
+        return symptoms
 
     def _by_check(self, nodes: Iterable[int]) -> dict[str, list[int]]:
         return group_by(nodes, lambda node: self.nodes[node].check)
@@ -166,9 +166,9 @@ class Graph:
         causes_by_check = self._by_check(causes)
         effects_by_check = self._by_check(effects)
         for edge in edges:
-            self._link(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
+            self._apply_edge(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
 
-    def _link(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
+    def _apply_edge(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
         """Apply one edge: link the cause and effect nodes that meet its conditions and share a join key, such as the same host.
 
         A failure explains all such effects. A warning explains only other warnings, unless `from_warning` is set.
@@ -181,7 +181,7 @@ class Graph:
         effects_by_key: dict[Key, list[int]] = defaultdict(list)
         for node in self._filter_by_conditions(edge.on_effect, effects):
             for key in self._keys_of(effect_keys, node, edge):
-                self.work += 1
+                self.operation_count += 1
                 if key in causes_by_key:
                     effects_by_key[key].append(node)
         for key, joined_effects in effects_by_key.items():
@@ -195,7 +195,7 @@ class Graph:
         causes_by_key: dict[Key, list[int]] = defaultdict(list)
         for node in self._filter_by_conditions(edge.on_cause, causes):
             for key in self._keys_of(cause_keys, node, edge):
-                self.work += 1
+                self.operation_count += 1
                 causes_by_key[key].append(node)
         return causes_by_key
 
@@ -204,7 +204,7 @@ class Graph:
 
         Most edges need the same keys, so they are cached by join. Keys for an edge with `matches` are specific to it, and are not cached.
         """
-        cache = {} if edge.matches else self._keys[key_function, edge.join]
+        cache = {} if edge.matches else self._join_key_cache[key_function, edge.join]
         if node not in cache:
             keys = key_function(self.nodes[node], edge.join, edge.matches, self._index)
             cache[node] = list(dict.fromkeys(keys))
@@ -215,14 +215,14 @@ class Graph:
         if not causes or not group.effects:
             return
         for cause in causes:
-            self.links[cause].append(len(self.effect_groups))
+            self.groups_explained_by[cause].append(len(self.effect_groups))
         self.effect_groups.append(group)
         for effect in group.effects:
-            self.explained[effect] = True
-        self.work += len(group.effects)
+            self.is_explained[effect] = True
+        self.operation_count += len(group.effects)
 
 
-def failed(findings: Iterable[Finding]) -> list[Finding]:
+def sorted_failures(findings: Iterable[Finding]) -> list[Finding]:
     """Return the failures and warnings in a deterministic order, so that the analysis does not depend on the order of its input."""
     identity = attrgetter("check", "subject")  # nearly always enough, and much cheaper than finding_sort_key()
     failures = sorted((finding for finding in findings if finding.status in FAILED), key=identity)

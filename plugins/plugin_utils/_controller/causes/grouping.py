@@ -35,7 +35,7 @@ from msgspec.structs import replace
 from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
 from ..texts import t
 from .finding_index import PASSED, FindingIndex
-from .groups import SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
+from .groups import BY_CONFIGURED_VALUE, SEVERAL, FindingGroup, Grouped, findings_of, group_by, hosts_of, merge, sorted_union, without
 from .labels import hosts_by_label, label_order
 from .paths import group_connections, group_pairs, server_of
 
@@ -87,7 +87,7 @@ def group_by_suspects(groups: Sequence[FindingGroup], suspects_of: Callable[[Fin
         suspect = min(candidates, key=attrgetter("check", "subject"))
         explained = [group for group in remaining if id(suspect) in suspect_ids[id(group)]]
         remaining = without(remaining, explained)
-        combined = merge(explained, "suspect", f"{suspect.check} of {suspect.subject}")
+        combined = merge(explained, grouped_by="suspect", in_common=f"{suspect.check} of {suspect.subject}")
         findings = sorted(combined.findings, key=lambda root: (root.status != "fail", LAYERS.index(root.layer)))
         merged.append(replace(combined, findings=tuple(findings)))
 
@@ -98,12 +98,15 @@ def _group_check(roots: Sequence[Finding], index: FindingIndex, client_checks: f
     Each step takes the roots that it can attribute to a configured value, an object, a path or a host, and leaves the rest to the next.
     Groups on single hosts are then merged across hosts.
 
+    Two kinds skip these steps: warnings that became failures because they apply to all subjects form one group, and findings from logs are
+    grouped by message.
+
     Args:
         client_checks: The IDs of the checks in which a client reports on its connection to a server.
     """
     consequence = _first_consequence(roots)
     if consequence:
-        return [FindingGroup(tuple(roots), "all", consequence, sorted_union(map(index.hosts_of, roots)))]
+        return [FindingGroup(tuple(roots), grouped_by="all", in_common=consequence, hosts=sorted_union(map(index.hosts_of, roots)))]
     if len(roots) == 1:
         return [_group_of_one(roots[0], index)]
     check = roots[0].check
@@ -125,7 +128,10 @@ def _group_check(roots: Sequence[Finding], index: FindingIndex, client_checks: f
 
 
 def _first_consequence(roots: Iterable[Finding]) -> str:
-    """Return the text that says what the cloud has lost if the roots were escalated by `fails_when_all`, and otherwise ""."""
+    """Return the first text in the findings that says what the cloud has lost, or "" if there is none.
+
+    A finding has such a text if it is a warning that became a failure because it applies to all subjects (`fails_when_all`).
+    """
     for root in roots:
         if CONSEQUENCE in root.values:
             return str(root.values[CONSEQUENCE])
@@ -134,7 +140,7 @@ def _first_consequence(roots: Iterable[Finding]) -> str:
 
 def _group_of_one(root: Finding, index: FindingIndex) -> FindingGroup:
     """Wrap one root finding in a group. A fleet-wide finding blames no particular host, so its group has none."""
-    if index.is_shared(root):
+    if index.is_about_host_group(root):
         return FindingGroup((root,))
     return FindingGroup((root,), hosts=index.hosts_of(root))
 
@@ -144,7 +150,7 @@ def _group_by_message(roots: Sequence[Finding]) -> list[FindingGroup]:
     by_hosts: dict[tuple[str, ...], list[Finding]] = defaultdict(list)
     for findings in group_by(roots, attrgetter("subject.name")).values():
         by_hosts[tuple(sorted(hosts_of(findings)))] += findings
-    return [FindingGroup(tuple(findings), "message", hosts=hosts) for hosts, findings in by_hosts.items()]
+    return [FindingGroup(tuple(findings), grouped_by="message", hosts=hosts) for hosts, findings in by_hosts.items()]
 
 
 def _group_by_shared_value(roots: Sequence[Finding], index: FindingIndex, is_client_check: bool) -> Grouped:
@@ -165,19 +171,19 @@ def _group_by_shared_value(roots: Sequence[Finding], index: FindingIndex, is_cli
         hosts = hosts_of(findings)
         is_known_server = is_client_check and findings[0].subject.peer
         if value and value not in working_values and len(hosts) > 1 and not is_known_server:
-            groups.append(FindingGroup(tuple(findings), "datum", value, tuple(sorted(hosts))))
+            groups.append(FindingGroup(tuple(findings), grouped_by=BY_CONFIGURED_VALUE, in_common=value, hosts=tuple(sorted(hosts))))
     return groups, without(roots, findings_of(groups))
 
 
 def _group_by_object(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     """Group the root findings about the same object, such as a BGP peer, on several hosts. Return (groups, ungrouped roots)."""
     by_object = group_by(roots, lambda root: _object_name(root, index))
-    remaining = by_object.pop("", [])
+    remaining = by_object.pop("", [])  # the findings that name no object
     groups = []
     for name, findings in by_object.items():
         hosts = sorted_union(map(index.hosts_of, findings))
         if len(findings) > 1 and len(hosts) > 1:
-            groups.append(FindingGroup(tuple(findings), "object", name, hosts))
+            groups.append(FindingGroup(tuple(findings), grouped_by="object", in_common=name, hosts=hosts))
         else:
             remaining += findings
     return groups, remaining
@@ -194,7 +200,7 @@ def _group_by_host(roots: Sequence[Finding], index: FindingIndex) -> list[Findin
     groups = []
     for host, findings in group_by(roots, attrgetter("subject.host")).items():
         if host and len(findings) > 1:
-            groups.append(FindingGroup(tuple(findings), "host", host, (host,)))
+            groups.append(FindingGroup(tuple(findings), grouped_by="host", in_common=host, hosts=(host,)))
         else:
             groups.extend(_group_of_one(root, index) for root in findings)
     return groups
@@ -217,7 +223,7 @@ def _merge_by_label(check: str, groups: list[FindingGroup], index: FindingIndex)
             all_fail = hosts <= unmerged.keys()
             if all_fail and evaluated - unmerged.keys():
                 parts = [unmerged.pop(host) for host in sorted(hosts)]
-                merged.append(merge(parts, "group", value))
+                merged.append(merge(parts, grouped_by="group", in_common=value))
     return merged + list(unmerged.values())
 
 
@@ -236,7 +242,7 @@ def _merge_by_value(check: str, groups: list[FindingGroup], index: FindingIndex)
             if value and value not in healthy_values and len(parts) > 1:
                 merged = without(merged, parts)
                 setting = name.rpartition(".")[2].replace("_", " ")
-                merged.append(merge(parts, "value", f"{setting} {value}"))
+                merged.append(merge(parts, grouped_by="value", in_common=f"{setting} {value}"))
     return merged
 
 
@@ -258,7 +264,7 @@ def _merge_fleet_wide(groups: list[FindingGroup], index: FindingIndex) -> list[F
     if not is_widespread(hosts, index):
         return groups
     share = t("title.share", n=len(hosts), total=len(index.hosts))
-    return [*without(groups, parts), merge(parts, "fleet", share)]
+    return [*without(groups, parts), merge(parts, grouped_by="fleet", in_common=share)]
 
 
 def is_widespread(hosts: set[str], index: FindingIndex) -> bool:

@@ -15,6 +15,10 @@ from ..model import Finding
 
 SEVERAL = 3  # with this many hosts, independent faults become unlikely
 
+# The value of FindingGroup.grouped_by for a configured address or name that fails on every host that uses it.
+BY_CONFIGURED_VALUE = "datum"
+_GROUPINGS_THAT_INFER_LOCATION = ("partition", "path", "server", "fleet", BY_CONFIGURED_VALUE, "isolated", "multipath")
+
 Pair = frozenset[str]  # two hosts, in either direction
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
@@ -25,27 +29,27 @@ class FindingGroup(Struct, frozen=True):
 
     Attributes:
         findings: The roots, in a fixed order.
-        rule: The name of the step that grouped them (see grouping.py). Empty for a single root.
-        shared: A description of what they have in common, such as "rack1" or "between a and b".
+        grouped_by: The name of the step that grouped them (see grouping.py). Empty for a single root.
+        in_common: A description of what they have in common, such as "rack1" or "between a and b".
         hosts: The hosts that have the fault.
         sides: For a path between two groups of hosts, the names of these groups.
     """
 
     findings: tuple[Finding, ...]
-    rule: str = ""
-    shared: str = ""
+    grouped_by: str = ""
+    in_common: str = ""
     hosts: tuple[str, ...] = ()
     sides: tuple[str, str] = ("", "")
 
     @property
-    def located(self) -> bool:
+    def shows_location(self) -> bool:
         """Whether the findings show directly where the fault is, as opposed to a location inferred from their pattern.
 
         A finding about a pair of hosts is direct only if the group blames just the host that reported it.
         """
-        if self.rule in ("partition", "path", "server", "fleet", "datum", "isolated", "multipath"):
+        if self.grouped_by in _GROUPINGS_THAT_INFER_LOCATION:
             return False
-        if self.rule == "object":
+        if self.grouped_by == "object":  # all findings name the same faulty object, such as a BGP peer
             return True
         pairs = (finding.subject for finding in self.findings if finding.subject.kind == "pair")
         return all(self.hosts == (pair.host,) for pair in pairs)
@@ -53,22 +57,23 @@ class FindingGroup(Struct, frozen=True):
     @property
     def is_on_one_host(self) -> bool:
         """Whether the group blames a single host, and so may still be merged with the same failure on other hosts."""
-        return self.rule in ("", "host") and len(self.hosts) == 1
+        is_single_finding = not self.grouped_by
+        return (is_single_finding or self.grouped_by == "host") and len(self.hosts) == 1
 
 
 # The groups that a step made, and the root findings that it left for the next steps.
 Grouped = tuple[list[FindingGroup], list[Finding]]
 
 
-def merge(groups: Sequence[FindingGroup], rule: str, shared: str) -> FindingGroup:
+def merge(groups: Sequence[FindingGroup], grouped_by: str, in_common: str) -> FindingGroup:
     """Combine the findings and hosts of several groups into one group.
 
     Args:
-        rule: The name of the grouping step.
-        shared: A description of what the groups have in common.
+        grouped_by: The name of the grouping step.
+        in_common: A description of what the groups have in common.
     """
     hosts = sorted_union(group.hosts for group in groups)
-    return FindingGroup(tuple(findings_of(groups)), rule, shared, hosts)
+    return FindingGroup(tuple(findings_of(groups)), grouped_by, in_common, hosts)
 
 
 def findings_of(groups: Iterable[FindingGroup]) -> Iterator[Finding]:

@@ -82,12 +82,12 @@ def _same_host_cause_keys(finding: Finding, index: FindingIndex) -> list[Key]:
 
     If both the cause and the effect name network interfaces, they must also have an interface in common.
     """
-    return _combine(_host_keys(finding, index), _cause_suffixes(links_of(finding), or_missing=True))
+    return _append_suffixes(_host_keys(finding, index), _cause_suffixes(links_of(finding), or_missing=True))
 
 
 def _same_host_effect_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """Return an effect's keys for the join `same`, which requires the same host and, if both findings name one, the same interface."""
-    return _combine(_host_keys(finding, index), _effect_suffixes(links_of(finding), or_missing=True))
+    return _append_suffixes(_host_keys(finding, index), _effect_suffixes(links_of(finding), or_missing=True))
 
 
 def _pair_cause_keys(finding: Finding, index: FindingIndex) -> list[Key]:
@@ -98,7 +98,8 @@ def _pair_cause_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """
     hosts = index.hosts_of(finding)
     peer = finding.subject.peer
-    if peer and hosts == (finding.subject.host,):
+    is_between_two_hosts = bool(peer) and hosts == (finding.subject.host,)
+    if is_between_two_hosts:
         return [("between", *sorted((peer, *hosts))), ("end", peer), ("end", *hosts)]
     return [("touches", host) for host in hosts]
 
@@ -111,7 +112,8 @@ def _pair_effect_keys(finding: Finding, index: FindingIndex) -> list[Key]:
     """
     hosts = index.hosts_of(finding)
     peer = finding.subject.peer
-    if peer and hosts == (finding.subject.host,):
+    is_between_two_hosts = bool(peer) and hosts == (finding.subject.host,)
+    if is_between_two_hosts:
         return [("between", *sorted((peer, *hosts))), ("touches", peer), ("touches", *hosts)]
     keys: list[Key] = []
     for host in hosts:
@@ -193,7 +195,7 @@ def cause_keys(finding: Finding, join: str, matches: Iterable[Match], index: Fin
     """
     keys = JOINS[join].cause_keys(finding, index)
     for match in matches:
-        keys = _combine(keys, _cause_suffixes(values_to_match(finding, match.name, index), match.or_missing))
+        keys = _append_suffixes(keys, _cause_suffixes(values_to_match(finding, match.name, index), match.or_missing))
     return keys
 
 
@@ -206,7 +208,7 @@ def effect_keys(finding: Finding, join: str, matches: Iterable[Match], index: Fi
     """
     keys = JOINS[join].effect_keys(finding, index)
     for match in matches:
-        keys = _combine(keys, _effect_suffixes(values_to_match(finding, match.name, index), match.or_missing))
+        keys = _append_suffixes(keys, _effect_suffixes(values_to_match(finding, match.name, index), match.or_missing))
     return keys
 
 
@@ -236,6 +238,6 @@ def _effect_suffixes(values: tuple[Hashable, ...], or_missing: bool) -> list[Key
     return [*_tagged("value", values), ("cause without value",)]
 
 
-def _combine(keys: list[Key], suffixes: list[Key]) -> list[Key]:
+def _append_suffixes(keys: list[Key], suffixes: list[Key]) -> list[Key]:
     """Return every key extended by every suffix."""
     return [key + suffix for key, suffix in product(keys, suffixes)]

@@ -20,7 +20,7 @@ _MOST_URGENT_FIRST = ("fail", "warn", "info")
 def by_message(findings: Iterable[Finding]) -> list[Message]:
     """Group findings from logs into one tuple per log message, the most severe first. Only fail, warn and info findings are kept."""
     shown = (finding for finding in findings if finding.status in _MOST_URGENT_FIRST)
-    grouped = group_by(sorted(shown, key=_rank), lambda finding: (finding.check, finding.subject.name))
+    grouped = group_by(sorted(shown, key=_severity_sort_key), lambda finding: (finding.check, finding.subject.name))
     return list(map(tuple, grouped.values()))
 
 
@@ -34,8 +34,9 @@ def with_quotes(causes: Sequence[Cause], messages: Iterable[Message], index: Fin
         causes: The causes, the most urgent first.
         messages: The findings from logs, grouped by by_message().
     """
-    blamed_hosts = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], index)
-    cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), index) | blamed_hosts
+    cause_position_by_blamed_host = _first_position_by_host([cause.findings if cause.fails else () for cause in causes], index)
+    cause_position_by_host = _first_position_by_host(map(_failed_symptoms, causes), index) | cause_position_by_blamed_host
+    blamed_hosts = set(cause_position_by_blamed_host)
     only_on_failing_hosts = chain.from_iterable(_unique_to(cause_position_by_host, message) for message in messages)
     # Old errors (status info) are quoted only from blamed hosts, not from those that suffer from a fault elsewhere.
     unassigned = {
@@ -66,13 +67,13 @@ def _take_symptoms(cause: Cause, findings_by_id: dict[int, Finding]) -> list[Fin
 
 
 def _quotes(findings: Iterable[Finding], blamed_hosts: Collection[str]) -> tuple[Message, ...]:
-    """Group log findings by message. Messages from a blamed host come before those that only other hosts logged (echoes)."""
+    """Group log findings by message. Messages from a blamed host come before those that only other hosts logged."""
 
-    def is_echo(message: Message) -> bool:
+    def is_only_from_other_hosts(message: Message) -> bool:
         """Return whether the message was logged only by hosts that no cause blames."""
         return not any(finding.subject.host in blamed_hosts for finding in message)
 
-    return tuple(sorted(by_message(findings), key=is_echo))
+    return tuple(sorted(by_message(findings), key=is_only_from_other_hosts))
 
 
 def _unique_to(hosts: Collection[str], message: Message) -> list[Finding]:
@@ -108,6 +109,6 @@ def failing_hosts(finding: Finding, index: FindingIndex) -> tuple[str, ...]:
     return index.blamed_hosts(finding) if finding.subject.host else ()
 
 
-def _rank(finding: Finding) -> tuple[object, ...]:
+def _severity_sort_key(finding: Finding) -> tuple[object, ...]:
     """Return a sort key for log findings: the worst status first, and within a status, messages with an exception first."""
     return _MOST_URGENT_FIRST.index(finding.status), not finding.values.get("exception"), finding_sort_key(finding)

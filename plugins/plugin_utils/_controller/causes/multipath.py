@@ -20,9 +20,9 @@ from .groups import SEVERAL, FindingGroup, Pair, findings_of, has_peer, merge, p
 from .labels import LOCATION_LABELS, hosts_by_label, other_side
 
 # Key in the values of a lost probe: whether another probe between the same two hosts got a reply.
-_OTHER_PATH = "other_path_answered"
+_OTHER_PROBE_REPLIED = "other_path_answered"
 # Key in the values of a ping finding: the share of lost pings between two hosts, in both directions.
-_LOSS = "both_ways_loss_ratio"
+_TWO_WAY_LOSS_RATIO = "both_ways_loss_ratio"
 
 
 def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[FindingGroup]:
@@ -37,12 +37,12 @@ def merge_scattered(groups: list[FindingGroup], index: FindingIndex) -> list[Fin
     if not _indicates_bad_path(scattered):
         return groups
     # The title quotes the first root: preferably a failure, and one whose hosts answered on another path.
-    roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PATH)))
+    roots = sorted(findings_of(scattered), key=lambda root: (root.status != "fail", not root.values.get(_OTHER_PROBE_REPLIED)))
     pairs = pairs_of(roots)
-    combined = merge(scattered, "multipath", _describe_location(pairs, index))
+    combined = merge(scattered, grouped_by="multipath", in_common=_describe_location(pairs, index))
     # Blame the hosts that all pairs have in common or, if there are none, every host involved.
     hosts = frozenset.intersection(*pairs) or frozenset.union(*pairs)
-    # Servers' reports about each other name no peer, so they cannot show the pattern. They join it if it involves their host.
+    # Findings without a peer, such as servers' reports about each other, are added if they are on a blamed host.
     reports = [group for group in without(per_path, between_hosts) if hosts.intersection(group.hosts)]
     merged = replace(combined, findings=(*roots, *findings_of(reports)), hosts=tuple(sorted(hosts)))
     return [*without(groups, scattered + reports), merged]
@@ -61,7 +61,7 @@ def _is_per_path(root: Finding, index: FindingIndex) -> bool:
 
 def _has_working_path(group: FindingGroup) -> bool:
     """Return whether, for any lost probe in the group, another probe between the same two hosts got a reply."""
-    return any(root.values.get(_OTHER_PATH) is True for root in group.findings)
+    return any(root.values.get(_OTHER_PROBE_REPLIED) is True for root in group.findings)
 
 
 def _is_separate_fault(group: FindingGroup, index: FindingIndex) -> bool:
@@ -72,7 +72,9 @@ def _is_separate_fault(group: FindingGroup, index: FindingIndex) -> bool:
     """
     if _is_one_pair(group):
         return False
-    if group.rule not in ("host", "server") or all(map(_is_random_loss, group.findings)):  # with random loss, pairs pass by chance
+    if group.grouped_by not in ("host", "server"):
+        return True
+    if all(map(_is_random_loss, group.findings)):  # some probes then pass by chance, so the test below would mislead
         return True
     [host] = group.hosts
     first = group.findings[0]
@@ -91,7 +93,7 @@ def _is_random_loss(root: Finding) -> bool:
 
     A bad member of a bond or ECMP group would lose a whole flow, which is half of the pings.
     """
-    ratio = root.values.get(_LOSS)
+    ratio = root.values.get(_TWO_WAY_LOSS_RATIO)
     return isinstance(ratio, float) and ratio < 0.5
 
 

@@ -60,15 +60,15 @@ def find_partitions(index: FindingIndex) -> list[Partition]:
     lost_pairs = pairs_of(probe for probe in probes if _is_lost(probe, index))
     if not lost_pairs or frozenset.intersection(*lost_pairs):  # if one host is in every lost pair, this is not a partition
         return []
-    neighbours = _neighbours(index)
-    if not neighbours:
+    reachable_peers = _reachable_peers(index)
+    if not reachable_peers:
         return []
     # Servers that only report on each other also belong to a side.
-    all_hosts = set(neighbours).union(*lost_pairs, *map(index.evaluated_hosts, probing_checks(index)))
+    all_hosts = set(reachable_peers).union(*lost_pairs, *map(index.evaluated_hosts, probing_checks(index)))
     cut_off: list[Partition] = []
     attributed: list[Finding] = []
     for name, hosts in _locations(all_hosts, index.labels):
-        if not _is_cut_off(hosts, neighbours, lost_pairs):
+        if not _is_cut_off(hosts, reachable_peers, lost_pairs):
             continue
         failures = without(_failures_across(hosts, index), attributed)
         if failures:
@@ -88,15 +88,16 @@ def isolated_hosts(index: FindingIndex) -> dict[str, Isolation]:
         if _is_lost(probe, index):
             lost_probes_by_host.setdefault(probe.subject.host, []).append(probe)
             lost_probes_by_host.setdefault(probe.subject.peer, []).append(probe)
-    neighbours = _neighbours(index) if lost_probes_by_host else {}
-    if not neighbours:
+    reachable_peers = _reachable_peers(index) if lost_probes_by_host else {}
+    if not reachable_peers:
         return {}
     # The checks with this trait are the ones that fail when a host does not respond to the controller.
     response_checks = index.traits.having("needs_confirmation")
     isolated = {}
     for host, probes in lost_probes_by_host.items():
         is_unresponsive = any(index.failed(check, host) for check in response_checks)
-        if host in neighbours or is_unresponsive:
+        has_working_probe = host in reachable_peers
+        if has_working_probe or is_unresponsive:
             continue
         hosts_involved = sorted_union(pairs_of(probes))  # includes the host itself
         if len(hosts_involved) > _MIN_HOSTS:
@@ -106,33 +107,35 @@ def isolated_hosts(index: FindingIndex) -> dict[str, Isolation]:
 
 def _isolation(host: str, probes: list[Finding]) -> Isolation:
     """Summarise the lost probes to and from a host that is cut off. `probes` must start with the check that is the clearest evidence."""
-    directions = {probe.subject.host == host for probe in probes}
+    lost_outgoing = any(probe.subject.host == host for probe in probes)
+    lost_incoming = any(probe.subject.host != host for probe in probes)
     clearest_probes = tuple(probe for probe in probes if probe.check == probes[0].check)
-    return Isolation(clearest_probes, both_ways=len(directions) == 2)
+    return Isolation(clearest_probes, both_ways=lost_outgoing and lost_incoming)
 
 
-def _neighbours(index: FindingIndex) -> dict[str, list[str]]:
+def _reachable_peers(index: FindingIndex) -> dict[str, list[str]]:
     """Map each host to the hosts with which a probe got through, in either direction. Hosts without any are left out."""
-    neighbours: dict[str, list[str]] = {}
+    reachable_peers: dict[str, list[str]] = {}
     for probe in _probes(index):
         if not _is_lost(probe, index):
-            neighbours.setdefault(probe.subject.host, []).append(probe.subject.peer)
-            neighbours.setdefault(probe.subject.peer, []).append(probe.subject.host)
-    return neighbours
+            reachable_peers.setdefault(probe.subject.host, []).append(probe.subject.peer)
+            reachable_peers.setdefault(probe.subject.peer, []).append(probe.subject.host)
+    return reachable_peers
 
 
-def _is_cut_off(hosts: frozenset[str], neighbours: dict[str, list[str]], lost_pairs: Iterable[Pair]) -> bool:
+def _is_cut_off(hosts: frozenset[str], reachable_peers: dict[str, list[str]], lost_pairs: Iterable[Pair]) -> bool:
     """Return whether no probe got through between these hosts and the rest, although at least two hosts on each side were tested.
 
     Args:
-        neighbours: For each host, the hosts with which a probe got through.
+        reachable_peers: For each host, the hosts with which a probe got through.
         lost_pairs: The pairs of hosts between which a probe was lost.
     """
-    if not all(hosts.issuperset(neighbours.get(host, ())) for host in hosts):
+    if not all(hosts.issuperset(reachable_peers.get(host, ())) for host in hosts):
         return False
     hosts_that_tried: set[str] = set()
     for pair in lost_pairs:
-        if len(pair & hosts) == 1:
+        crosses_boundary = len(pair & hosts) == 1
+        if crosses_boundary:
             hosts_that_tried |= pair
     return min(len(hosts_that_tried & hosts), len(hosts_that_tried - hosts)) >= _MIN_HOSTS
 

@@ -40,7 +40,7 @@ def group_connections(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
         servers_missed[root.subject.host].add(server_of(root))
     connected_clients = set(chain.from_iterable(reached_by.values()))
     if not connected_clients and len(servers_tried) >= SEVERAL:
-        return [FindingGroup(tuple(roots), "fleet", t("title.no_server"), tuple(sorted(servers_missed)))], []
+        return [FindingGroup(tuple(roots), grouped_by="fleet", in_common=t("title.no_server"), hosts=tuple(sorted(servers_missed)))], []
 
     # A client that reaches nothing, while others do, is itself the suspect.
     isolated_clients = set()
@@ -67,8 +67,8 @@ def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str]
         clients = hosts_of(failures)
         label_value = distinguishing_label(clients, clients | reached_by, labels)
         if label_value:
-            return FindingGroup(tuple(failures), "path", t("title.between", one=label_value, other=server), (server,))
-    return FindingGroup(tuple(failures), "server", server, (server,))
+            return FindingGroup(tuple(failures), grouped_by="path", in_common=t("title.between", one=label_value, other=server), hosts=(server,))
+    return FindingGroup(tuple(failures), grouped_by="server", in_common=server, hosts=(server,))
 
 
 def server_of(finding: Finding) -> str:
@@ -90,7 +90,7 @@ def group_pairs(roots: Sequence[Finding], index: FindingIndex) -> Grouped:
     failed_by_pair = _pair_results(check, index)
     all_pairs_fail = len(failed_by_pair) >= SEVERAL and failed_by_pair.keys() == pairs_of(pair_roots)
     if all_pairs_fail and not _have_common_end(failed_by_pair):
-        everywhere = FindingGroup(tuple(pair_roots), "path", t("title.everywhere"), sorted_union(failed_by_pair))
+        everywhere = FindingGroup(tuple(pair_roots), grouped_by="path", in_common=t("title.everywhere"), hosts=sorted_union(failed_by_pair))
         return [everywhere], without(roots, pair_roots)
     path_groups, remaining = _group_by_boundary(pair_roots, failed_by_pair, index.labels)
     if index.traits[check].one_way:
@@ -115,7 +115,7 @@ def _pair_group(pair: Pair, findings: Sequence[Finding]) -> FindingGroup:
     first, second = sorted(pair)
     if len(findings) == 1:
         return FindingGroup(tuple(findings), hosts=(first, second))
-    return FindingGroup(tuple(findings), "path", t("title.between", one=first, other=second), (first, second))
+    return FindingGroup(tuple(findings), grouped_by="path", in_common=t("title.between", one=first, other=second), hosts=(first, second))
 
 
 def _group_by_common_end(roots: list[Finding], failed_by_pair: Mapping[Pair, bool]) -> Grouped:
@@ -127,23 +127,23 @@ def _group_by_common_end(roots: list[Finding], failed_by_pair: Mapping[Pair, boo
     Returns:
         One group for each blamed host, and the roots that are still ungrouped.
     """
-    results_by_host: dict[str, list[bool]] = defaultdict(list)
+    failed_flags_by_host: dict[str, list[bool]] = defaultdict(list)
     for pair, failed in failed_by_pair.items():
         for host in pair:
-            results_by_host[host].append(failed)
+            failed_flags_by_host[host].append(failed)
     groups = []
     remaining = roots
     while remaining:
         pairs = pairs_of(remaining)
-        counts = Counter(chain.from_iterable(pairs))
-        host = max(sorted(counts), key=counts.__getitem__)
-        results = results_by_host[host]
-        is_in_most_failures = counts[host] >= max(2, MAJORITY_SHARE * len(pairs))
-        mostly_fails = counts[host] >= SEVERAL and sum(results) / len(results) >= MAJORITY_SHARE
+        failed_pair_counts = Counter(chain.from_iterable(pairs))
+        host = max(sorted(failed_pair_counts), key=failed_pair_counts.__getitem__)
+        failed_flags = failed_flags_by_host[host]
+        is_in_most_failures = failed_pair_counts[host] >= max(2, MAJORITY_SHARE * len(pairs))
+        mostly_fails = failed_pair_counts[host] >= SEVERAL and sum(failed_flags) / len(failed_flags) >= MAJORITY_SHARE
         if not (is_in_most_failures or mostly_fails):
             break
         failures = [root for root in remaining if host in ends_of(root)]
-        groups.append(FindingGroup(tuple(failures), "host", host, (host,)))
+        groups.append(FindingGroup(tuple(failures), grouped_by="host", in_common=host, hosts=(host,)))
         remaining = without(remaining, failures)
     return groups, remaining
 
@@ -170,7 +170,7 @@ def _group_by_boundary(roots: list[Finding], failed_by_pair: Mapping[Pair, bool]
                 continue  # one host is in every failed pair, so suspect that host rather than its kernel or version
             far_side = other_side(value, members)
             where = t("title.between", one=value, other=far_side)
-            groups.append(FindingGroup(tuple(crossing), "path", where, tuple(sorted(inside)), (value, far_side)))
+            groups.append(FindingGroup(tuple(crossing), grouped_by="path", in_common=where, hosts=tuple(sorted(inside)), sides=(value, far_side)))
             remaining = without(remaining, crossing)
     return groups, remaining
 
@@ -193,9 +193,9 @@ def _values_cut_off(members: Mapping[str, set[str]], failed_by_pair: Mapping[Pai
         if value_of[host] != value_of[peer]:
             crossing[value_of[host]].append(failed)
             crossing[value_of[peer]].append(failed)
-    for value, results in sorted(crossing.items()):
-        has_several = len(members[value]) > 1 and len(results) > 1
-        if value and has_several and all(results):
+    for value, failed_flags in sorted(crossing.items()):
+        has_several = len(members[value]) > 1 and len(failed_flags) > 1
+        if value and has_several and all(failed_flags):
             yield value
 
 
@@ -206,17 +206,17 @@ def _with_direction(path: FindingGroup, index: FindingIndex) -> FindingGroup:
     unchanged.
     """
     inside = set(path.hosts)
-    directions = {finding.subject.host in inside for finding in path.findings}
-    if len(directions) != 1:
+    is_outward_values = {finding.subject.host in inside for finding in path.findings}
+    if len(is_outward_values) != 1:
         return path
-    [fails_outward] = directions
+    [fails_outward] = is_outward_values
     failed_pairs = pairs_of(path.findings)
     near, far = path.sides
     source, target = (near, far) if fails_outward else (far, near)
     for finding in index.of_check(path.findings[0].check):
         is_reverse = (finding.subject.host in inside) != fails_outward
         if finding.status in PASSED and is_reverse and ends_of(finding) in failed_pairs:
-            return replace(path, shared=t("title.one_way", one=source, other=target))
+            return replace(path, in_common=t("title.one_way", one=source, other=target))
     return path
 
 

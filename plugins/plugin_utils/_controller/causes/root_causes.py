@@ -27,7 +27,7 @@ from . import titles
 from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
 from .finding_index import FAILED, FindingIndex, UnreportedLookup, is_historic
-from .graph import Graph, failed, finding_sort_key
+from .graph import Graph, sorted_failures, finding_sort_key
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without
 from .joins import ports_of
@@ -96,35 +96,35 @@ class _Analysis:
     ) -> None:
         """Build the cause graph, and classify the findings that nothing explains. The arguments are the same as for find().
 
-        Those findings are split into log messages without a known effect (`unexplained`), historic or unconfirmed failures (`unconfirmed`),
-        and `roots`. `suspects` holds the unevaluated findings that could explain each root.
+        Those findings are split into log messages without a known effect (`unexplained_log_findings`), historic or unconfirmed failures
+        (`unconfirmed`), and `roots`. `suspects_by_root_id` holds the unevaluated findings that could explain each root.
         """
         self.edges = edges
         self.traits = edges.traits
         self.effect_checks = set(effect_checks).difference(self.traits.having("seen_directly"))
         self.index = FindingIndex(findings, self.traits, labels, unreported_of)
         self.confirmation_rules = self.traits.having("needs_confirmation")
-        self.witnesses = {check: find_witnesses(rule, self.index) for check, rule in self.confirmation_rules.items()}
-        self.graph = Graph(failed(findings), edges, self.index, self._may_explain)
+        self.witnesses_by_check = {check: find_witnesses(rule, self.index) for check, rule in self.confirmation_rules.items()}
+        self.graph = Graph(sorted_failures(findings), edges, self.index, self._may_explain)
         self.nodes = self.graph.nodes
-        self.node_of = {id(finding): node for node, finding in enumerate(self.nodes)}
+        self.node_by_finding_id = {id(finding): node for node, finding in enumerate(self.nodes)}
         self.partitions = find_partitions(self.index)
         self._add_partitions()
-        self.isolated = isolated_hosts(self.index)
+        self.isolation_by_host = isolated_hosts(self.index)
         self._add_isolation()
         self.clue_ids = set(map(id, self._add_clues()))
         outage_checks = {*effect_checks, *self.confirmation_rules}.difference(self.traits.having("from_log"))
         self._link_messages_to_outages(outage_checks)
 
-        self.root_nodes = {id(self.nodes[node]): node for node in self.graph.roots()}
-        candidates = [self.nodes[node] for node in self.root_nodes.values()]
-        self.unexplained = list(filter(self._is_message_without_effect, candidates))
-        candidates = without(candidates, self.unexplained)
+        self.node_by_root_id = {id(self.nodes[node]): node for node in self.graph.roots()}
+        candidates = [self.nodes[node] for node in self.node_by_root_id.values()]
+        self.unexplained_log_findings = list(filter(self._is_message_without_effect, candidates))
+        candidates = without(candidates, self.unexplained_log_findings)
         self.roots = list(filter(self._may_explain, candidates))
         self.unconfirmed = without(candidates, self.roots)
         doubtful = filter(self._may_hide_cause, findings)
         explainers = filter(self._may_explain, self.nodes)
-        self.suspects = find_suspects(self.roots, edges, doubtful, explainers, self.index)
+        self.suspects_by_root_id = find_suspects(self.roots, edges, doubtful, explainers, self.index)
         self._symptom_cache: dict[tuple[int, ...], tuple[Symptom, ...]] = {}
 
     def root_causes(self) -> RootCauses:
@@ -146,8 +146,8 @@ class _Analysis:
 
     def symptoms(self, findings: Iterable[Finding]) -> list[Finding]:
         """Return all direct and indirect symptoms of these findings. Findings that are not in the cause graph are ignored."""
-        nodes = [self.node_of[id(finding)] for finding in findings if id(finding) in self.node_of]
-        return [self.nodes[step.node] for step in self.graph.reach(nodes)]
+        nodes = [self.node_by_finding_id[id(finding)] for finding in findings if id(finding) in self.node_by_finding_id]
+        return [self.nodes[symptom.node] for symptom in self.graph.symptoms_of(nodes)]
 
     def _with_messages(self, ranked_causes: Sequence[Cause]) -> RootCauses:
         """Build the result, with log messages attached to the causes. A message that a cause quotes no longer counts as unexplained."""
@@ -156,20 +156,24 @@ class _Analysis:
         quoted: list[Finding] = []
         for cause in causes:
             quoted.extend(chain.from_iterable(cause.quotes))
-        unexplained_messages = by_message(without(self.unexplained, quoted))
+        unexplained_messages = by_message(without(self.unexplained_log_findings, quoted))
         return RootCauses(causes, tuple(self.unconfirmed), tuple(unexplained_messages))
 
     # ---- the graph
 
     def _may_explain(self, finding: Finding) -> bool:
-        """Return whether a finding may be the cause of others: it is neither based on old evidence nor lacks a required confirmation."""
+        """Return whether a finding may be the cause of others.
+
+        It may not if it is based on old evidence, or if it reports an unresponsive host that other hosts do not confirm to be down.
+        """
         return not is_historic(finding) and not self._is_unconfirmed(finding)
 
     def _is_message_without_effect(self, root: Finding) -> bool:
         """Return whether a root is only a warning from a log that explains no other finding, and so is not reported as a cause."""
         if not self.traits[root.check].from_log or root.status == "fail":
             return False
-        return not self.graph.links[self.root_nodes[id(root)]]
+        node = self.node_by_root_id[id(root)]
+        return not self.graph.groups_explained_by[node]
 
     def _may_hide_cause(self, finding: Finding) -> bool:
         """Return whether a finding might be a cause if more were known: it was not evaluated, or is an unconfirmed failure.
@@ -187,18 +191,18 @@ class _Analysis:
         """
         if finding.check not in self.confirmation_rules or finding.status not in FAILED:
             return False
-        return finding.status == "warn" or self._confirmation(finding) is None
+        return finding.status == "warn" or self._host_down_certainty(finding) is None
 
-    def _confirmation(self, finding: Finding) -> Certainty | None:
+    def _host_down_certainty(self, finding: Finding) -> Certainty | None:
         """Return how certain it is that the finding's unresponsive host is down, or None if other hosts do not confirm it."""
         rule = self.confirmation_rules[finding.check]
-        return confirm_host_down(rule, finding.subject.host, self.index, self.witnesses[finding.check])
+        return confirm_host_down(rule, finding.subject.host, self.index, self.witnesses_by_check[finding.check])
 
     def _add_partitions(self) -> None:
         """Add each network partition to the graph, so that its clearest failures explain the other failures across its boundary."""
         for partition in self.partitions:
-            shown_by = [self.node_of[id(finding)] for finding in partition.shown_by]
-            effects = [self.node_of[id(finding)] for finding in partition.effects]
+            shown_by = [self.node_by_finding_id[id(finding)] for finding in partition.shown_by]
+            effects = [self.node_by_finding_id[id(finding)] for finding in partition.effects]
             self.graph.add_fault(shown_by, effects, f"Nothing passes {partition.name}.")
 
     def _add_isolation(self) -> None:
@@ -208,15 +212,15 @@ class _Analysis:
             for host in self._isolated_ends(self.nodes[node]):
                 dependents.setdefault(host, []).append(node)
         for host, nodes in dependents.items():
-            probes = [self.node_of[id(probe)] for probe in self.isolated[host].shown_by]
-            unexplained = [node for node in nodes if not self.graph.explained[node]]
+            probes = [self.node_by_finding_id[id(probe)] for probe in self.isolation_by_host[host].shown_by]
+            unexplained = [node for node in nodes if not self.graph.is_explained[node]]
             self.graph.add_effects(probes, unexplained, f"Nothing passes between {host} and the other hosts.")
 
     def _isolated_ends(self, finding: Finding) -> list[str]:
         """Return whichever of the finding's host and peer are cut off from the network. Empty if its check does not need the network."""
         if not self.traits[finding.check].needs_network:
             return []
-        return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolated]
+        return [host for host in (finding.subject.host, finding.subject.peer) if host in self.isolation_by_host]
 
     def _link_messages_to_outages(self, outage_checks: Collection[str]) -> None:
         """Make each unexplained log message about a failing host a symptom of that host's first outage finding.
@@ -226,7 +230,7 @@ class _Analysis:
         """
         messages_by_host: dict[str, list[int]] = {}
         for node in self.graph.roots():
-            if self.graph.links[node]:  # a message that explains other findings stays a root
+            if self.graph.groups_explained_by[node]:  # a message that explains other findings stays a root
                 continue
             for host in self._hosts_behind_message(self.nodes[node]):
                 messages_by_host.setdefault(host, []).append(node)
@@ -268,7 +272,8 @@ class _Analysis:
         for check in self.traits.having("circumstantial"):
             clues += self._clues_of(check, failing_hosts)
         clues.sort(key=finding_sort_key)
-        self.node_of.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
+        # Callers know only the original findings, so map those to the nodes that their copies are about to get.
+        self.node_by_finding_id.update((id(clue), node) for node, clue in enumerate(clues, start=len(self.nodes)))
         clues = [replace(clue, status="warn") for clue in clues]
         self.graph.add_clues(clues, unexplained, self.edges)
         return clues
@@ -294,28 +299,29 @@ class _Analysis:
     # ---- groups of roots
 
     def _group_partitions(self) -> list[FindingGroup]:
-        """Return one group for each network partition whose failures are still roots.
+        """Return one group for each network partition, with those of its clearest failures that nothing else explains, if any.
 
-        The suspects of these roots are cleared, because no single unevaluated finding could explain a whole partition.
+        This also clears their suspects (unevaluated findings that might explain them), because no single one could explain a whole
+        partition.
         """
         root_ids = set(map(id, self.roots))
         groups = []
         for partition in self.partitions:
             roots = tuple(finding for finding in partition.shown_by if id(finding) in root_ids)
             if roots:
-                groups.append(FindingGroup(roots, "partition", partition.name, tuple(sorted(partition.hosts))))
+                groups.append(FindingGroup(roots, grouped_by="partition", in_common=partition.name, hosts=tuple(sorted(partition.hosts))))
             for root in roots:
-                self.suspects[id(root)] = []
+                self.suspects_by_root_id[id(root)] = []
         return groups
 
     def _group_isolated(self, roots: Sequence[Finding]) -> list[FindingGroup]:
         """Group the root findings that involve a host that is cut off in both directions, with one group for each such host."""
         by_host: dict[str, list[Finding]] = {}
         for root in roots:
-            ends = [host for host in self._isolated_ends(root) if self.isolated[host].both_ways]
+            ends = [host for host in self._isolated_ends(root) if self.isolation_by_host[host].both_ways]
             if ends:
                 by_host.setdefault(ends[0], []).append(root)
-        return [FindingGroup(tuple(findings), "isolated", host, (host,)) for host, findings in by_host.items()]
+        return [FindingGroup(tuple(findings), grouped_by="isolated", in_common=host, hosts=(host,)) for host, findings in by_host.items()]
 
     def _merge_outage(self, check: str, groups: list[FindingGroup]) -> list[FindingGroup]:
         """Merge the groups that together caused the outage of a set of servers, such as a lost quorum, and return all groups.
@@ -327,8 +333,9 @@ class _Analysis:
         if not parts:
             return groups
         members = set(self.index.members(check))
-        combined = merge(parts, "set", check)
-        if len(parts) == 1 and parts[0].rule and not members.issuperset(combined.hosts):
+        combined = merge(parts, grouped_by="set", in_common=check)
+        is_already_grouped = len(parts) == 1 and bool(parts[0].grouped_by)
+        if is_already_grouped and not members.issuperset(combined.hosts):
             return groups  # one wider fault, which also affects other hosts, keeps its own title
         findings = tuple(sorted(combined.findings, key=finding_sort_key))
         hosts = tuple(sorted(members.intersection(combined.hosts)))
@@ -340,10 +347,10 @@ class _Analysis:
 
     def _symptoms_of(self, group: FindingGroup) -> tuple[Symptom, ...]:
         """Return all direct and indirect symptoms of the group's root findings, nearest first."""
-        nodes = tuple(self.root_nodes[id(root)] for root in group.findings)
+        nodes = tuple(self.node_by_root_id[id(root)] for root in group.findings)
         if nodes not in self._symptom_cache:
-            steps = self.graph.reach(nodes)
-            self._symptom_cache[nodes] = tuple(Symptom(self.nodes[effect.node], effect.edge.cause, effect.edge.because) for effect in steps)
+            effects = self.graph.symptoms_of(nodes)
+            self._symptom_cache[nodes] = tuple(Symptom(self.nodes[effect.node], effect.edge.cause, effect.edge.because) for effect in effects)
         return self._symptom_cache[nodes]
 
     def _suspects_of(self, group: FindingGroup) -> list[PossibleCause]:
@@ -355,9 +362,9 @@ class _Analysis:
         by_id: dict[int, PossibleCause] = {}
         explained_roots: dict[int, set[int]] = {}
         for root in group.findings:
-            if not self.suspects[id(root)]:
+            if not self.suspects_by_root_id[id(root)]:
                 return []
-            for suspect in self.suspects[id(root)]:
+            for suspect in self.suspects_by_root_id[id(root)]:
                 by_id[id(suspect.finding)] = suspect
                 explained_roots.setdefault(id(suspect.finding), set()).add(id(root))
         root_sets = set(map(frozenset, explained_roots.values()))
@@ -369,7 +376,7 @@ class _Analysis:
 
     def _ranked_causes(self, groups: Sequence[FindingGroup]) -> tuple[Cause, ...]:
         """Build a cause from each group, and sort the causes with the most urgent first."""
-        return tuple(sorted(map(self._build_cause, groups), key=self._urgency))
+        return tuple(sorted(map(self._build_cause, groups), key=self._urgency_sort_key))
 
     def _build_cause(self, group: FindingGroup) -> Cause:
         """Build the Cause for a group of root findings, with its title, symptoms, certainty and remedy.
@@ -379,7 +386,7 @@ class _Analysis:
         """
         symptoms = self._symptoms_of(group)
         possible_causes = self._suspects_of(group)
-        description = titles.description(group, self.traits, self.witnesses)
+        description = titles.description(group, self.traits, self.witnesses_by_check)
         if self.clue_ids.issuperset(map(id, group.findings)):
             description = t("title.clue", title=description)
         return Cause(
@@ -389,14 +396,14 @@ class _Analysis:
             certainty="possible" if possible_causes else self._certainty(group, symptoms),
             suspects=tuple(possible_causes),
             remedy=titles.remedy(group, self.traits),
-            folded=group.rule,
-            group=group.shared,
+            grouped_by=group.grouped_by,
+            group=group.in_common,
             unproven=all(self._is_unproven(root, symptoms) for root in group.findings),
         )
 
     def _certainty(self, group: FindingGroup, symptoms: Sequence[Symptom]) -> Certainty:
         """Return "direct evidence" if the group's findings show both the fault and its location directly, and otherwise "inferred"."""
-        if not group.located or any(self._is_inferred(root, symptoms) for root in group.findings):
+        if not group.shows_location or any(self._is_inferred(root, symptoms) for root in group.findings):
             return "inferred"
         return "direct evidence"
 
@@ -406,17 +413,17 @@ class _Analysis:
         It is if an unevaluated finding could explain it, if it shows only an effect, if only other hosts' probes confirm that its host is
         down, if it is just an unusual value (a clue), or if it predicts harm that was not observed.
         """
-        if self.suspects[id(root)] or root.check in self.effect_checks:
+        if self.suspects_by_root_id[id(root)] or root.check in self.effect_checks:
             return True
         if root.check in self.confirmation_rules:
-            return self._confirmation(root) != "direct evidence"
+            return self._host_down_certainty(root) != "direct evidence"
         return id(root) in self.clue_ids or self._is_unproven(root, symptoms)
 
     def _is_unproven(self, root: Finding, symptoms: Sequence[Symptom]) -> bool:
         """Return whether the root's check only predicts harm, and no symptom shows that the harm has occurred."""
         return self.traits[root.check].predicted and not symptoms
 
-    def _urgency(self, cause: Cause) -> tuple[object, ...]:
+    def _urgency_sort_key(self, cause: Cause) -> tuple[object, ...]:
         """Return a sort key that puts the most urgent cause first.
 
         Failures come before warnings and mere predictions, and certain causes before possible ones. Ties go to the cause with more symptoms

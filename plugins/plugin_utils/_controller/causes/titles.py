@@ -49,7 +49,7 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
     first = group.findings[0]
     message = _message_without_details(first)
     other_message_count = len({finding.message for finding in group.findings}) - 1
-    match group.rule:
+    match group.grouped_by:
         case "" if rule := traits[first.check].needs_confirmation:
             witnesses = sorted(witnesses_by_check.get(first.check, {}).get(first.subject.host, ()))
             if first.values.get("problem") in REFUSALS:
@@ -57,21 +57,21 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return rule.title.format(host=first.subject.host, witnesses=join_names(witnesses))
         case "":
             return _message_with_host(first)
-        case "set" if outage_texts := traits[group.shared].outage:
+        case "set" if outage_texts := traits[group.in_common].outage:
             return _title_of_outage(group, outage_texts)
         case "suspect":
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
         case "all" | "datum" | "isolated" | "multipath" | "partition":
             return _title_of_pattern(group)
         case "server":
-            return t("title.server", server=group.shared, clients=join_names(sorted(hosts_of(group.findings))), message=message)
+            return t("title.server", server=group.in_common, clients=join_names(sorted(hosts_of(group.findings))), message=message)
         case "path":
-            return _path_sentence("path_title", group) or t("title.more", title=f"{group.shared}: {message}", n=other_message_count)
+            return _path_sentence("path_title", group) or t("title.more", title=f"{group.in_common}: {message}", n=other_message_count)
         case "host":
             return _title_of_host(group, other_message_count)
         case "fleet":
             example = t("title.more", title=message, n=other_message_count)
-            return t("title.fleet", share=group.shared, hosts=join_names(group.hosts), message=example)
+            return t("title.fleet", share=group.in_common, hosts=join_names(group.hosts), message=example)
         case "object" | "message":
             return _title_of_object(group, message)
         case _:
@@ -83,7 +83,7 @@ def _title_of_object(group: FindingGroup, message: str) -> str:
 
     For an object, the hosts are omitted if the message already names them all.
     """
-    if group.rule == "message":
+    if group.grouped_by == "message":
         other_message_count = len({finding.subject.name for finding in group.findings}) - 1
         return t("title.more", title=f"{join_names(group.hosts)}: {message}", n=other_message_count)
     if all(mentions(message, host) for host in group.hosts):
@@ -95,21 +95,21 @@ def _title_of_pattern(group: FindingGroup) -> str:
     """Fill in the text title.<rule> from en.yml for the rule that grouped the findings. Most of these texts quote the first finding."""
     pairs = pairs_of(finding for finding in group.findings if finding.subject.peer)
     counts = {"hosts": len(group.hosts), "pairs": len(pairs), "n": len(group.findings) - 1}
-    return t(f"title.{group.rule}", shared=group.shared, example=_message_with_host(group.findings[0]), **counts)
+    return t(f"title.{group.grouped_by}", shared=group.in_common, example=_message_with_host(group.findings[0]), **counts)
 
 
 def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
-    """Return the title for several findings that blame one host (group.shared), quoting the first as an example.
+    """Return the title for several findings that blame one host (group.in_common), quoting the first as an example.
 
     If the host fails with several peers but the example does not start with its name, the title begins "between <host> and N other hosts".
     Otherwise it ends with the other subjects' names, or with the number of other distinct messages.
     """
-    example = _message_with_host(group.findings[0], group.shared)
+    example = _message_with_host(group.findings[0], group.in_common)
     pairs = [(finding.subject.host, finding.subject.peer) for finding in group.findings if finding.subject.kind == "pair"]
-    far_ends = set().union(*pairs) - {group.shared}
-    hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.shared)
+    far_ends = set().union(*pairs) - {group.in_common}
+    hides_the_common_end = len(far_ends) > 1 and not example.startswith(group.in_common)
     if hides_the_common_end:
-        return t("title.common_end", host=group.shared, n=len(far_ends), example=example)
+        return t("title.common_end", host=group.in_common, n=len(far_ends), example=example)
     if other_message_count:
         names = _other_names(group.findings)
         if names:
@@ -120,9 +120,9 @@ def _title_of_host(group: FindingGroup, other_message_count: int) -> str:
 def _hosts_and_shared(group: FindingGroup) -> str:
     """Format a group's hosts and what they have in common, such as "a and b (rack1)"."""
     hosts = join_names(group.hosts)
-    if group.shared in ("", hosts):
+    if group.in_common in ("", hosts):
         return hosts
-    return f"{hosts} ({group.shared})"
+    return f"{hosts} ({group.in_common})"
 
 
 def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
@@ -131,12 +131,12 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     Network faults and a wrong configured value (rule "datum") have texts of their own. Otherwise the findings' remedies are listed.
     Remedies that differ only in names are merged, and if several remain, they are prefixed with their hosts.
     """
-    if group.rule in ("isolated", "multipath", "partition"):
-        return t(f"title.fix_{group.rule}", shared=group.shared)
-    if group.rule == "datum":
+    if group.grouped_by in ("isolated", "multipath", "partition"):
+        return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
+    if group.grouped_by == "datum":
         first = group.findings[0]
-        return t("title.fix_datum", datum=group.shared, place=traits[first.check].configured_in, fix=first.remedy)
-    if group.rule == "path":  # one pair is enough to find the fault
+        return t("title.fix_datum", datum=group.in_common, place=traits[first.check].configured_in, fix=first.remedy)
+    if group.grouped_by == "path":  # one pair is enough to find the fault
         return _path_sentence("path_fix", group) or group.findings[0].remedy
     with_remedy = (finding for finding in group.findings if finding.remedy)
     by_remedy = group_by(with_remedy, lambda finding: _without_names(finding, finding.remedy))
@@ -157,7 +157,7 @@ def _path_sentence(section: str, group: FindingGroup) -> str:
     if first.status != "fail" or first.check not in catalogue()[section]:
         return ""
     sizes = {name: str(first.values.get(name) or "") for name in ("path_mtu", "full_size_bytes")}
-    return t(f"{section}.{first.check}", where=group.shared, n=len(pairs_of(group.findings)), **sizes)
+    return t(f"{section}.{first.check}", where=group.in_common, n=len(pairs_of(group.findings)), **sizes)
 
 
 def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:

@@ -491,7 +491,7 @@ def _cause_entry(cause: Cause, inputs: DiagnosisInput) -> CauseEntry:
         "remedy": cause.remedy,
         "quotes": [_message_entry(message) for message in cause.quotes if not _is_already_quoted(message, cause)],
         "differences": [{"host": difference.host, "text": difference.text, "weight": "remark"} for difference in cause.differences],
-        "folded": cause.folded,
+        "folded": cause.grouped_by,
         "group": cause.group,
     }
 

@@ -186,7 +186,7 @@ def test_servers_are_connected_to_only_when_they_are_known(monkeypatch):
     assert second[:2] == (2, ["nsdb.cassandra_connect", "nsdb.zookeeper_connect"])
     assert second[2]["cassandra_servers"] == ["172.16.1.16:9042", "172.16.2.17:9042"]
     calls.clear()
-    monkeypatch.setitem(info.QUERIES, "nsdb_info", replace(info.QUERIES["nsdb_info"], second_round=lambda _facts, _arguments: {}))
+    monkeypatch.setitem(info.QUERIES, "nsdb_info", replace(info.QUERIES["nsdb_info"], second_round_params=lambda _facts, _arguments: {}))
     run_module("nsdb_info", variables(RECORDS[0], "compute1"))
     assert len(calls) == 1
 

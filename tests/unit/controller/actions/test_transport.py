@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import (
     HostFailed,
-    HostSlow,
+    NoUsableOutput,
     NotReached,
     Transport,
 )
@@ -216,7 +216,7 @@ def host_with(*calls, run_id=""):
 
 def test_a_slow_host_keeps_its_output_and_gets_more_time_for_the_rest():
     host = host_with(overrun, Action().shell)
-    collected = host.collect(COMMANDS)
+    collected = host.run_with_retry(COMMANDS)
     assert (collected.state, [output.stdout for output in collected.outputs][:2]) == ("complete", ["one\n", "two\n"])
     second_script = host.action.calls[1][1]
     assert b"echo one" not in second_script and b" soft=8700 " in second_script
@@ -225,17 +225,17 @@ def test_a_slow_host_keeps_its_output_and_gets_more_time_for_the_rest():
 
 @pytest.mark.parametrize("second", [overrun, raising(AnsibleConnectionFailure("ssh: no route"))])
 def test_a_host_that_stays_slow_is_partial(second):
-    collected = host_with(overrun, second).collect(COMMANDS)
+    collected = host_with(overrun, second).run_with_retry(COMMANDS)
     assert (collected.outputs[0].stdout, access_problem(collected.state, collected.reason)) == ("one\n", "slow")
 
 
 def test_an_unresponsive_host_gets_no_more_time():
-    collected = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).collect(COMMANDS)
+    collected = host_with(lambda *_: signal.raise_signal(signal.SIGALRM)).run_with_retry(COMMANDS)
     assert access_problem(collected.state, collected.reason) == "unresponsive"
 
 
 def test_a_command_that_changes_the_host_is_not_repeated():
-    assert host_with(overrun).collect([replace(command, effect="changes") for command in COMMANDS]).state == "partial"
+    assert host_with(overrun).run_with_retry([replace(command, effect="changes") for command in COMMANDS]).state == "partial"
 
 
 @pytest.mark.parametrize(
@@ -243,7 +243,7 @@ def test_a_command_that_changes_the_host_is_not_repeated():
 )
 def test_a_refusal_lasts_for_the_run(error, calls, tmp_path):
     host = host_with(*[raising(AnsibleConnectionFailure(error))] * 2, run_id=str(tmp_path))
-    assert host.collect(COMMANDS) == host.run(COMMANDS)
+    assert host.run_with_retry(COMMANDS) == host.run(COMMANDS)
     assert len(host.action.calls) == calls
 
 
@@ -260,7 +260,7 @@ def test_the_alarm(monkeypatch):
             return reply()
 
     began = time.monotonic()
-    with pytest.raises(HostSlow, match="no response within"):
+    with pytest.raises(NoUsableOutput, match="no response within"):
         collect(Action(call), 0.3)
     assert time.monotonic() - began < 10
     assert started[0].poll() is not None, "its process was ended"
@@ -274,7 +274,7 @@ def test_the_alarm(monkeypatch):
     ],
 )
 def test_errors_of_ssh_that_look_like_others(error, problem):
-    collected = host_with(raising(AnsibleConnectionFailure(error))).collect(COMMANDS)
+    collected = host_with(raising(AnsibleConnectionFailure(error))).run_with_retry(COMMANDS)
     assert access_problem(collected.state, collected.reason) == problem
 
 
@@ -282,5 +282,5 @@ def test_output_survives_a_broken_connection():
     def call(command, data):
         ssh._handle_error(0, b"ssh", (255, Action().shell(command, data)["stdout"].partition("two\n")[0].encode(), b""), True, "x")
 
-    collected = host_with(call).collect(COMMANDS)
+    collected = host_with(call).run_with_retry(COMMANDS)
     assert (collected.state, collected.outputs[0].stdout) == ("partial", "one\n")

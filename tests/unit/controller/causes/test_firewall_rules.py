@@ -67,7 +67,7 @@ def test_only_a_host_with_nothing_but_an_effect_is_compared() -> None:
     effects = {"underlay.ping.peer"}
     lost = [finding("underlay.ping.peer", "fail", kind="pair", host=host, peer="a") for host in "bc"]
     assert firewall_rules.suspected_hosts(Cause("", tuple(lost)), effects) == ["a"]
-    assert firewall_rules.suspected_hosts(Cause("", tuple(lost), folded="partition"), effects) == []
+    assert firewall_rules.suspected_hosts(Cause("", tuple(lost), grouped_by="partition"), effects) == []
     assert firewall_rules.suspected_hosts(Cause("", (finding("underlay.link.carrier", "fail", host="a"),)), effects) == []
 
 

@@ -217,7 +217,7 @@ def test_a_server_that_its_clients_miss_without_a_reason_on_it(broken: Broken) -
     for client in (*healthy.AGENTS, "a1"):
         broken.connects(client, "z2", "timeout")
     [cause] = causes(broken)
-    assert (cause.folded, cause.group, len(cause.findings)) == ("server", "z2", 6)
+    assert (cause.grouped_by, cause.group, len(cause.findings)) == ("server", "z2", 6)
 
 
 def test_a_host_that_is_down(broken: Broken) -> None:

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, failed
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, sorted_failures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from broken_fleet import finding, healthy, names, with_statuses
@@ -218,7 +218,7 @@ def test_a_lost_quorum_is_one_cause_with_each_voters_own_root() -> None:
     [cause] = name([*quorum(), disk, finding("nsdb.zookeeper.session", "fail", host="a")], EDGES)
     assert [one.check for one in cause.findings] == ["underlay.resource.disk", "zookeeper.process"]
     assert cause.description == "ZooKeeper has no quorum: z1 and z2 are not serving"
-    assert (cause.folded, cause.group) == ("set", "zookeeper.quorum")
+    assert (cause.grouped_by, cause.group) == ("set", "zookeeper.quorum")
     assert {one.finding.check for one in cause.symptoms} == {"zookeeper.process", "zookeeper.quorum", "nsdb.zookeeper.session"}
 
 
@@ -332,7 +332,7 @@ def test_what_is_possible_comes_behind_what_is_certain() -> None:
 def test_what_one_unchecked_subject_would_explain_is_one_card() -> None:
     link = finding("underlay.link.oper_up", "unknown", kind="link", host="b")
     [cause] = name([ping("a", "b"), connect("b", "zk1", status="fail"), link], EDGES)
-    assert (cause.folded, len(cause.findings), cause.certainty) == ("suspect", 2, "possible")
+    assert (cause.grouped_by, len(cause.findings), cause.certainty) == ("suspect", 2, "possible")
     assert cause.description.endswith("(and 1 more)")
 
 
@@ -364,7 +364,7 @@ def test_nothing_is_invented() -> None:
 
 
 def folded(findings: list[Finding], labels: dict[str, dict[str, str]] | None = None) -> list[tuple[str, str, int]]:
-    return [(cause.folded, cause.group, len(cause.findings)) for cause in name(findings, EDGES, labels)]
+    return [(cause.grouped_by, cause.group, len(cause.findings)) for cause in name(findings, EDGES, labels)]
 
 
 def test_clients_that_miss_one_server_are_one_card() -> None:
@@ -442,7 +442,7 @@ def test_a_rack_that_is_cut_off_is_one_card_though_few_pairs_are_probed(step: in
     ports = [finding("zookeeper.peer_ports", "fail" if one.subject.host == "z0" else "warn", host=one.subject.host) for one in servers]
     sessions = [session("fail" if labels[host]["rack"] == "r0" else "pass", host) for host in hosts]
     [cause] = name([*pings, *clients, *servers, *ports, *sessions], EDGES, labels)
-    assert (cause.folded, cause.group) == ("partition", "between r0 and the rest")
+    assert (cause.grouped_by, cause.group) == ("partition", "between r0 and the rest")
     assert {one.check for one in cause.findings} == {"underlay.ping.peer"}
 
 
@@ -472,7 +472,7 @@ def test_the_same_configured_value() -> None:
 def test_half_of_the_fleet_alike_is_suspect() -> None:
     findings = [finding("underlay.time.synced", "fail" if host in "abc" else "pass", host=host) for host in "abcdef"]
     [cause] = name(findings, EDGES)
-    assert (cause.folded, cause.group, cause.certainty) == ("fleet", "3 of 6 hosts", "inferred")
+    assert (cause.grouped_by, cause.group, cause.certainty) == ("fleet", "3 of 6 hosts", "inferred")
     assert "suspect something they share, or the check itself" in cause.description
     assert len(name([*findings, *(agent("pass", host) for host in "ghi")], EDGES)) == 3
 
@@ -480,7 +480,7 @@ def test_half_of_the_fleet_alike_is_suspect() -> None:
 def test_the_same_failure_several_times_on_one_host() -> None:
     taps = [finding("vm.tap.name", "fail", f"tap{n} is missing", kind="port", host="a", name=f"tap{n}", key=f"p{n}") for n in range(5)]
     [cause] = name(taps, EDGES)
-    assert (cause.folded, cause.description) == ("host", "a: tap0 is missing (and 4 more)")
+    assert (cause.grouped_by, cause.description) == ("host", "a: tap0 is missing (and 4 more)")
 
 
 def test_fails_and_warnings_are_not_folded_together() -> None:
@@ -537,7 +537,7 @@ def work(computes: int) -> tuple[int, int]:
         warn=["underlay.link.errors", "overlay.tunnel.dropped"],
     )
     fleet = FindingIndex(findings, EDGES.traits)
-    return Graph(failed(findings), EDGES, fleet, lambda _: True).work, len(findings)
+    return Graph(sorted_failures(findings), EDGES, fleet, lambda _: True).operation_count, len(findings)
 
 
 def test_work_grows_with_the_findings_and_not_with_their_pairs() -> None:
@@ -561,6 +561,6 @@ def test_a_hundred_thousand_findings_take_seconds() -> None:
 def test_everything_failing_at_once_is_no_worse() -> None:
     findings = [replace(one, status="fail") for one in healthy(200, 10, taps=5)]
     fleet = FindingIndex(findings, EDGES.traits)
-    graph = Graph(failed(findings), EDGES, fleet, lambda _: True)
-    assert graph.work < 30 * len(findings)
-    assert sum(map(len, graph.links)) < 30 * len(findings)
+    graph = Graph(sorted_failures(findings), EDGES, fleet, lambda _: True)
+    assert graph.operation_count < 30 * len(findings)
+    assert sum(map(len, graph.groups_explained_by)) < 30 * len(findings)

@@ -105,7 +105,7 @@ def broken_fleet() -> DiagnosisInput:
             findings=(disk, stopped),
             symptoms=symptoms([quorum, *sessions, *agents, *sessions_bgp, api], "zookeeper.process"),
             remedy="free space on zk2 (old snapshots: zkCleanup.sh), then start zookeeper on zk3",
-            folded="quorum",
+            grouped_by="quorum",
         ),
         Cause(
             description="compute4 cannot take full-size packets: eth1 has MTU 1400, its 7 peers 1500",

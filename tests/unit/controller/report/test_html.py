@@ -70,7 +70,7 @@ def evil() -> DiagnosisInput:
     return DiagnosisInput(
         hosts=[HostSummary(EVIL, (EVIL,), "not_reached", EVIL, (EVIL,)), HostSummary("b", (), "partial", EVIL, (EVIL,))],
         findings=[*found, effect],
-        causes=[Cause(EVIL, (found[0],), symptoms([effect], EVIL, EVIL), remedy=EVIL, group=EVIL, folded=EVIL)],
+        causes=[Cause(EVIL, (found[0],), symptoms([effect], EVIL, EVIL), remedy=EVIL, group=EVIL, grouped_by=EVIL)],
         asserts={"underlay.link.carrier": EVIL},
         tool_errors=[EVIL],
         unread=[EVIL],
