@@ -78,7 +78,7 @@ def test_what_a_watch_shows(name, tmp_path):
 def test_who_is_watched(edits, is_watched, tmp_path):
     record = record_with(tmp_path, edits, name=HUNG)
     plan = next(evaluation.evaluate(record, record.hosts()), None)
-    assert (plan and (plan.watched, plan.reads_topology)) == ((["compute1"], False) if is_watched else None)
+    assert (plan and (plan.watched_hosts, plan.reads_topology)) == ((["compute1"], False) if is_watched else None)
 
 
 @pytest.mark.parametrize(("edits", "seconds"), [([], WATCH_LIMIT_S), ([reported(60, 60)], _AGENT_WATCH_STEP_S)])

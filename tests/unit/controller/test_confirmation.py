@@ -201,7 +201,7 @@ def test_tunnels_between_slices_do_not_pass_until_they_are_compared(tmp_path):
     record = record_with(tmp_path, [sent, not_counted])
     record.update_manifest({"slices": {"missing": []}})
     plan = next_round_of(record)
-    assert (plan.hosts, plan.rounds) == ([READER, "compute1", "gw1"], [1, 2])
+    assert (plan.hosts, plan.collection_rounds) == ([READER, "compute1", "gw1"], [1, 2])
     assert result_of(record) == "incomplete"
 
 

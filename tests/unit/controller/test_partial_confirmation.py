@@ -47,7 +47,7 @@ def run_round(record: Record, confirmation: Confirmation, fleet_state: simulate.
     reader = record.hosts_in("api")[0]
     hosts = {host: record.planned(host) for host in (*plan.hosts, reader)}
     round_record = Record.create(record.path / "looks" / str(confirmation.rounds_done + 1), {"hosts": hosts})
-    text = nsdb.snapshot(nsdb.tree(topology.api(fleet_state).objects), names=plan.part)[0]
+    text = nsdb.snapshot(nsdb.tree(topology.api(fleet_state).objects), names=plan.partial_read_ids)[0]
     round_record.write_host_output(reader, hosts[reader].groups, 1, "complete", "", [Output("topology.nsdb", exit_code=0, stdout=text)])
     for host, (outputs, _of_round_2) in write.host_outputs(fleet_state, tries_nsdb=False):
         if host in plan.hosts:
@@ -59,12 +59,12 @@ def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tu
     """Run all confirmation rounds, and return the kind of read planned for each, and the final findings and VMs."""
     confirmation, reads = confirmation_of(record), []
     while plan := confirmation.plan_next_round(record, record.hosts()):
-        reads.append("part" if plan.part else "whole")
+        reads.append("part" if plan.partial_read_ids else "whole")
         run_round(record, confirmation, later, plan if reads_parts else replace(plan, part=[]))
     assert not confirmation.tool_errors
     results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}
-    return " ".join(reads), (findings, confirmation.latest)
+    return " ".join(reads), (findings, confirmation.latest_state)
 
 
 # The arguments of cloud() for the first collection and for later ones, and the expected read in each round.
@@ -94,7 +94,7 @@ def test_a_part_that_lacks_the_port_of_a_tap_clears_nothing(tmp_path, monkeypatc
     record = write.write(cloud(CUT_OFF), tmp_path / "record")
     confirmation = confirmation_of(record)
     run_round(record, confirmation, cloud({}, UNBOUND), confirmation.plan_next_round(record, record.hosts()))
-    assert confirmation.open and not confirmation.settled
+    assert confirmation.open_problems and not confirmation.settled_problems
 
 
 def test_an_object_waits_for_a_whole_snapshot(tmp_path):
@@ -102,20 +102,20 @@ def test_an_object_waits_for_a_whole_snapshot(tmp_path):
     confirmation = confirmation_of(record)
     plan = confirmation.plan_next_round(record, record.hosts())
     torn = edits.record_with(tmp_path, [TORN, WRONG_NAT])
-    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), CheckConfig.of(torn)).open
-    confirmation.open |= of_intents
+    of_intents = begin_confirmation(LoadedFacts(torn), roles_of(torn), CheckConfig.of(torn)).open_problems
+    confirmation.open_problems |= of_intents
     run_round(record, confirmation, cloud(CUT_OFF), plan)
-    assert confirmation.open == of_intents
-    assert confirmation.plan_next_round(record, record.hosts()).part == []
+    assert confirmation.open_problems == of_intents
+    assert confirmation.plan_next_round(record, record.hosts()).partial_read_ids == []
 
 
 @pytest.mark.parametrize(("more", "reads_part"), [([], True), ([OTHER_MAC], False), ([TORN], False)], ids=["port", "Neutron", "busy"])
 def test_a_part_is_read_only_if_it_can_settle_everything(more, reads_part, tmp_path):
     record = edits.record_with(tmp_path, [edits.INACTIVE, *more])
     confirmation = replace(confirmation_of(record), is_preliminary=True)
-    assert bool(confirmation.plan_next_round(record, record.hosts()).part) == reads_part
+    assert bool(confirmation.plan_next_round(record, record.hosts()).partial_read_ids) == reads_part
 
 
 def test_an_old_release_is_read_whole(tmp_path):
     record = write.write(generate.fleet(4, "legacy", 1, ("S29",), laid=())[0], tmp_path / "record")
-    assert confirmation_of(record).plan_next_round(record, record.hosts()).part == []
+    assert confirmation_of(record).plan_next_round(record, record.hosts()).partial_read_ids == []

@@ -18,7 +18,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import first_round
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import round_1_jobs
 from dumped_flows import sample_of
 from msgspec.structs import replace
 from nova_edits import Edit, nodes, record_with, replaced, unresponsive
@@ -161,7 +161,7 @@ def test_a_disagreement_counts_only_if_it_stays(name, tmp_path):
 
 def sample_params(record: Record, host_count: int, addresses: dict[str, list[str]]) -> dict:
     hosts = [f"compute{number}" for number in range(host_count)]
-    return first_round(state_of(record), hosts, addresses)["compute1"].params
+    return round_1_jobs(state_of(record), hosts, addresses)["compute1"].params
 
 
 def test_confirmation_samples_the_unconfirmed_flows_first(tmp_path):

@@ -83,7 +83,7 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
             for host in round_record.hosts()
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
-        passed = _passing_keys({check for check, _subject in confirmation.resampling.open}, facts, check_config)
+        passed = _passing_keys({check for check, _subject in confirmation.resampling.inconclusive}, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors

@@ -86,5 +86,5 @@ def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
     That is so if a failure is waiting for the first round. The round must also read the topology, because it will later be used to confirm
     intent violations too.
     """
-    has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open.values() for finding in problem.findings)
+    has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings)
     return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology

@@ -50,7 +50,7 @@ class FlowState:
                 paths[egress.id] = [path for path in candidates if path.prefixes]
         return paths
 
-    def gateways_informed_by(self, sender: str | None) -> frozenset[str | None]:
+    def gateways_with_state_from(self, sender: str | None) -> frozenset[str | None]:
         """Return the host UUIDs of the gateways that miss an uplink's flow state, but receive it from the sender's port.
 
         This happens if the gateway hosts that port, or another port of the same stateful port group. The set is empty in a healthy cloud.
@@ -59,12 +59,12 @@ class FlowState:
             sender: The UUID of the port that sends the request, if any.
         """
         port = self._topology.ports.get(sender or "")
-        if not port or not self.uninformed:
+        if not port or not self.gateways_lacking_state:
             return frozenset()
-        return self.uninformed & self._state_recipients(port)
+        return self.gateways_lacking_state & self._state_recipients(port)
 
     @cached_property
-    def uninformed(self) -> frozenset[str | None]:
+    def gateways_lacking_state(self) -> frozenset[str | None]:
         """The host UUIDs of the gateways at which replies may enter, although no port group sends them the flow state."""
         return frozenset(path.uplink.host_id for paths in self.return_paths.values() for path in paths if not path.shares_state)
 

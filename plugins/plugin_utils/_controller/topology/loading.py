@@ -28,7 +28,7 @@ class _Attempt(Struct, frozen=True):
     host: str
     is_api_host: bool
     topology: Topology | None
-    about: CollectionStatus
+    status: CollectionStatus
     nsdb_failure: str
 
 
@@ -52,7 +52,7 @@ def load(host_outputs: Iterable[tuple[Outputs, Mapping[str, Any]]]) -> Topology:
     if topology.origin.source == "api":
         failures = [f"{attempt.host}: {attempt.nsdb_failure}" for attempt in attempts if attempt.nsdb_failure]
         topology.origin.nsdb_failure = failures[0] if failures else ""
-    topology.origin.readers = {attempt.host: attempt.about for attempt in attempts}
+    topology.origin.readers = {attempt.host: attempt.status for attempt in attempts}
     topology.origin.reason = _why_incomplete(topology)
     if not topology.ports.was_read:
         topology.last_known = _last_known_topology(host_outputs)
@@ -96,12 +96,12 @@ def _completeness(attempt: _Attempt) -> tuple[int, ...]:
     if topology is None:
         return ()
     snapshot_info = topology.origin.reading
-    is_complete = attempt.about["state"] == "known"
+    is_complete = attempt.status["state"] == "known"
     return (
         topology.ports.was_read,  # most API hosts fetch only hosts and tunnel zones, yet count as complete
         is_complete,
         is_complete and snapshot_info is not None,  # NSDB holds more than the API exposes
-        RULES in attempt.about["evidence"],  # the API host that fetched the rules as a fallback for NSDB
+        RULES in attempt.status["evidence"],  # the API host that fetched the rules as a fallback for NSDB
         snapshot_info.nodes - snapshot_info.unread if snapshot_info else 0,
     )
 

@@ -28,7 +28,7 @@ class PortOnHost(Struct, frozen=True):
     vm_id: str | None = None  # Neutron's device_id
     mac: str | None = None  # in Neutron
     runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
-    unseen: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
+    unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
 
 
 class VmState(Struct, frozen=True):
@@ -201,9 +201,9 @@ def find_vm_state(libvirt: Libvirt | None, port: PortOnHost) -> VmState | None:
     condition = _CONDITIONS[name]
     outcome = condition.outcome
     text = condition.text
-    if name in ("stopped", "suspended") and port.unseen:
+    if name in ("stopped", "suspended") and port.unchecked_hosts:
         outcome = "unknown"
-        text += "; whether it runs on {unseen} was not checked"
+        text += "; whether it runs on {unchecked_hosts} was not checked"
     values = _template_values(libvirt, domain, interface, port)
     remedy = condition.remedy.format_map(values).strip()
     if "`" in "".join(map(str, (domain["name"], domain["uuid"], domain["reason"], libvirt["version"], port))):
@@ -225,7 +225,7 @@ def _find_domain(libvirt: Libvirt, port: PortOnHost) -> tuple[Domain | None, Int
     candidates = [(domain, interface) for domain, interface in candidates if is_live(domain) or port.vm_id in (None, "", domain["uuid"])]
     if candidates:
         return max(candidates, key=lambda candidate: is_live(candidate[0]))
-    if not port.vm_id or not port.mac or port.carrier:
+    if not port.vm_id or not port.mac or port.carrier:  # a carrier means that some process does hold the tap
         return None, None
     for domain in libvirt["domains"]:
         # If the VM has this MAC address on another tap, the interface is attached and the binding is wrong.
@@ -284,7 +284,7 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
         "version": libvirt["version"],
         "loss": "deleted and created again" if port.tap_exists else "deleted",
         "runs_on": _format_possible_hosts(port.runs_on),
-        "unseen": _format_possible_hosts(port.unseen),
+        "unchecked_hosts": _format_possible_hosts(port.unchecked_hosts),
         "start": _how_to_start(libvirt, domain, port),
         "restart": _how_to_restart(domain, interface, port),
         "caution": _nova_tap_warning(libvirt),

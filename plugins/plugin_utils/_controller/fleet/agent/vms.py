@@ -69,7 +69,7 @@ class VmLookup:
         topology = self._fleet.topology
         ruled_out = {names.host(topology, host_id) for host_id in topology.directory.absent.get(port.vm_id or "", ())}
         unseen = [other for other in self._unsearched_hosts if other != host.name and other not in ruled_out]
-        return find_vm_state(libvirt, replace(port, runs_on=sorted(runs_on - {host.name}), unseen=unseen))
+        return find_vm_state(libvirt, replace(port, runs_on=sorted(runs_on - {host.name}), unchecked_hosts=unseen))
 
     def hosts_running(self, vm_id: str | None, tap: str | None) -> set[str]:
         """Return the names of the hosts that run a VM, found by its UUID in libvirt or by a carrier on its tap."""

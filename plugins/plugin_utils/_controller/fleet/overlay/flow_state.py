@@ -51,7 +51,7 @@ def build_flow_state(
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
     # These gateways drop replies because nobody sends them the state, which intent verification already reports.
-    uninformed = {fleet.name_by_host_id(host_id or "") for host_id in FlowState(fleet.topology).uninformed}
+    uninformed = {fleet.name_by_host_id(host_id or "") for host_id in FlowState(fleet.topology).gateways_lacking_state}
     entries = []
     for host, host_requests in group_by(requests, lambda request: request.host).items():
         by_peer = defaultdict(list)

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from ...network.ip import contains, is_ipv4
 from ...topology.audit.groups import restore_rule
-from ...topology.audit.networks import after_subnet_update
+from ...topology.audit.networks import advice_after_subnet_update
 from ...topology.explain import api_repairs, security_groups
 from ...topology.explain.admin_state import enable_in_neutron, keep_or_cut
 from ...topology.explain.api_repairs import Request, create_network, rebuild, repair, resend
@@ -189,7 +189,7 @@ class Fixes:
             )
         if kind is kinds.SUBNETS:
             with suppress(NotSimulated):
-                return self._fix_by_update(kind, in_neutron, in_midonet) + after_subnet_update(self._topology, in_neutron.network_id)
+                return self._fix_by_update(kind, in_neutron, in_midonet) + advice_after_subnet_update(self._topology, in_neutron.network_id)
         if kind is not kinds.FLOATING_IPS:
             return self._fix_by_update(kind, in_neutron, in_midonet)
         if in_neutron.port_id:

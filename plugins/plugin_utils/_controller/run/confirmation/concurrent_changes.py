@@ -47,7 +47,7 @@ class ConcurrentChanges:
         """Return whether the finding is about an NSDB object that changed every time it was read."""
         return finding.subject.kind == "object" and finding.subject.key in self._topology.changing
 
-    def is_overtaken(self, findings: Sequence[Finding]) -> bool:
+    def are_based_on_outdated_taps(self, findings: Sequence[Finding]) -> bool:
         """Return whether these findings about one port are all based on tap states that were outdated when the topology was read.
 
         The result is False if the port is missing or administratively down.

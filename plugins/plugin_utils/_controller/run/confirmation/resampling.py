@@ -21,12 +21,12 @@ class Resampling(Struct):
     A finding that no confirmation round decides stays unknown, and makes the run incomplete.
 
     Attributes:
-        open: The findings that are still inconclusive.
-        passes: The number of confirmation rounds that ran while there were such findings.
+        inconclusive: The findings that are still inconclusive.
+        rounds_done: The number of confirmation rounds that ran while there were such findings.
     """
 
-    open: dict[FindingKey, Finding] = field(default_factory=dict)
-    passes: int = 0
+    inconclusive: dict[FindingKey, Finding] = field(default_factory=dict)
+    rounds_done: int = 0
 
     def addresses(self, available: Collection[str]) -> dict[str, list[str]]:
         """Return the available hosts that the next round must sample, each with the addresses whose flows to sample first.
@@ -34,8 +34,8 @@ class Resampling(Struct):
         The result is empty after _MAX_ROUNDS rounds. No more findings are added once it has _MAX_HOSTS hosts.
         """
         addresses: dict[str, list[str]] = {}
-        for finding in self.open.values():
-            if self.passes < _MAX_ROUNDS and len(addresses) < _MAX_HOSTS:
+        for finding in self.inconclusive.values():
+            if self.rounds_done < _MAX_ROUNDS and len(addresses) < _MAX_HOSTS:
                 for host in set(finding.values[SAMPLE_HOSTS]).intersection(available):
                     addresses.setdefault(host, []).extend(finding.values[SAMPLE_ADDRESSES])
         return addresses
@@ -47,6 +47,6 @@ class Resampling(Struct):
             passed: The keys of the findings that passed in that round.
             resampled_hosts: The hosts that returned new samples.
         """
-        if self.open:
-            self.passes += 1
-        return [finding for key, finding in self.open.items() if key in passed and resampled_hosts.issuperset(finding.values[SAMPLE_HOSTS])]
+        if self.inconclusive:
+            self.rounds_done += 1
+        return [finding for key, finding in self.inconclusive.items() if key in passed and resampled_hosts.issuperset(finding.values[SAMPLE_HOSTS])]

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 from itertools import chain, product
+from typing import Final
 
 from msgspec import Struct, field
 from msgspec.structs import replace
@@ -49,10 +50,12 @@ from .unconfirmed import (
     problem_key_of,
     server_hosts,
     without_symptoms,
-    worst,
+    worst_status_rank,
 )
 
 MAX_HOSTS = 100  # per confirmation round
+_ANY = ""  # as a subject's host or key: no particular one
+_EXPLAINED_BY_CHANGE: Final = "overtaken"  # a change during the run explains the finding
 
 
 class RoundPlan(Struct, frozen=True):
@@ -62,12 +65,12 @@ class RoundPlan(Struct, frozen=True):
     hosts: list[str]
     suspected_hosts: list[str]  # `hosts`, plus the hosts of the problems that must wait for a later round
     vm_ids: list[str | None]  # the UUIDs of the VMs whose state is fetched from Nova
-    rounds: list[int]  # the collection rounds to repeat: [1] or [1, 2]
+    collection_rounds: list[int]  # the collection rounds to repeat: [1] or [1, 2]
     reads_topology: bool
-    watched: list[str]  # the hosts whose agent may be hung, and is sampled repeatedly
+    watched_hosts: list[str]  # the hosts whose agent may be hung, and is sampled repeatedly
     addresses: dict[str, list[str]]  # by host, the addresses whose flows are sampled first
     waits_for_flow_expiry: bool  # whether flows that are older than the first snapshot must expire before the round starts
-    part: list[str]  # the UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything
+    partial_read_ids: list[str]  # the UUIDs of the ports and hosts to read, without querying Neutron; empty to read everything
 
 
 class PortState(Struct, frozen=True):
@@ -86,9 +89,9 @@ class ConfirmationRound:
 
     Attributes:
         facts: The run's facts, updated with this round's output.
-        is_narrow: Whether the round read only the part of the topology in RoundPlan.part.
+        has_partial_snapshot: Whether the round read only the part of the topology in RoundPlan.partial_read_ids.
         findings: The findings of the checks that the round repeated.
-        collected: The hosts that the round tried to collect from.
+        requested_hosts: The hosts that the round tried to collect from.
         passed: The keys of the findings that passed, only for the checks that had inconclusive findings.
     """
 
@@ -96,29 +99,29 @@ class ConfirmationRound:
         self,
         facts: LoadedFacts,
         findings: Sequence[Finding],
-        collected: set[str],
+        requested_hosts: set[str],
         passed: Collection[FindingKey],
         earlier_vms: dict[str, Vm],
     ) -> None:
         self.facts = facts
         self.fleet = facts.indexed()
         self.topology = facts.topology
-        self.is_narrow = bool(self.topology.searched_hosts)
+        self.has_partial_snapshot = bool(self.topology.searched_hosts)
         self.findings = findings
-        self.collected = collected
+        self.requested_hosts = requested_hosts
         self.passed = passed
         self._earlier_vms = earlier_vms
         undecided = (finding for finding in findings if finding.status in ("unknown", "error") and not finding.subject.peer)
-        # (check, host, key) without a result. A check of the topology has no host, and gets the key "", which covers all objects.
+        # (check ID, host, subject key) without a result. A check of the topology has no host, so its gap covers all objects.
         self._blind_spots = {
-            (finding.check, finding.subject.host, finding.subject.key if finding.subject.host else "") for finding in undecided
+            (finding.check, finding.subject.host, finding.subject.key if finding.subject.host else _ANY) for finding in undecided
         }
 
     @cached_property
     def vms(self) -> dict[str, Vm]:
         """The VMs by port ID. After a partial read, the VMs outside that part keep their earlier state."""
         vms = {vm.port: vm for vm in all_vms(self.fleet)}
-        if not self.is_narrow:
+        if not self.has_partial_snapshot:
             return vms
         # A partial snapshot does not show whether a network has external connectivity, so the earlier value is kept.
         earlier = self._earlier_vms
@@ -128,11 +131,11 @@ class ConfirmationRound:
         return {port: vm for port, vm in earlier.items() if port not in self.topology.ports} | updated_vms
 
     @property
-    def follows_a_move(self) -> bool:
+    def has_recent_port_change(self) -> bool:
         """Whether a port may have been bound, unbound or deleted in the last minutes."""
         return any(change.age_s <= PLUG_LIMIT_S and change.kind in ("Port", "Host") for change in self.topology.changes)
 
-    def clears_flow(self, finding: Finding) -> bool:
+    def proves_flow_harmless(self, finding: Finding) -> bool:
         """Return whether there is evidence that a datapath flow which disagreed with the topology was harmless.
 
         That is so if one of its ports has been deleted, it expired in time, or the same traffic now has a correct flow. The flow's absence
@@ -144,7 +147,7 @@ class ConfirmationRound:
         entries = self.facts.of_fleet["revalidated_flows"] or ()
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
 
-    def has_caught_up_with(self, flow: Finding) -> bool:
+    def now_agrees_with_flow(self, flow: Finding) -> bool:
         """Return whether a flow that seemed wrong agrees with this round's snapshot, and so was merely newer than the previous one."""
         traffic = flow.values.get("traffic", "")
         matching_replays = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.matches_traffic_key(traffic))
@@ -167,7 +170,7 @@ class ConfirmationRound:
             return False
         return bool(sampled_at <= outdated_at or now <= outdated_at + FLOW_LIFETIME_S)
 
-    def is_changing(self, problem: UnconfirmedProblem, earlier: Mapping[str, PortState]) -> bool:
+    def is_explained_by_change(self, problem: UnconfirmedProblem, earlier: Mapping[str, PortState]) -> bool:
         """Return whether a change in progress explains a problem that this round shows.
 
         For a VM's port, that means the VM is stopped or in a transitional state, or the port has just been created, moved, bound, activated
@@ -177,7 +180,7 @@ class ConfirmationRound:
             earlier: The state of the ports before this round, by port ID.
         """
         if problem.kind == "flow":
-            return self.clears_flow(problem.findings[0])
+            return self.proves_flow_harmless(problem.findings[0])
         vm = self.vms.get(problem.findings[0].subject.key)
         port = self.topology.ports.get(vm.port) if vm and problem.kind == "port" else None
         if vm is None or port is None:
@@ -194,7 +197,7 @@ class ConfirmationRound:
             return bool(host and is_in_datapath(host, vm.interface))
         return before != now or is_newly_bound(self.topology, port)
 
-    def has_failed(self, problem: UnconfirmedProblem) -> bool:
+    def lacks_data_for(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round lacks data that the problem needs: new output from one of its hosts, or the topology.
 
         A possibly hung agent is checked by watching its host, which needs no topology.
@@ -213,14 +216,14 @@ class ConfirmationRound:
         known_taps = {name for port in ports.values() for name in (port.interface, tap_name(port.id))}
         return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
 
-    def covers(self, problem: UnconfirmedProblem) -> bool:
+    def can_decide(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round's partial snapshot can decide a problem: it has the problem's port, and the checks gave a result."""
-        return problem.fits_part and problem.findings[0].subject.key in self.topology.ports and not self.could_miss(problem)
+        return problem.can_use_partial_snapshot and problem.findings[0].subject.key in self.topology.ports and not self.could_miss(problem)
 
     def could_miss(self, problem: UnconfirmedProblem) -> bool:
         """Return whether this round could have overlooked the problem, because a check gave no result or the snapshot is incomplete."""
         for finding in filter(is_problem, problem.findings):
-            result_keys = product([finding.check], (finding.subject.host, ""), (finding.subject.key, ""))
+            result_keys = product([finding.check], (finding.subject.host, _ANY), (finding.subject.key, _ANY))
             if not self._blind_spots.isdisjoint(result_keys):
                 return True
         if self.topology.is_part:
@@ -242,18 +245,18 @@ class Confirmation(Struct):
     """
 
     results: dict[str, CheckResults]  # by role
-    rests_on: dict[str, Sequence[str]]  # for each comparing check, the fields that must be the same in the next round
-    of_slices: bool  # the record was merged from slices
-    open: dict[str, UnconfirmedProblem] = field(default_factory=dict)  # by problem_key_of()
-    settled: dict[str, list[Finding]] = field(default_factory=dict)  # the final findings of each closed problem
+    claim_fields_by_check: dict[str, Sequence[str]]  # for each comparing check, the fields that must be the same in the next round
+    is_sliced_run: bool  # the record was merged from slices
+    open_problems: dict[str, UnconfirmedProblem] = field(default_factory=dict)  # by problem_key_of()
+    settled_problems: dict[str, list[Finding]] = field(default_factory=dict)  # the final findings of each closed problem
     vms: dict[str, Vm] = field(default_factory=dict)  # by port
-    ports: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
+    port_states: dict[str, PortState] = field(default_factory=dict)  # in the last snapshot
     host_ids: dict[str, str] = field(default_factory=dict)  # the UUIDs of the agents in NSDB, by inventory name
     oldest_version: int = 0  # the lowest in the first snapshot, which has versions only for its newest objects
     unresponsive: set[str] = field(default_factory=set)  # hosts that did not respond to the first collection
-    revised: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of the checks that need no confirmation
+    revised_findings: dict[FindingKey, Finding] = field(default_factory=dict)  # later results of checks that need no confirmation
     resampling: Resampling = field(default_factory=Resampling)
-    latest: LatestState = field(default_factory=LatestState)
+    latest_state: LatestState = field(default_factory=LatestState)
     rounds_done: int = 0
     rounds_with_changes: int = 0
     tool_errors: list[str] = field(default_factory=list)  # crashes of our own code in the confirmation rounds
@@ -262,28 +265,29 @@ class Confirmation(Struct):
 
     @classmethod
     def begin(cls, facts: LoadedFacts, check_config: CheckConfig, results: dict[str, CheckResults]) -> Confirmation:
-        """Start the confirmation of a run's first results, which are given by role.
+        """Start the confirmation of a run's first check results, which are given by role.
 
         Findings that may only result from reading their sources at different moments are grouped by the object they are about. Each group
         becomes an open problem.
         """
         record = facts.record
         comparing_checks = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
-        confirmation = cls(results, {check.id: check.definition.rests_on or () for check in comparing_checks}, is_sliced(record))
-        unconfirmed = find_unconfirmed(record, check_config, results, confirmation._first_findings())
+        claim_fields = {check.id: check.definition.rests_on or () for check in comparing_checks}
+        confirmation = cls(results, claim_fields, is_sliced(record))
+        unconfirmed = find_unconfirmed(record, check_config, results, confirmation._initial_comparison_findings())
         topology = topology_of(record)
-        confirmation.ports = _port_states(topology)
+        confirmation.port_states = _port_states(topology)
         confirmation.oldest_version = min(topology.versions.values(), default=0)
         confirmation.plan_resampling(check_config)
-        if not unconfirmed and not confirmation.resampling.open:
+        if not unconfirmed and not confirmation.resampling.inconclusive:
             return confirmation
         overview = HostOverview.of(record, check_config)
         confirmation.vms = {vm.port: vm for vm in overview.vms}
         confirmation.host_ids = {host.name: host.host_id for host in facts.hosts if host.host_id and host.host_id in topology.hosts}
         confirmation.unresponsive = set(filter(record.failed_to_respond, record.hosts()))
-        by_problem_key = group_by(confirmation._first_findings(), problem_key_of)
+        by_problem_key = group_by(confirmation._initial_comparison_findings(), problem_key_of)
         for problem_key in dict.fromkeys(map(problem_key_of, unconfirmed)):
-            confirmation.open[problem_key] = confirmation._build_problem(by_problem_key[problem_key], topology)
+            confirmation.open_problems[problem_key] = confirmation._build_problem(by_problem_key[problem_key], topology)
         return confirmation
 
     def plan_resampling(self, check_config: CheckConfig) -> None:
@@ -294,15 +298,15 @@ class Confirmation(Struct):
         """
         results = self.results_so_far()
         findings = (
-            finding for role_results in results.values() for finding in role_results.reported() if finding.check not in self.rests_on
+            finding for role_results in results.values() for finding in role_results.reported() if not self._is_subject_to_confirmation(finding)
         )
-        self.resampling.open = {}
+        self.resampling.inconclusive = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
-            tests = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
-            if any(_has_passed(role_results, test, finding) for role_results, test in tests):
-                self.revised[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
+            refuting_checks = product(results.values(), check_config.edges.traits[finding.check].ruled_out_by)
+            if any(_has_passed(role_results, check_id, finding) for role_results, check_id in refuting_checks):
+                self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
             else:
-                self.resampling.open[finding_key(finding)] = finding
+                self.resampling.inconclusive[finding_key(finding)] = finding
 
     @property
     def _is_cloud_busy(self) -> bool:
@@ -317,17 +321,17 @@ class Confirmation(Struct):
         """
         chosen, hosts = self._choose_for_next_round(set(available))
         # The first round runs even if it has no hosts, because a record without rounds is treated as one from an older version.
-        is_first = bool(self.open) and not self.rounds_done
+        is_first = bool(self.open_problems) and not self.rounds_done
         # In a busy cloud every round runs into new changes, so only the first problems that a change explains get an extra round.
-        is_needed = is_first or any(problem.blocker != "overtaken" or not self._is_cloud_busy for problem in chosen)
-        samples = self.resampling.addresses(set(available) - self.unresponsive)
-        if not (is_needed or samples) or self.rounds_done == len(CONFIRMATION_ROUNDS):
+        is_needed = is_first or any(problem.why_open != _EXPLAINED_BY_CHANGE or not self._is_cloud_busy for problem in chosen)
+        addresses_by_host = self.resampling.addresses(set(available) - self.unresponsive)
+        if not (is_needed or addresses_by_host) or self.rounds_done == len(CONFIRMATION_ROUNDS):
             return None
-        keys = [finding.subject.key for problem in chosen for finding in problem.findings]
-        vm_ids = [self.vms[key].server for key in keys if key in self.vms]
-        if self.of_slices:  # the servers' output comes from an earlier job, and may be hours old
+        subject_keys = [finding.subject.key for problem in chosen for finding in problem.findings]
+        vm_ids = [self.vms[key].server for key in subject_keys if key in self.vms]
+        if self.is_sliced_run:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
-        return self._build_plan(chosen, sorted(hosts.union(samples)), vm_ids, samples, self._ids_for_partial_read(record, keys, hosts))
+        return self._build_plan(chosen, sorted(hosts.union(addresses_by_host)), vm_ids, addresses_by_host, self._ids_for_partial_read(record, subject_keys, hosts))
 
     def _build_plan(
         self,
@@ -335,7 +339,7 @@ class Confirmation(Struct):
         hosts: list[str],
         vm_ids: list[str | None],
         samples: Mapping[str, list[str]],
-        part: list[str],
+        partial_read_ids: list[str],
     ) -> RoundPlan:
         """Assemble the plan of a confirmation round for the chosen problems.
 
@@ -344,22 +348,23 @@ class Confirmation(Struct):
 
         Args:
             samples: The addresses whose flows must be sampled again, by host.
-            part: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
+            partial_read_ids: The UUIDs of the ports and hosts for a partial read of NSDB; empty to read everything.
         """
         watched = [host for problem in chosen if problem.needs_watch for host in problem.hosts]
-        needs_counters = self.of_slices or watched or samples or any(problem.kind == "pair" for problem in chosen)
+        only_watches_agents = bool(watched) and not samples and len(watched) >= len(chosen)
+        needs_counters = self.is_sliced_run or watched or samples or any(problem.kind == "pair" for problem in chosen)
         flows = [problem.findings[0] for problem in chosen if problem.kind == "flow"]
         return RoundPlan(
-            problem_count=len(chosen) + len(self.resampling.open),
+            problem_count=len(chosen) + len(self.resampling.inconclusive),
             hosts=hosts,
-            suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open.values()))),
+            suspected_hosts=sorted(set(hosts).union(*(problem.hosts for problem in self.open_problems.values()))),
             vm_ids=vm_ids,
-            rounds=[1, 2] if needs_counters else [1],
-            reads_topology=bool(samples) or not watched or len(watched) < len(chosen),
-            watched=watched,
+            collection_rounds=[1, 2] if needs_counters else [1],
+            reads_topology=not only_watches_agents,
+            watched_hosts=watched,
             addresses=_addresses_to_sample(samples, flows),
             waits_for_flow_expiry=bool(flows and self.rounds_done),
-            part=part,
+            partial_read_ids=partial_read_ids,
         )
 
     def _may_read_part(self, record: Record) -> bool:
@@ -368,7 +373,7 @@ class Confirmation(Struct):
         Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
         locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
         """
-        if self.rounds_done or self.of_slices or self.resampling.open or record.run.playbook.question:
+        if self.rounds_done or self.is_sliced_run or self.resampling.inconclusive or record.run.playbook.question:
             return False
         topology = topology_of(record)
         if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full
@@ -377,7 +382,7 @@ class Confirmation(Struct):
         return (
             supports_partial_read
             and intent_verification.is_large_run(record, topology)
-            and all(problem.fits_part for problem in self.open.values())
+            and all(problem.can_use_partial_snapshot for problem in self.open_problems.values())
         )
 
     def _ids_for_partial_read(self, record: Record, ports: Collection[str], hosts: set[str]) -> list[str]:
@@ -393,8 +398,8 @@ class Confirmation(Struct):
         """
         chosen = []
         hosts: set[str] = set()
-        for problem in sorted(self.open.values(), key=lambda problem: worst(problem.findings)):
-            can_be_read = problem.blocker != "unread" and problem.hosts <= available
+        for problem in sorted(self.open_problems.values(), key=lambda problem: worst_status_rank(problem.findings)):
+            can_be_read = problem.why_open != "unread" and problem.hosts <= available
             if can_be_read and len(hosts | problem.hosts) <= MAX_HOSTS:
                 chosen.append(problem)
                 hosts |= problem.hosts
@@ -406,7 +411,7 @@ class Confirmation(Struct):
         The slow checks, which simulate the whole cloud, are left out after a partial read. In a large cloud they are also left out unless
         an open problem is about the topology itself.
         """
-        has_topology_problem = any(problem.kind in ("object", "fleet") for problem in self.open.values())
+        has_topology_problem = any(problem.kind in ("object", "fleet") for problem in self.open_problems.values())
         is_partial = bool(topology.searched_hosts)
         if is_partial or (len(topology.ports) >= intent_verification.LARGE_CLOUD_PORTS and not has_topology_problem):
             check_config = check_config.without_slow_checks()
@@ -416,16 +421,16 @@ class Confirmation(Struct):
     def apply_round(self, this_round: ConfirmationRound) -> None:
         """Settle the open problems that a round confirms or rules out, and add the problems and failures that are new in it."""
         self.rounds_done += 1
-        had_gap = any(problem.is_gap for problem in self.open.values())
-        by_problem_key = group_by((finding for finding in this_round.findings if finding.check in self.rests_on), problem_key_of)
+        had_gap = any(problem.is_topology_gap for problem in self.open_problems.values())
+        by_problem_key = group_by((finding for finding in this_round.findings if self._is_subject_to_confirmation(finding)), problem_key_of)
         self._update_open_problems(by_problem_key, this_round)
         self._open_new_problems(by_problem_key, this_round, had_gap)
         self._add_new_failures(this_round)
         self._clear_resampled(this_round)
         self._update_vms(this_round)
-        if any(problem.blocker == "overtaken" for problem in self.open.values()):
+        if any(problem.why_open == _EXPLAINED_BY_CHANGE for problem in self.open_problems.values()):
             self.rounds_with_changes += 1
-        self.ports |= _port_states(this_round.topology)
+        self.port_states |= _port_states(this_round.topology)
 
     def _update_open_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound) -> None:
         """Compare each open problem with this round's findings, and settle it if possible.
@@ -433,14 +438,15 @@ class Confirmation(Struct):
         Args:
             by_problem_key: This round's findings, grouped by problem. Those that belong to an open problem are removed from it.
         """
-        # A finding about several objects is filed under the first, which may be gone by now. So findings are also matched by claim.
+        # A finding about several objects is filed under the first, which may be gone by now. So findings are also matched by their
+        # claims: the keys, built from their values, by which they are recognised in another round.
         key_by_claim: dict[str, str] = {}
         for problem_key, findings in by_problem_key.items():
             for finding in findings:
                 key_by_claim |= dict.fromkeys(self._claims(finding), problem_key)
 
         postponed = self._problems_needing_full_snapshot(this_round)
-        for problem_key, before in list(self.open.items()):
+        for problem_key, before in list(self.open_problems.items()):
             related_keys = [key_by_claim[claim] for claim in before.claims if claim in key_by_claim]
             current_findings = []
             for key in (problem_key, *related_keys):
@@ -448,30 +454,30 @@ class Confirmation(Struct):
             now = self._build_problem(current_findings, this_round.topology)
             if problem_key not in postponed:
                 self._update_problem(problem_key, before, now, this_round)
-            if before.kind == "port" and problem_key not in self.open:  # settled, so keep its VM's newest state for the report
+            if before.kind == "port" and problem_key not in self.open_problems:  # settled, so keep its VM's newest state for the report
                 port = before.findings[0].subject.key
-                self.latest.vms[port] = this_round.vms.get(port)
+                self.latest_state.vms[port] = this_round.vms.get(port)
 
     def _problems_needing_full_snapshot(self, this_round: ConfirmationRound) -> set[str]:
         """Return the keys of the open problems that this round cannot decide because it read only a part of the topology.
 
         If the round shows a new failure or lacks ports of its hosts, all keys are returned, so that a round with a full snapshot follows.
         """
-        if not this_round.is_narrow:
+        if not this_round.has_partial_snapshot:
             return set()
-        if self._new_failures(this_round) or not this_round.covers_its_hosts(self.ports):
-            return set(self.open)
-        return {problem_key for problem_key, problem in self.open.items() if not this_round.covers(problem)}
+        if self._new_failures(this_round) or not this_round.covers_its_hosts(self.port_states):
+            return set(self.open_problems)
+        return {problem_key for problem_key, problem in self.open_problems.items() if not this_round.can_decide(problem)}
 
     def _clear_resampled(self, this_round: ConfirmationRound) -> None:
         """Mark as refuted the inconclusive findings of packet loss that passed with this round's new traffic samples."""
         for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.renewed):
-            self.revised[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
+            self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
 
     def _open_new_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
         """Open a problem for each group of findings that fails for the first time in this round.
 
-        It is marked "overtaken" if a change in progress explains it, and "new" otherwise. A change is not accepted as the explanation in
+        The problem records whether a change in progress explains it, or it is simply "new". A change is not accepted as the explanation in
         the last round of a run that has seen no changes so far.
 
         Args:
@@ -479,7 +485,7 @@ class Confirmation(Struct):
             had_gap: Whether part of the previous snapshot could not be read or verified. A virtual object's problem may then have been
                 there all along, so warnings count too and changes do not explain it.
         """
-        known = group_by(self._first_findings(), problem_key_of) | self.settled
+        known = group_by(self._initial_comparison_findings(), problem_key_of) | self.settled_problems
         is_last_round_of_stable_run = self.rounds_done == len(CONFIRMATION_ROUNDS) and not self.rounds_with_changes
         for problem_key, findings in by_problem_key.items():
             problem = self._build_problem(findings, this_round.topology)
@@ -488,14 +494,15 @@ class Confirmation(Struct):
             is_known = any(is_relevant(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
             if is_known or not any(map(is_relevant, findings)):
                 continue
-            is_overtaken = this_round.is_changing(problem, self.ports) and not may_be_old and not is_last_round_of_stable_run
-            self.open[problem_key] = replace(problem, constant=set(), blocker="overtaken" if is_overtaken else "new")
+            is_due_to_change = this_round.is_explained_by_change(problem, self.port_states) and not may_be_old and not is_last_round_of_stable_run
+            self.open_problems[problem_key] = replace(problem, persistent_claims=set(), why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "new")
             self.vms = this_round.vms
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
         """Store the newest state of the VMs on this round's hosts that have no failure and are not in a transitional state.
 
-        A VM is stored if its attachment is unproven although its port is not newly bound, or if it was stored before and is now plugged in.
+        The report uses this state instead of the first collection's. A VM is stored if it cannot be shown to be plugged in although its
+        port is not newly bound, or if it was stored before and is now plugged in.
         """
         decided_ports = {
             finding.subject.key for finding in this_round.findings if _is_failure(finding) or TRANSITIONAL_STATE in finding.values
@@ -505,13 +512,13 @@ class Confirmation(Struct):
             if port is None or vm.host not in this_round.facts.renewed or vm.port in decided_ports:
                 continue
             is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(this_round.topology, port)
-            if is_in_doubt or (vm.port in self.latest.vms and vm.attachment == "plugged"):
-                self.latest.vms[vm.port] = vm
+            if is_in_doubt or (vm.port in self.latest_state.vms and vm.attachment == "plugged"):
+                self.latest_state.vms[vm.port] = vm
 
     def _new_failures(self, this_round: ConfirmationRound) -> dict[FindingKey, Finding]:
         """Return this round's failures that the first collection did not show, from the checks that need no confirmation."""
         known = {finding_key(finding) for results in self.results.values() for finding in filter(_is_failure, results.reported())}
-        failures = (finding for finding in filter(_is_failure, this_round.findings) if finding.check not in self.rests_on)
+        failures = (finding for finding in filter(_is_failure, this_round.findings) if not self._is_subject_to_confirmation(finding))
         return {finding_key(failure): failure for failure in failures if finding_key(failure) not in known}
 
     def _add_new_failures(self, this_round: ConfirmationRound) -> None:
@@ -521,11 +528,11 @@ class Confirmation(Struct):
         and gateway groups is updated too.
         """
         new_failures = self._new_failures(this_round)
-        if this_round.is_narrow:
-            self.revised |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.renewed}
+        if this_round.has_partial_snapshot:
+            self.revised_findings |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.renewed}
         elif new_failures:
-            self.revised |= new_failures
-            self.latest.groups = list(redundancy_groups(this_round.fleet))
+            self.revised_findings |= new_failures
+            self.latest_state.groups = list(redundancy_groups(this_round.fleet))
 
     def _update_problem(self, problem_key: str, before: UnconfirmedProblem, now: UnconfirmedProblem, this_round: ConfirmationRound) -> None:
         """Settle one open problem, or record why it stays open. Nothing changes if the round left out one of its hosts.
@@ -533,10 +540,10 @@ class Confirmation(Struct):
         `before` is the problem as last seen, and `now` as this round shows it. For a possibly hung agent, the result of watching it is
         final.
         """
-        if not before.hosts.issubset(this_round.collected):
+        if not before.hosts.issubset(this_round.requested_hosts):
             return
-        if this_round.has_failed(before):
-            before.blocker = "unread"
+        if this_round.lacks_data_for(before):
+            before.why_open = "unread"
         elif before.needs_watch:
             self._settle(problem_key, now.findings)
         else:
@@ -550,19 +557,21 @@ class Confirmation(Struct):
         `before` is the problem as last seen, and `now` as this round shows it. A problem that seems milder or gone stays open if the round
         could have missed it.
         """
-        has_improved = not now.claims or worst(filter(is_problem, now.findings)) > worst(before.findings)
+        still_exists = bool(now.claims)
+        # A higher rank is a milder status.
+        has_improved = not still_exists or worst_status_rank(filter(is_problem, now.findings)) > worst_status_rank(before.findings)
         if has_improved and this_round.could_miss(before):
-            before.blocker = "changing" if this_round.topology.overlaps_writes else "unread"
+            before.why_open = "changing" if this_round.topology.overlaps_writes else "unread"
             return
-        was_overtaken = before.blocker == "overtaken"  # a change explained the previous observation, so it confirms nothing
-        can_confirm = now.hosts.issubset(this_round.collected) and not was_overtaken
+        was_due_to_change = before.why_open == _EXPLAINED_BY_CHANGE  # such an observation confirms nothing
+        can_confirm = now.hosts.issubset(this_round.requested_hosts) and not was_due_to_change
         confirmed = self._confirmed_findings(before, now) if can_confirm else []
         if confirmed:
             self._settle(problem_key, confirmed)
-        elif now.claims:
-            is_overtaken = was_overtaken and now.claims != before.claims and this_round.is_changing(now, self.ports)
-            self.open[problem_key] = replace(
-                now, constant=before.constant & now.constant, blocker="overtaken" if is_overtaken else "changing"
+        elif still_exists:
+            is_due_to_change = was_due_to_change and now.claims != before.claims and this_round.is_explained_by_change(now, self.port_states)
+            self.open_problems[problem_key] = replace(
+                now, persistent_claims=before.persistent_claims & now.persistent_claims, why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "changing"
             )
         else:
             self._clear(problem_key, before, now, this_round)
@@ -575,11 +584,11 @@ class Confirmation(Struct):
         """
         if (
             before.kind == "flow"
-            and not this_round.clears_flow(before.findings[0])
-            and not this_round.has_caught_up_with(before.findings[0])
+            and not this_round.proves_flow_harmless(before.findings[0])
+            and not this_round.now_agrees_with_flow(before.findings[0])
         ):
-            before.blocker = "idle"
-        elif before.kind == "pair" and not self.of_slices and not this_round.follows_a_move:
+            before.why_open = "idle"
+        elif before.kind == "pair" and not self.is_sliced_run and not this_round.has_recent_port_change:
             self._settle(problem_key, before.findings)  # no VM has moved, so the misdirected traffic has only paused
         else:
             self._settle(problem_key, now.findings or [_downgrade_to_info(finding, "gone") for finding in before.findings])
@@ -587,9 +596,10 @@ class Confirmation(Struct):
     def _confirmed_findings(self, before: UnconfirmedProblem, now: UnconfirmedProblem) -> list[Finding]:
         """Return the findings in `now` that repeat a claim in `before` while the NSDB objects concerned have not been written.
 
+        `before` and `now` are one problem in two successive collections. A claim is the key by which a finding is recognised in both.
         The result is empty while a more severe finding of the same problem is still changing.
         """
-        if now.findings and now.is_gap:  # two incomplete snapshots may each have lacked a different object
+        if now.findings and now.is_topology_gap:  # two incomplete snapshots may each have lacked a different object
             return []
         if now.may_linger and self.rounds_done == 1:  # only later rounds wait for outdated flows to expire
             return []
@@ -597,58 +607,77 @@ class Confirmation(Struct):
         # An object with a new version may have been fixed and broken again. That is unlikely to happen before every round, so the last
         # round ignores versions for the claims that all rounds have shown.
         if self.rounds_done == len(CONFIRMATION_ROUNDS):
-            unchanged_claims |= before.constant & now.constant
+            unchanged_claims |= before.persistent_claims & now.persistent_claims
         confirmed = [finding for finding in now.findings if not unchanged_claims.isdisjoint(self._claims(finding))]
         if not confirmed:
             return []
-        includes_worst = worst(confirmed) == worst(filter(self._claims, now.findings))
+        includes_worst = worst_status_rank(confirmed) == worst_status_rank(filter(self._claims, now.findings))
         return confirmed if includes_worst else []
 
     def _settle(self, problem_key: str, findings: list[Finding]) -> None:
         """Close an open problem, with `findings` as its final findings."""
-        self.settled[problem_key] = findings
-        del self.open[problem_key]
+        self.settled_problems[problem_key] = findings
+        del self.open_problems[problem_key]
 
     def concluded(self, record: Record, check_config: CheckConfig) -> Confirmation:
-        """Return a copy in which every problem that is still open has its final findings.
+        """Return a copy with no open problems, for use when no further confirmation round will run.
 
-        A problem that a concurrent change explains ("overtaken") becomes a note, and the others are marked as not confirmed. If no round
-        was run, as in older records, findings stand unless the record shows a concurrent change or they are about a flow or a pair of
-        hosts.
+        If a change during the run explains an open problem, its findings become "info". Otherwise its failures and warnings become
+        "unknown", except those about a pair of hosts, whose packet loss was measured.
+
+        A record from an older version has no confirmation rounds. There, only findings about a datapath flow, or about an NSDB object that
+        kept changing, become "unknown". Other failures that no change explains keep their status.
         """
-        settled = dict(self.settled)
+        settled = dict(self.settled_problems)
         changes = ConcurrentChanges(record)
-        for problem_key, problem in self.open.items():
-            if problem.blocker == "overtaken":
-                settled[problem_key] = [_downgrade_to_info(finding, "overtaken") for finding in problem.findings]
+        for problem_key, problem in self.open_problems.items():
+            is_explained = problem.why_open == _EXPLAINED_BY_CHANGE
+            if not is_explained and not self.rounds_done:
+                is_explained = changes.are_based_on_outdated_taps(list(filter(is_problem, problem.findings)))
+            if is_explained:
+                settled[problem_key] = [_downgrade_to_info(finding, _EXPLAINED_BY_CHANGE) for finding in problem.findings]
             elif self.rounds_done:
-                settled[problem_key] = [_mark_unconfirmed(finding, problem.blocker, check_config) for finding in problem.findings]
-            elif changes.is_overtaken(list(filter(is_problem, problem.findings))):
-                settled[problem_key] = [_downgrade_to_info(finding, "overtaken") for finding in problem.findings]
+                settled[problem_key] = [_mark_unconfirmed(finding, problem.why_open, check_config) for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
+                # A pair keeps its status here too, but a tunnel whose ends could not be compared makes the run incomplete.
                 settled[problem_key] = [_mark_unconfirmed(finding, "changing", check_config) for finding in problem.findings]
-        return replace(self, open={}, settled=settled)
+        return replace(self, open_problems={}, settled_problems=settled)
 
     def results_so_far(self) -> dict[str, CheckResults]:
-        """Return each role's first results, updated with the findings that confirmation has settled, revised or added."""
-        later_findings = group_by(chain(self.revised.values(), *self.settled.values()), lambda finding: finding.check)
+        """Return each role's check results from the first collection, updated with what confirmation has found since.
 
-        def is_current(finding: Finding) -> bool:
-            """Return whether a finding of the first collection has not been replaced by a later one."""
-            if finding.check in self.rests_on:
-                return problem_key_of(finding) not in self.settled
-            return finding_key(finding) not in self.revised
+        The newer findings are the final ones of each settled problem, plus single findings of other checks that were refuted or failed
+        later. They replace the corresponding first findings. A problem that is still open keeps its first findings.
+        """
+        newer_findings = chain(self.revised_findings.values(), *self.settled_problems.values())
+        newer_by_check = group_by(newer_findings, lambda finding: finding.check)
+        updated_results = {}
+        for role, results in self.results.items():
+            evaluated_checks = results.asserts.keys()
+            findings_by_check = {}
+            for check_id in evaluated_checks:
+                still_valid = [finding for finding in results.reported(check_id) if not self._is_superseded(finding)]
+                findings_by_check[check_id] = [*still_valid, *newer_by_check.get(check_id, ())]
+            tool_errors = [*results.tool_errors, *self.tool_errors]
+            updated_results[role] = replace(results, findings=findings_by_check, latest=self.latest_state, tool_errors=tool_errors)
+        return updated_results
 
-        def updated(results: CheckResults) -> CheckResults:
-            """Return one role's results with the later findings in place of those that they replace."""
-            findings = {check: [*filter(is_current, results.reported(check)), *later_findings.get(check, ())] for check in results.asserts}
-            return replace(results, findings=findings, latest=self.latest, tool_errors=[*results.tool_errors, *self.tool_errors])
+    def _is_superseded(self, finding: Finding) -> bool:
+        """Return whether confirmation has replaced a finding of the first collection.
 
-        return {role: updated(results) for role, results in self.results.items()}
+        Findings that are subject to confirmation are replaced as a group, when their problem is settled. Others are replaced one by one.
+        """
+        if self._is_subject_to_confirmation(finding):
+            return problem_key_of(finding) in self.settled_problems
+        return finding_key(finding) in self.revised_findings
+
+    def _is_subject_to_confirmation(self, finding: Finding) -> bool:
+        """Return whether the finding's check compares data read at different times. Only such checks have claim fields."""
+        return finding.check in self.claim_fields_by_check
 
     def is_unconfirmed(self, finding: Finding) -> bool:
         """Return whether the finding belongs to a problem that is still waiting for confirmation."""
-        return finding.check in self.rests_on and problem_key_of(finding) in self.open
+        return self._is_subject_to_confirmation(finding) and problem_key_of(finding) in self.open_problems
 
     def completed_by(self, full: Confirmation) -> Confirmation:
         """Combine this preliminary confirmation, which lacks the slow checks, with a newly begun confirmation of all checks.
@@ -656,17 +685,17 @@ class Confirmation(Struct):
         The progress so far is kept if the slow checks add nothing to confirm. Otherwise, and in a sliced run, `full` is returned as it is,
         and the rounds must be applied to it again.
         """
-        unconfirmed = (finding for problem in full.open.values() for finding in problem.findings)
-        has_same_problems = full.open.keys() <= {*self.open, *self.settled}
-        if self.of_slices or not has_same_problems or any(finding.check not in self.rests_on for finding in unconfirmed):
+        unconfirmed = (finding for problem in full.open_problems.values() for finding in problem.findings)
+        has_same_problems = full.open_problems.keys() <= {*self.open_problems, *self.settled_problems}
+        if self.is_sliced_run or not has_same_problems or any(not self._is_subject_to_confirmation(finding) for finding in unconfirmed):
             return full
-        return replace(self, results=full.results, rests_on=full.rests_on, is_preliminary=False)
+        return replace(self, results=full.results, claim_fields_by_check=full.claim_fields_by_check, is_preliminary=False)
 
-    def _first_findings(self) -> list[Finding]:
+    def _initial_comparison_findings(self) -> list[Finding]:
         """Return the first collection's reported findings of the checks that compare data read at different times."""
         findings: list[Finding] = []
         for results in self.results.values():
-            for check in self.rests_on:
+            for check in self.claim_fields_by_check:
                 findings += results.reported(check)
         return findings
 
@@ -689,7 +718,7 @@ class Confirmation(Struct):
         subjects = [finding.subject for finding in findings]
         hosts = {host for subject in subjects for host in (subject.host, subject.peer)}
         hosts.update(self.vms[subject.key].host for subject in subjects if subject.host and subject.key in self.vms)
-        return UnconfirmedProblem(findings, claims, set(claims), hosts - self.unresponsive - {""})
+        return UnconfirmedProblem(findings, claims, persistent_claims=set(claims), hosts=hosts - self.unresponsive - {""})
 
     def _claims(self, finding: Finding) -> list[str]:
         """Return the keys ("claims") by which a finding is recognised in another round; none if it is not a problem.
@@ -699,7 +728,7 @@ class Confirmation(Struct):
         """
         if not is_problem(finding):
             return []
-        values = [finding.values.get(name) for name in self.rests_on[finding.check]] or [finding.subject]
+        values = [finding.values.get(name) for name in self.claim_fields_by_check[finding.check]] or [finding.subject]
         choices = (value if value and isinstance(value, list) else [value] for value in values)
         return [repr((finding.check, finding.status, finding.subject.host, *choice)) for choice in product(*choices)]
 
@@ -708,11 +737,11 @@ def _is_failure(finding: Finding) -> bool:
     return finding.status == "fail"
 
 
-def _has_passed(results: CheckResults, test: str, finding: Finding) -> bool:
-    """Return whether the check with the ID `test` has passed on all paths of the finding's host or pair of hosts."""
+def _has_passed(results: CheckResults, check_id: str, finding: Finding) -> bool:
+    """Return whether a check has passed on all paths of the finding's host or pair of hosts."""
     host_pair = finding.subject.host, finding.subject.peer
-    pairs_not_passed = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == test}
-    return host_pair in results.passed_pairs(test) and host_pair not in pairs_not_passed
+    pairs_not_passed = {(other.subject.host, other.subject.peer) for other in results.reported() if other.check == check_id}
+    return host_pair in results.passed_pairs(check_id) and host_pair not in pairs_not_passed
 
 
 def _addresses_to_sample(samples: Mapping[str, list[str]], flows: Sequence[Finding]) -> dict[str, list[str]]:
@@ -727,8 +756,7 @@ def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
     """Return a finding that no longer holds, with the status "info" and a message that says why.
 
     Args:
-        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, or "overtaken" if a change during the run
-            explains it.
+        outcome: "gone" if it was not seen again, "refuted" if further traffic ruled it out, or _EXPLAINED_BY_CHANGE.
     """
     message = t(f"confirmation.{outcome}", message=finding.reason or finding.message)
     if outcome == "refuted":  # nothing has changed, so there is no need to check again
@@ -736,28 +764,30 @@ def _downgrade_to_info(finding: Finding, outcome: str) -> Finding:
     return replace(finding, status="info", message=message, reason="", remedy=t("confirmation.again"), values={CONFIRMATION: outcome})
 
 
-def _mark_unconfirmed(finding: Finding, blocker: str, check_config: CheckConfig) -> Finding:
-    """Return a finding that no round could confirm, with the status "unknown" and a message that says why.
+def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig) -> Finding:
+    """Return the final form of a finding that no round could confirm: normally "unknown", with a message that says why.
 
     A former failure is flagged as "unsettled", which makes the run incomplete. So is a tunnel whose two ends could not be compared. A
-    finding about a pair of hosts keeps its status, because its packet loss was measured, even if not recently.
+    finding about a pair of hosts keeps its status, because its packet loss was measured, even if not recently. A purely
+    informational finding is returned unchanged.
 
     Args:
-        blocker: Why the finding was not confirmed, as in UnconfirmedProblem.blocker.
+        why_open: Why the finding was not confirmed, as in UnconfirmedProblem.why_open.
     """
     is_pair = finding.subject.kind == "pair"
-    is_uncompared = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)
-    if is_uncompared:
+    # `shows` lists the network functions that a pass of the check would have proved to work.
+    is_uncompared_tunnel = is_pair and finding.status == "unknown" and bool(check_config.details[finding.check].shows)
+    if is_uncompared_tunnel:
         return replace(finding, remedy=t("confirmation.tunnel_fix"), values={CONFIRMATION: "unsettled"})
     if is_pair or not (is_problem(finding) or needs_watch(finding)):
         return finding
-    reason = t(f"confirmation.{blocker}", message=finding.message)
+    reason = t(f"confirmation.{why_open}", message=finding.message)
     values = {CONFIRMATION: "unsettled"} if finding.status == "fail" else {}
     return replace(
         finding,
         status="unknown",
         message=reason,
         reason=reason,
-        remedy=t("confirmation.idle_fix" if blocker == "idle" else "confirmation.fix"),
+        remedy=t("confirmation.idle_fix" if why_open == "idle" else "confirmation.fix"),
         values=values,
     )

@@ -23,7 +23,7 @@ from ..check_config import CheckConfig
 from ..host_facts import topology_of
 
 # Neutron makes some changes in several transactions, so a snapshot soon after one may show half of the change.
-_SETTLED_S = 30
+_QUIET_PERIOD_S = 30
 _TOPOLOGY_KINDS = ("object", "fleet")  # the kinds of subject whose findings are based on the snapshot alone
 _NEEDS_WATCH = "needs_watch"
 
@@ -34,18 +34,18 @@ class UnconfirmedProblem(Struct):
     Attributes:
         findings: The findings as last seen.
         claims: The keys by which the findings are recognised in another round, each with the versions of the NSDB objects that it names.
-        constant: The claims that every round has shown.
+        persistent_claims: The claims that every round has shown.
         hosts: The hosts whose output the findings are based on.
-        blocker: Why the problem is still open: it keeps "changing", its evidence could not be read again ("unread"), no round has included
-            its hosts ("unasked"), its traffic has stopped ("idle"), it is "new" in the latest round, or a change in progress explains it
-            ("overtaken").
+        why_open: Why the problem is still open: it keeps "changing", its evidence could not be read again ("unread"), no round has
+            included its hosts ("unasked"), its traffic has stopped ("idle"), it is "new" in the latest round, or a change in progress
+            explains it ("overtaken").
     """
 
     findings: list[Finding]
     claims: dict[str, list[int]]
-    constant: set[str]
+    persistent_claims: set[str]
     hosts: set[str]
-    blocker: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"
+    why_open: Literal["changing", "unread", "unasked", "idle", "new", "overtaken"] = "unasked"
 
     @property
     def kind(self) -> str:
@@ -58,7 +58,7 @@ class UnconfirmedProblem(Struct):
         return any(map(needs_watch, self.findings))
 
     @property
-    def fits_part(self) -> bool:
+    def can_use_partial_snapshot(self) -> bool:
         """Whether a partial snapshot can settle the problem: it is about one port, and its evidence does not include Neutron's lists."""
         commands = {source.command_id for finding in self.findings for source in finding.evidence}
         return self.kind == "port" and neutron.COMMAND not in commands
@@ -69,7 +69,7 @@ class UnconfirmedProblem(Struct):
         return any(finding.values.get("may_linger") for finding in self.findings)
 
     @property
-    def is_gap(self) -> bool:
+    def is_topology_gap(self) -> bool:
         """Whether the problem is that part of the topology could not be read or verified."""
         return self.kind in _TOPOLOGY_KINDS and any(finding.is_doubt for finding in self.findings)
 
@@ -109,7 +109,8 @@ def find_unconfirmed(
     def may_be_race(finding: Finding) -> bool:
         """Return whether the finding may be due to the timing of the collection, so that collecting again could change it."""
         subject = finding.subject
-        if _NEEDS_WATCH in finding.values:
+        is_about_hung_agent = _NEEDS_WATCH in finding.values
+        if is_about_hung_agent:  # its check has already decided whether to sample again
             return needs_watch(finding)
         if subject.kind == "pair":
             # An undecided pair is only worth another round if its two hosts may have been sampled in different slices.
@@ -119,7 +120,9 @@ def find_unconfirmed(
             return subject.host not in servers and any(source.host in servers for source in finding.evidence)
         if subject.kind not in _TOPOLOGY_KINDS:  # it compares a host's output with the snapshot
             return True
-        return _writes_may_explain_gaps(topology) if finding.is_doubt else not is_consistent
+        if finding.is_doubt:  # part of the topology could not be read or verified
+            return _writes_may_explain_gaps(topology)
+        return not is_consistent
 
     unconfirmed = [finding for finding in filter(_needs_confirmation, comparisons) if may_be_race(finding)]
     return without_symptoms(unconfirmed, results, check_config)
@@ -150,9 +153,9 @@ def _writes_may_explain_gaps(topology: Topology) -> bool:
 
 
 def is_consistent_snapshot(topology: Topology) -> bool:
-    """Return whether nothing was written to NSDB while the snapshot was read, or in the _SETTLED_S seconds before."""
+    """Return whether nothing was written to NSDB while the snapshot was read, or in the _QUIET_PERIOD_S seconds before."""
     ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
-    return not topology.overlaps_writes and not topology.changing and all(age_s >= _SETTLED_S for age_s in ages_s)
+    return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_PERIOD_S for age_s in ages_s)
 
 
 def without_symptoms(unconfirmed: list[Finding], results: Mapping[str, CheckResults], check_config: CheckConfig) -> list[Finding]:
@@ -203,6 +206,6 @@ def problem_key_of(finding: Finding) -> str:
     return repr((finding.check, subject))
 
 
-def worst(findings: Iterable[Finding]) -> int:
+def worst_status_rank(findings: Iterable[Finding]) -> int:
     """Return the rank of the worst status among the findings, where lower is worse. There must be at least one finding."""
     return min(STATUSES.index(finding.status) for finding in findings)

@@ -23,14 +23,14 @@ from . import slices
 
 # The topology of a smaller fleet is read so quickly that it would take longer to split the round.
 LARGE_FLEET_HOSTS = 30
-_MAX_FLOWS = 200_000  # a host with more flows does not print them for a trace
+_MAX_FLOWS_TO_DUMP = 200_000  # a host with more flows does not print them for a trace
 _ROUND_1 = "Collect, round 1"
 _READ_TOPOLOGY = "Read the topology"
 
 
 def round_1(run: RunState) -> Iterator[Step]:
     """Run the commands that depend on no other host."""
-    step = Step(_ROUND_1, first_round(run, run.hosts, run.sample_addresses), counter=_progress_counter(1, run.hosts))
+    step = Step(_ROUND_1, round_1_jobs(run, run.hosts, run.sample_addresses), counter=_progress_counter(1, run.hosts))
     yield step
     _record_errors(run, step)
 
@@ -59,7 +59,7 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
 
     The ZooKeeper, Cassandra and API hosts run round 1 beforehand, so that their statistics do not include our own requests.
     """
-    jobs = first_round(run, run.hosts, {})
+    jobs = round_1_jobs(run, run.hosts, addresses={})
     servers_step = Step(_ROUND_1, {host: jobs.pop(host) for host in run.record.hosts_in(*SERVERS)}, counter=_progress_counter(1, run.hosts))
     yield servers_step
     _record_errors(run, servers_step)
@@ -82,8 +82,10 @@ def plan_round_2(run: RunState) -> None:
 
     A trace sends no probes unless the user has enabled them.
     """
-    servers = slices.fetched_plan(run.invocation)[0] if run.record.run.is_slice else None
-    plan = pipeline.plan(run.record, servers, run.say)
+    servers_record = None
+    if run.record.run.is_slice:  # the split job has collected from the servers
+        servers_record, _slice_plan = slices.fetched_plan(run.invocation)
+    plan = pipeline.plan(run.record, servers_record, run.say)
     run.watch = plan.watch or {}
     is_passive_trace = run.flow_search is not None and not run.record.run.probe
     run.round_2 = {} if is_passive_trace else plan.params
@@ -92,7 +94,7 @@ def plan_round_2(run: RunState) -> None:
 def round_2(run: RunState) -> Iterator[Step]:
     """Run the commands that depend on other hosts, and read the counters again."""
     hosts = responsive_hosts(run)
-    jobs: dict[str, Job] = {host: Round(2, known_params({**run.round_2.get(host, {}), **_flow_search(run, host)})) for host in hosts}
+    jobs: dict[str, Job] = {host: Round(2, non_empty_params({**run.round_2.get(host, {}), **_flow_search(run, host)})) for host in hosts}
     yield Step("Collect, round 2", jobs, counter=_progress_counter(2, hosts))
 
 
@@ -101,7 +103,7 @@ def responsive_hosts(run: RunState) -> list[str]:
     return [host for host in run.hosts if run.record.host(host).rounds]
 
 
-def first_round(run: RunState, hosts: Sequence[str], addresses: Mapping[str, list[str]], replaces_earlier: bool = False) -> dict[str, Job]:
+def round_1_jobs(run: RunState, hosts: Sequence[str], addresses: Mapping[str, list[str]], replaces_earlier: bool = False) -> dict[str, Job]:
     """Return the round 1 job for each host. The hosts share one budget of sampled datapath flows.
 
     Args:
@@ -123,7 +125,7 @@ def snapshot_jobs(attempts: Iterable[topology_readers.Attempt]) -> list[tuple[st
     return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]
 
 
-def known_params(params: Mapping[str, Any]) -> dict[str, Any]:
+def non_empty_params(params: Mapping[str, Any]) -> dict[str, Any]:
     """Return the command parameters that are neither None nor empty."""
     return {name: value for name, value in params.items() if value not in ("", [], (), None)}
 
@@ -140,7 +142,7 @@ def _flow_search(run: RunState, host: str) -> dict[str, Any]:
     if not run.flow_search:
         return {}
     datapath = facts_of(run.record, host)["datapath"]
-    can_dump = (datapath["flows"] or 0) <= _MAX_FLOWS if datapath else False
+    can_dump = (datapath["flows"] or 0) <= _MAX_FLOWS_TO_DUMP if datapath else False
     return {**run.flow_search, "path_dump": "yes" if can_dump else "no"}
 
 

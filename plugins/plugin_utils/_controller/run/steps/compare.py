@@ -29,7 +29,8 @@ def compare(run: RunState) -> None:
     if options.before and options.since:
         raise errors.UserError("compare takes either midonet_before or midonet_since")
     before = None if options.since else _open_side("before", options.before)
-    after = run.record if run.outcome.record else _open_side("after", options.after)
+    has_own_record = bool(run.outcome.record)
+    after = run.record if has_own_record else _open_side("after", options.after)
     comparison = _build_comparison(run, before, after)
     run.say("\n" + comparison_screen(comparison, run.invocation.width, run.invocation.is_coloured) + "\n")
     run.note(short_path(after.path / "comparison.html"), "report")
@@ -46,7 +47,8 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
     if before and before.path.resolve() == after.path.resolve():
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
-        record.assume({"judged_by": criteria_for(run, record, f"{short_path(record.path)}: ")})
+        # Choose the thresholds and waivers for analysing this record, without saving them in it.
+        record.assume({"judged_by": criteria_for(run, record, note_prefix=f"{short_path(record.path)}: ")})
     earlier = before or loaders.history_window_of(after, options.since or LAST_HOUR)
     # Nova knows only the present, so it is not queried for a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed

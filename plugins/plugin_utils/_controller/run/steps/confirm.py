@@ -21,10 +21,10 @@ from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
-from .collect import first_round, known_params, snapshot_jobs
+from .collect import round_1_jobs, non_empty_params, snapshot_jobs
 
 # A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
-_MIN_APART_S = 3
+_MIN_COLLECTION_INTERVAL_S = 3
 
 
 def start_verifying_intents(run: RunState) -> None:
@@ -36,7 +36,8 @@ def start_verifying_intents(run: RunState) -> None:
     if record.run.plan or not intent_verification.is_large_run(record, topology_of(record)):
         return
     checks = CheckConfig.of(record).checks_of(*roles_of(record))
-    if any(check.definition.not_in_trace for check in checks) and not intent_verification.is_verified(record):
+    needs_simulation = any(check.definition.not_in_trace for check in checks)
+    if needs_simulation and not intent_verification.is_verified(record):
         run.verification = intent_verification.Verification(record)
 
 
@@ -66,37 +67,39 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     snapshots.
     """
     record = run.record
-    part = plan.part if nsdb_partial_read.can_search(plan.part) else []
-    attempts = topology_readers.confirmation_attempts(record, available, reads_part=bool(part)) if plan.reads_topology else []
-    hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in attempts))}
+    partial_read_ids = plan.partial_read_ids if nsdb_partial_read.can_search(plan.partial_read_ids) else []
+    topology_attempts = topology_readers.confirmation_attempts(record, available, reads_part=bool(partial_read_ids)) if plan.reads_topology else []
+    hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in topology_attempts))}
     number = len(record.confirmation_rounds()) + 1
     round_record = Record.create(
         record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})}
     )
+    # Reuse what the run knows about the ZooKeeper ensemble, but forget any earlier failure.
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
-    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=part, ensemble=ensemble).save(round_record)
+    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=partial_read_ids, ensemble=ensemble).save(round_record)
     nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
-    params = pipeline.plan(record).params if record.run.slices else {}
+    round_2_params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"
-    jobs = first_round(run, plan.hosts, plan.addresses)
-    if 2 in plan.rounds:
+    jobs = round_1_jobs(run, plan.hosts, plan.addresses)
+    if 2 in plan.collection_rounds:  # counters must be read twice, so the hosts that respond get a second job
         yield Step(title, jobs, confirmation=number)
-        params_by_responsive_host = {host: known_params(params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
+        params_by_responsive_host = {host: non_empty_params(round_2_params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
         jobs = {
-            host: WatchAgent(host_params) if host in plan.watched else Round(2, host_params)
+            host: WatchAgent(host_params) if host in plan.watched_hosts else Round(2, host_params)
             for host, host_params in params_by_responsive_host.items()
         }
-    yield Step(title, jobs, then=snapshot_jobs(attempts), confirmation=number)
+    yield Step(title, jobs, then=snapshot_jobs(topology_attempts), confirmation=number)
     number_secrets(round_record)
 
 
 def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
-    """Print which hosts a confirmation round is about to collect from or watch."""
-    if plan.reads_topology:
-        note(t("progress.confirming", n=plan.problem_count - len(plan.watched), hosts=plain.hosts(plan.hosts)))
-    if plan.watched:
-        note(t("progress.watching_agents", hosts=plain.hosts(plan.watched), seconds=WATCH_LIMIT_S))
+    """Print which hosts a confirmation round is about to collect from, and which possibly hung agents it will watch."""
+    only_watches_agents = not plan.reads_topology
+    if not only_watches_agents:
+        note(t("progress.confirming", n=plan.problem_count - len(plan.watched_hosts), hosts=plain.hosts(plan.hosts)))
+    if plan.watched_hosts:
+        note(t("progress.watching_agents", hosts=plain.hosts(plan.watched_hosts), seconds=WATCH_LIMIT_S))
 
 
 def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
@@ -107,9 +110,9 @@ def _pause(run: RunState, plan: RoundPlan, collected_at: float) -> None:
     if topology_readers.Progress.of(run.record).is_replayed:
         return
     if plan.waits_for_flow_expiry:
-        began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
-        seconds = round(began_s + FLOW_LIFETIME_S + _MIN_APART_S - time.time())
+        first_round_began_s = (run.record.confirmation_rounds()[0].path / "manifest.json").stat().st_mtime
+        seconds = round(first_round_began_s + FLOW_LIFETIME_S + _MIN_COLLECTION_INTERVAL_S - time.time())
         if seconds > 0:
             run.note(t("progress.waiting_for_flow_expiry", seconds=seconds))
             time.sleep(seconds)
-    time.sleep(max(0, collected_at + _MIN_APART_S - time.monotonic()))
+    time.sleep(max(0, collected_at + _MIN_COLLECTION_INTERVAL_S - time.monotonic()))

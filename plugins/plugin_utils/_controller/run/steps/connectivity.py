@@ -125,16 +125,17 @@ def _create_network(run: RunState, test: ConnectivityTest, lifetime_s: int) -> G
     plan = test.plan
     external = plan.external_parameter()
     hosts = plan.hosts_parameter()
-    blocker = t("connectivity.no_api_host")
+    api_host_failure = t("connectivity.no_api_host")
     if plan.api_host:
         params = {"test_lifetime": lifetime_s, "test_external_port": external, "test_hosts": hosts}
         output = yield from _run_on_api_host(run, plan, "Create the test network", _CREATE, params)
         if output.exit_code not in _NO_ACCESS_EXIT_CODES or "creating" in output.stdout:
             return output
-        blocker = f"{plan.api_host}: {_failure_reason(output)}"
+        api_host_failure = f"{plan.api_host}: {_failure_reason(output)}"
     output = _run_on_controller(run, plan, "create", str(lifetime_s), external, *hosts)
     test.is_created_by_controller = "creating" in output.stdout
-    return replace(output, reason=t("connectivity.neither", api_host=blocker, controller=_failure_reason(output)))
+    # The caller shows this reason only if the controller has failed too.
+    return replace(output, reason=t("connectivity.neither", api_host=api_host_failure, controller=_failure_reason(output)))
 
 
 def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -> Iterator[Step]:
@@ -152,7 +153,8 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
             "test_patience": _wait_timeout_s(run),
             "test_target": run.options.external_target or NONE,
         }
-    for host in plan.agents.keys() - test.params.keys():
+    hosts_without_tunnel_zone = plan.agents.keys() - test.params.keys()
+    for host in hosts_without_tunnel_zone:
         _mark_untested(run, host, t("connectivity.no_zone"))
     yield Step("Start the endpoints of the test", _agent_jobs(run, test, START, test.params))
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 import json
 import secrets
 import subprocess
@@ -12,7 +13,6 @@ import tempfile
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import datetime, timezone
-from fnmatch import filter as fnfilter
 from pathlib import Path
 from typing import Any
 
@@ -35,7 +35,7 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from .. import layers, loaders, nova_lookup, topology_readers
-from .. import options as public
+from .. import options as run_options
 from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
 from ..options import Options
@@ -46,7 +46,7 @@ from . import slices, watch
 # Servers take longest, and an interrupted run needs them most.
 _SERVERS_FIRST = ("api", "zookeeper", "cassandra", "gateway", "compute")
 _FOR_EVER_S = 1e9
-_SLOW_HOSTS = 200  # print a progress message above this size
+_LARGE_RECORD_HOSTS = 200  # print a progress message above this size
 _MAX_NOTES = 5  # lines to print about a merge
 
 
@@ -82,7 +82,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
     plan = None
     if options.handover:
         hosts, plan = slices.hosts_and_plan(invocation)
-        playbook = playbook_named("gather")  # from here on, split only gathers its share
+        playbook = playbook_named("gather")  # the split job also just collects from its hosts, as gather does
     if options.wait and "wait" in playbook.options:  # waiting collects from hosts at different times, so do not warn about that
         criteria = structs.replace(criteria, limits={**criteria.limits, "report_evidence_apart_s": _FOR_EVER_S})
     return {
@@ -93,7 +93,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "finished": None,
         "given": invocation.given,
         "options": {"layers": options.layers, "host_deadline": options.host_deadline},
-        "last_healthy": last_healthy(public.record_dir(options.record_dir)),
+        "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
         "hosts": hosts,
         "left_out": len(invocation.left_out(invocation.hosts)),
         "plan": plan,
@@ -110,7 +110,7 @@ def _find_maintenance(run: RunState) -> None:
     """
     inventory_hosts = run.invocation.members.get("all", ())
     for pattern in run.record.run.maintenance:
-        if not fnfilter(inventory_hosts, pattern):
+        if not fnmatch.filter(inventory_hosts, pattern):
             run.note(t("service.no_host", pattern=pattern) + did_you_mean(pattern, inventory_hosts, lists_known=False))
     if run.record.run.playbook.collects_from_fleet and not run.invocation.is_replay:
         nova_lookup.fetch_maintenance_state(run.record, run.invocation.cloud, run.note)
@@ -118,31 +118,41 @@ def _find_maintenance(run: RunState) -> None:
 
 def open_unchanged(run: RunState) -> None:
     """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
-    run.open(record_named(run.options))
+    run.open(open_requested_record(run.options))
 
 
 def reopen(run: RunState) -> None:
-    """Open an existing record, and store this run's criteria in it for a new analysis.
+    """Open the record in midonet_record for a new analysis, and save the thresholds, waivers and other settings to use in it.
 
-    A copy is used if the record must be anonymised, or if its disk is read-only or full.
+    The run works on a copy if the user asked for an anonymised record, or if the original's disk is read-only or full.
     """
-    record = record_named(run.options)
-    if len(record.hosts()) > _SLOW_HOSTS:
+    record = open_requested_record(run.options)
+    if len(record.hosts()) > _LARGE_RECORD_HOSTS:
         run.say(t("progress.analysing", n=len(record.hosts())))
-    criteria = criteria_for(run, record)
-    directory = _usable_directory(run, record.path, len(record.hosts()))
+    settings = criteria_for(run, record)
+    writable_directory = _usable_directory(run, record.path, len(record.hosts()))  # the record's own, or else a temporary one
+    can_write_in_place = writable_directory == record.path
     if run.options.anonymise:
-        parent = directory.parent if directory == record.path else directory
-        run.open(_anonymise(run, record, criteria, parent))
+        parent_of_copy = record.path.parent if can_write_in_place else writable_directory
+        run.open(_anonymise(run, record, settings, parent_of_copy))
         return
-    if directory != record.path:
-        record = merging.copied(record, free_path(directory))
-    stored_criteria = structs.asdict(criteria)
-    if record.path.parent.resolve() != public.record_dir("").resolve():
-        # The run after a fix must find this record beside its own.
-        stored_criteria["record_dir"] = short_path(record.path.parent)
-    record.update_manifest({"judged_by": stored_criteria})
-    run.open(Record.open(record.path))  # open it again, to forget any errors in the criteria that were just replaced
+    if not can_write_in_place:
+        record = merging.copied(record, free_path(writable_directory))
+    _save_analysis_settings(record, settings)
+    run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
+
+
+def _save_analysis_settings(record: Record, settings: Criteria) -> None:
+    """Save the thresholds, waivers and other settings of an analysis under "judged_by" in the record's manifest.
+
+    If the record is not in the default directory, its directory is saved too. Suggested commands pass it on as midonet_record_dir, so that
+    the run which verifies a fix finds this record.
+    """
+    stored_settings = structs.asdict(settings)
+    default_directory = run_options.record_dir(configured="")
+    if record.path.parent.resolve() != default_directory.resolve():
+        stored_settings["record_dir"] = short_path(record.path.parent)
+    record.update_manifest({"judged_by": stored_settings})
 
 
 def merge(run: RunState) -> None:
@@ -151,11 +161,11 @@ def merge(run: RunState) -> None:
     They come from the shared directory (midonet_handover), or from midonet_records as directories, tar archives or directories of records.
     """
     if run.options.handover:
-        record, notes = slices.merge_fetched(run, _new_path(run, 0), now())
+        record, notes = slices.merge_fetched(run, _new_path(run, host_count=0), now())
         record.update_manifest({"given": run.invocation.given})
     else:
         with merging.opened(_expand_record_paths(run.options.records)) as records:
-            record, notes = merging.merge(records, _new_path(run, 0))
+            record, notes = merging.merge(records, _new_path(run, host_count=0))
     for note in notes[:_MAX_NOTES]:
         run.note(one_line(note))
     if len(notes) > _MAX_NOTES:
@@ -179,7 +189,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     override them, and the options for the exit code are never taken from a record. Unless the user selects layers, a record that was
     collected for only some layers is analysed for those.
     """
-    criteria = structs.replace(run.invocation.criteria)
+    criteria = structs.replace(run.invocation.criteria)  # a copy
     recorded = record.original_run
     differences = _describe_differences(recorded, criteria)
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
@@ -189,7 +199,8 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
-    if criteria.roles == list(layers.ROLES) and (run.options.rules == "record" or _has_only_its_layers(record)):
+    selects_all_layers = criteria.roles == list(layers.ROLES)  # the default
+    if selects_all_layers and (run.options.rules == "record" or _has_only_its_layers(record)):
         criteria.roles = recorded.roles
         criteria.options = recorded.options
     if differences:
@@ -207,7 +218,7 @@ def _has_only_its_layers(record: Record) -> bool:
 
 
 def _describe_differences(recorded: Criteria, current: Criteria) -> str:
-    """Count the record's criteria that differ from the current ones, as in "2 waivers, 1 threshold"; return "" if none do."""
+    """Count the record's settings that differ from the current ones, as in "2 waivers, 1 threshold"; return "" if none do."""
     differences = {
         "waiver": sum(waiver not in current.waivers for waiver in recorded.waivers),
         "maintenance declaration": sum(pattern not in current.maintenance for pattern in recorded.maintenance),
@@ -218,7 +229,7 @@ def _describe_differences(recorded: Criteria, current: Criteria) -> str:
 
 
 def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Path) -> Record:
-    """Create an anonymised copy of the record in `directory`, store the anonymised criteria in it, and return it.
+    """Create an anonymised copy of the record in `directory`, store the anonymised analysis settings in it, and return it.
 
     The mapping between real names and aliases is saved next to the copy.
     """
@@ -232,9 +243,9 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
     # Host name patterns would not match the aliases, so expand them to host names first.
     waivers = []
     for waiver in criteria.waivers or record.original_run.waivers:
-        hosts = fnfilter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
+        hosts = fnmatch.filter(record.hosts(), waiver["host"]) if "host" in waiver else ["*"]
         waivers += [{**waiver, "host": host} for host in hosts]
-    maintenance = [host for pattern in criteria.maintenance for host in fnfilter(record.hosts(), pattern)]
+    maintenance = [host for pattern in criteria.maintenance for host in fnmatch.filter(record.hosts(), pattern)]
     criteria = structs.replace(criteria, waivers=waivers, maintenance=maintenance)
     copy.update_manifest({"judged_by": merging.rewrite_json(criteria, aliases.rewrite)})
     return copy
@@ -242,7 +253,7 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
 
 def _new_path(run: RunState, host_count: int) -> Path:
     """Reserve the directory for a new record of that many hosts."""
-    return free_path(_usable_directory(run, public.record_dir(run.options.record_dir), host_count))
+    return free_path(_usable_directory(run, run_options.record_dir(run.options.record_dir), host_count))
 
 
 def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
@@ -275,10 +286,10 @@ def _expand_record_paths(paths: Iterable[str]) -> list[str]:
     return expanded
 
 
-def record_named(options: Options) -> Record:
+def open_requested_record(options: Options) -> Record:
     """Open the record in midonet_record, which is a path or a name in the record directory. Raises UserError if there is none."""
     path = options.record
-    in_record_dir = public.record_dir(options.record_dir) / path
+    in_record_dir = run_options.record_dir(options.record_dir) / path
     if path and not Path(path).exists() and in_record_dir.is_dir():
         return loaders.open_record(in_record_dir)
     return loaders.open_record(path)

@@ -14,7 +14,7 @@ from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
 from .. import nova_lookup, pipeline
-from .. import options as public
+from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState
@@ -45,7 +45,7 @@ def diagnose(run: RunState) -> None:
     except RecordError as error:
         run.note(f"there is no report: {error}")
     # Analysing an existing record must not delete its neighbours, such as other slices.
-    if not options.record and record.path.parent == public.record_dir(options.record_dir):
+    if not options.record and record.path.parent == run_options.record_dir(options.record_dir):
         prune(record.path, options.keep_records)
     _set_outcome(run, diagnosis, shared_report)
 

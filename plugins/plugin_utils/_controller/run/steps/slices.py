@@ -30,7 +30,7 @@ from ..jobs import Fetch, Step, Store
 from ..options import Options
 from ..state import Hosts, Invocation, RunState
 
-_PLAN = "plan.tar.gz"
+_PLAN_ARCHIVE = "plan.tar.gz"
 
 NO_CONNECTIVITY = (
     "the connectivity test needs all hosts in one job: run midonet.diagnostics.connectivity with job slicing 1, "
@@ -61,17 +61,17 @@ def fetch(run: RunState) -> Iterator[Step]:
 
 def store(run: RunState) -> Iterator[Step]:
     """Copy an archive of the record, and its HTML report if it has one, to midonet_handover if that option is set."""
-    record, place = run.record, run.options.handover
+    record, shared_directory = run.record, run.options.handover
     # A job in which our code crashed stores nothing: merge would not notice the crash, but does notice a missing record.
     has_crashed = bool(record.run.plan and logged_internal_errors(str(record.path)))
-    if not place or has_crashed:
+    if not shared_directory or has_crashed:
         return
     archive_path = run.invocation.scratch / _archive_name(record)
     archive.pack(record.path, archive_path)
     files = [file for file in (archive_path, record.path / "report.html") if file.exists()]
-    yield from _transfer_files(Store(place, list(map(str, files))))
+    yield from _transfer_files(Store(shared_directory, list(map(str, files))))
     for file in files:
-        run.note(f"{place}/{file.name}", "stored")
+        run.note(f"{shared_directory}/{file.name}", "stored")
 
 
 def _transfer_files(job: Fetch | Store) -> Iterator[Step]:
@@ -95,7 +95,7 @@ def hosts_and_plan(invocation: Invocation) -> tuple[Hosts, dict[str, Any]]:
     if not invocation.playbook.splits:
         _servers, plan = fetched_plan(invocation)
         return hosts, {"id": plan.id}
-    agent_hosts = slice_of(hosts, 1, 1)
+    agent_hosts = slice_of(hosts, number=1, count=1)  # all hosts except the servers
     servers = {name: entry for name, entry in hosts.items() if name not in agent_hosts}
     if not servers:
         raise UserError("split found no ZooKeeper, Cassandra or API host: run it on the whole inventory, with job slicing 1")
@@ -115,19 +115,19 @@ def fetched_plan(invocation: Invocation) -> tuple[Record, SlicePlan]:
         UserError: The archive is missing, damaged, or not from a split job.
     """
     scratch_dir = invocation.scratch
-    if not (scratch_dir / _PLAN).exists():
-        raise UserError(f"midonet_handover has no {_PLAN}: run midonet.diagnostics.split first")
+    if not (scratch_dir / _PLAN_ARCHIVE).exists():
+        raise UserError(f"midonet_handover has no {_PLAN_ARCHIVE}: run midonet.diagnostics.split first")
     directory = scratch_dir / "plan"
     try:
         if not directory.exists():
             directory.mkdir()
-            archive.unpack(scratch_dir / _PLAN, directory)
-        servers = Record.open(directory)
+            archive.unpack(scratch_dir / _PLAN_ARCHIVE, directory)
+        split_record = Record.open(directory)
     except RecordError as error:
         raise UserError(f"{_error_without_directory(error, scratch_dir)}; run midonet.diagnostics.split again") from error
-    if servers.run.plan is None or servers.run.is_slice:
-        raise UserError(f"{_PLAN} is no plan: run midonet.diagnostics.split again")
-    return servers, servers.run.plan
+    if split_record.run.plan is None or split_record.run.is_slice:
+        raise UserError(f"{_PLAN_ARCHIVE} is no plan: run midonet.diagnostics.split again")
+    return split_record, split_record.run.plan
 
 
 def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[str]]:
@@ -142,8 +142,8 @@ def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[s
         The merged record, and notes about the merge for the user.
     """
     scratch_dir = run.invocation.scratch
-    servers, plan = fetched_plan(run.invocation)
-    records = {_PLAN: servers}
+    split_record, plan = fetched_plan(run.invocation)
+    records = {_PLAN_ARCHIVE: split_record}
     with ExitStack() as stack:
         for file in sorted(scratch_dir.glob("slice-*")):
             try:
@@ -157,8 +157,8 @@ def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[s
                 run.note(f"not used: {file.name} belongs to another plan")
         merged, notes = merge.merge(records, target)
     missing = set(plan.hosts or ()).difference(merged.hosts())
-    slices = MergedSlices(sorted(missing), started=servers.run.started, finished=now)
-    merged.update_manifest({"kind": "merge", "left_out": servers.run.left_out, "slices": slices})
+    slices = MergedSlices(sorted(missing), started=split_record.run.started, finished=now)
+    merged.update_manifest({"kind": "merge", "left_out": split_record.run.left_out, "slices": slices})
     return merged, notes
 
 
@@ -170,7 +170,7 @@ def _archive_name(record: Record) -> str:
     if record.run.is_slice:
         digest = hashlib.sha256(json.dumps(record.hosts()).encode()).hexdigest()
         return f"slice-{digest[:12]}.tar.gz"
-    return _PLAN if record.run.plan else "record.tar.gz"
+    return _PLAN_ARCHIVE if record.run.plan else "record.tar.gz"
 
 
 def _error_without_directory(error: RecordError, scratch_dir: Path) -> str:

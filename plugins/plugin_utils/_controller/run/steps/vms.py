@@ -175,7 +175,8 @@ def _plan_trace(run: RunState, ends: _Ports, attachments: Sequence[Sequence[Atta
     """
     with_gateways = any(end["outside"] for end in ends)
     _narrow_run(run, [[end] for end in ends], list(chain.from_iterable(attachments)), with_gateways)
-    if run.options.probe and len(ends) == 2:
+    are_both_ends_attached = len(ends) == 2  # `ends` lacks an endpoint that has no tap or uplink
+    if run.options.probe and are_both_ends_attached:
         _announce(run, ", ".join(run.hosts), t("tool.ping"))
         run.record.update_manifest({"probe": not run.invocation.is_check_mode})
     try:
@@ -232,37 +233,37 @@ def show_status(run: RunState) -> None:
 def show_trace(run: RunState) -> None:
     """Print each hop of a trace, where its packets are lost and the causes found there; write trace.html and set the run's outcome."""
     record, options = run.record, run.options
-    topology, endpoints_with_hosts, window = _resolve_to_show(run)
+    topology, endpoints_with_hosts, history_window = _resolve_to_show(run)
     facts = {host: facts_of(record, host) for host in record.hosts() if _has_host_evidence(record, host)}
-    start, goal = endpoints_with_hosts
+    source_with_host, destination_with_host = endpoints_with_hosts
     endpoints = [endpoint for endpoint, _host in endpoints_with_hosts]
     source, destination = endpoints
     service = options.service
     names = labels_by_id(topology)
     tool_results = {host: read_tool_results(record.outputs(host), endpoints, names) for host in facts}
 
-    verdict = diagnose.diagnose_trace(topology, facts, start, goal, service, tool_results, link_rule)
+    verdict = diagnose.diagnose_trace(topology, facts, source_with_host, destination_with_host, service, tool_results, link_rule)
     if record.run.probe and not can_probe(source, destination, service):
         verdict = downgrade_silence_without_probes(verdict)
-    diagnosis, underlay = pipeline.diagnose_for_trace(record)
+    diagnosis, underlay_results = pipeline.diagnose_for_trace(record)
     verdict = add_provisional_caveat(verdict, endpoints, diagnosis["in_flux"])
     verdict, causes = match_causes(verdict, endpoints, diagnosis["causes"])
     if not _blames_firewall(causes):
         attachments = [find_attachments(topology, facts, endpoint, host) for endpoint, host in endpoints_with_hosts]
-        firewall_findings = underlay.reported(_FIREWALL_CHECK)
+        firewall_findings = underlay_results.reported(_FIREWALL_CHECK)
         verdict = add_firewall_rule(verdict, attachments, firewall_findings, host_rule)
-    path = render_result(verdict)
-    path["fix"] = with_login(path["fix"], command_line(record))
-    if path["fix"] and len(path["hosts"]) == 1:
-        path["fix"] = pipeline.adapt_fix_to_host(record, path["hosts"][0], path["fix"])
+    trace_result = render_result(verdict)
+    trace_result["fix"] = with_login(trace_result["fix"], command_line(record))
+    if trace_result["fix"] and len(trace_result["hosts"]) == 1:
+        trace_result["fix"] = pipeline.adapt_fix_to_host(record, trace_result["hosts"][0], trace_result["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    history_notes = _history_notes(window, topology_history.describe_connection_history(window, endpoints, traffic)) if window else []
+    history_notes = _history_notes(history_window, topology_history.describe_connection_history(history_window, endpoints, traffic)) if history_window else []
     notes = _notes(tool_results, diagnosis) + history_notes
 
-    run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, path, causes, notes))
-    _write_report(run, "trace.html", path_html(endpoints, path, causes, notes))
-    summary = t("trace_answer.summary", answer=path["answer"], cause=causes and causes[0]["title"])
-    _set_outcome(run, diagnosis, _OUTCOME_OF_PATH[path["outcome"]], summary)
+    run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes))
+    _write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes))
+    summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
+    _set_outcome(run, diagnosis, _OUTCOME_OF_PATH[trace_result["outcome"]], summary)
 
 
 def _write_report(run: RunState, name: str, html: str) -> None:
@@ -361,10 +362,11 @@ def _resolve_endpoints(topology: Topology, names: Sequence[str]) -> tuple[list[R
         if isinstance(error, PortlessVm) and len(names) == 1:
             return [error.endpoint], []
         raise UserError(str(error)) from None
-    if ports_by_vm[0][0]["kind"] in ("dhcp", "metadata"):
+    source_ports = ports_by_vm[0]
+    if source_ports[0]["kind"] in ("dhcp", "metadata"):
         raise UserError(f"{names[0]} can only be the far end of a trace: -e midonet_to={names[0]}")
     if len(ports_by_vm) == 1:
-        return with_missing_ports(topology, ports_by_vm[0]), []
+        return with_missing_ports(topology, source_ports), []
     pair = choose_pair(topology, *ports_by_vm)
     if pair.source["kind"] == "address":
         raise UserError(f"{names[0]} is {pair.source['role']}; a trace starts at a VM or outside the cloud")
@@ -430,7 +432,8 @@ def _describe_former_endpoints(window: HistoryWindow, names: Sequence[str], serv
         ends, _choices = _resolve_endpoints(window.then, names)
     except UserError:
         return []
-    if len(names) == 2:
+    is_trace = len(names) == 2  # locate takes a single name
+    if is_trace:
         clauses = topology_history.describe_connection_history(window, ends, Traffic(service))
     else:
         clauses = topology_history.describe_vm_history(window, ends, service)

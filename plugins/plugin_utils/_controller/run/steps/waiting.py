@@ -22,7 +22,7 @@ from ..jobs import Step
 from ..layers import GROUPS
 from ..state import RunState
 from ..topology_readers import SNAPSHOT_COMMANDS
-from .collect import first_round, snapshot_jobs
+from .collect import round_1_jobs, snapshot_jobs
 from .records import now
 
 # Attempts are limited, because each nests Ansible's includes one level deeper.
@@ -44,7 +44,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         return
     started_s = datetime.fromisoformat(str(record.run.started)).timestamp()
     up_after_s: dict[str, int | None] = {}
-    newer_than_topology: list[str] = []
+    hosts_collected_after_snapshot: list[str] = []
     for attempt in itertools.count():
         elapsed_s = round(time.time() - started_s)
         remaining_s = limit_s - elapsed_s
@@ -54,8 +54,8 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         if hosts and all(_has_refused_access(record, host) for host in hosts):
             run.note(t("wait.refused", hosts=plain.hosts(hosts)), "wait")
             return
-        if not hosts and newer_than_topology:  # the topology may have broken during the wait
-            hosts = newer_than_topology
+        if not hosts and hosts_collected_after_snapshot:  # the topology may have broken during the wait
+            hosts = hosts_collected_after_snapshot
             reads_topology = True
         elif not hosts or remaining_s <= 0:
             outcome = "time_up" if hosts else diagnosis["verdict"]["outcome"]
@@ -64,7 +64,7 @@ def wait_until_healthy(run: RunState) -> Iterator[Step]:
         else:
             run.note(t("wait.line", elapsed=elapsed_s, limit=limit_s, hosts=plain.hosts(hosts), reason=reason(diagnosis)), "wait")
             reads_topology = _pause(record, diagnosis, remaining_s, attempt)
-        newer_than_topology = [] if reads_topology else hosts
+        hosts_collected_after_snapshot = [] if reads_topology else hosts
         yield _collect_again(run, hosts, reads_topology)
 
 
@@ -90,7 +90,7 @@ def _pause(record: Record, diagnosis: Diagnosis, remaining_s: int, attempt: int)
 def _collect_again(run: RunState, hosts: list[str], reads_topology: bool) -> Step:
     """Return the step that repeats round 1 on these hosts, replacing their output, and then optionally reads the topology again."""
     gc.collect()  # free the facts and the topology of earlier attempts
-    jobs = first_round(run, run.hosts, {}, replaces_earlier=True)
+    jobs = round_1_jobs(run, run.hosts, addresses={}, replaces_earlier=True)
     attempts = topology_readers.plan(run.record, set(run.hosts), hosts) if reads_topology else []
     return Step("Wait for the cloud", {host: jobs[host] for host in hosts}, then=snapshot_jobs(attempts))
 

@@ -64,22 +64,24 @@ class Problem(Struct, frozen=True):
     far_side: str = ""
     example: str = ""
 
-    def is_met_at(self, places: Collection[str | None]) -> bool:
+    def is_met_at(self, device_ids: Collection[str | None]) -> bool:
         """Return whether a packet that crosses the devices with these UUIDs can hit the problem.
 
         Matching on `prefixes` alone is not enough, because tenants reuse private addresses.
         """
-        return not self.place or self.place in places or self.far_side in places
+        applies_at_any_device = not self.place
+        # `place` is the device with the problem. For a broken link, `far_side` is the device at the other end.
+        return applies_at_any_device or self.place in device_ids or self.far_side in device_ids
 
     @classmethod
-    def of(cls, explanation: DropExplanation, vms: Sequence[str], otherwise: Kind = Kind.NOT_MADE) -> Problem:
+    def of(cls, explanation: DropExplanation, vms: Sequence[str], kind_if_configured: Kind = Kind.NOT_MADE) -> Problem:
         """Convert the explanation of a packet drop into a problem.
 
         Args:
             vms: The port UUIDs of the affected VMs.
-            otherwise: The kind to use if the drop is configured. If MidoNet deviates from Neutron, the kind is always NOT_MADE.
+            kind_if_configured: The kind to use if the drop is configured. If MidoNet deviates from Neutron, the kind is always NOT_MADE.
         """
-        kind = Kind.NOT_MADE if explanation.is_fault else otherwise
+        kind = Kind.NOT_MADE if explanation.is_fault else kind_if_configured
         return cls(kind, explanation.subject, explanation.text, explanation.fix, vms, nodes=explanation.nodes)
 
 
@@ -110,7 +112,7 @@ class Cloud:
         """Return the port UUIDs of the running VMs on a bridge."""
         return [port.id for port in self._on_bridge.get(bridge or "", ())]
 
-    def affected_by(self, device: str) -> list[str]:
+    def vms_behind(self, device: str) -> list[str]:
         """Return the port UUIDs of the running VMs whose path out of the cloud crosses a bridge or router.
 
         For an external network, this includes the VMs behind every router that has its gateway there.
@@ -118,7 +120,7 @@ class Cloud:
         Raises:
             NotSimulated: A required part of the topology was not read.
         """
-        reached = {device: None}
+        reached = {device: None}  # an ordered set
         pending = [device]
         while pending:
             downstream = [neighbour for neighbour in self._downstream_devices(pending.pop()) if neighbour not in reached]
@@ -155,21 +157,21 @@ class Cloud:
         subnet = subnet_of(self.topology, peer.device_id, gateway.address) if peer else None
         return subnet.gateway if subnet else None
 
-    def using_snat(self, router: str) -> list[str]:
+    def vms_using_snat(self, router: str) -> list[str]:
         """Return the port UUIDs of the running VMs behind a router that depend on SNAT because they have no floating IP.
 
         Raises:
             NotSimulated: A required part of the topology was not read.
         """
-        return [vm for vm in self.affected_by(router) if vm not in self.topology.neutron.floating_ips_by_port]
+        return [vm for vm in self.vms_behind(router) if vm not in self.topology.neutron.floating_ips_by_port]
 
     @cached_property
-    def wanted_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
+    def neutron_subnet_gateways(self) -> dict[tuple[str | None, str | None], str | None]:
         """The gateway address of each Neutron subnet with DHCP, by (network UUID, prefix)."""
         subnets = self.topology.neutron.subnets.values()
         return {(subnet.network_id, subnet.prefix): subnet.gateway for subnet in subnets if subnet.dhcp is not False}
 
-    def in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
+    def vm_ports_in_subnet(self, bridge: str | None, prefix: str | None) -> list[NeutronPort]:
         """Return the Neutron ports of the running VMs on a bridge that have an address in `prefix`.
 
         Raises:

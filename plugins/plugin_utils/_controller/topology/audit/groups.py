@@ -36,7 +36,7 @@ def missing_chains(cloud: Cloud, devices: Sequence[str]) -> Iterator[Problem]:
         subject, fix = lost_chain(topology, chain, dependent_devices[0])
         listed = names.listing(names.device(topology, device) for device in dependent_devices)
         text = f"{subject} has lost a chain, so an agent that starts now drops all packets of {listed} (chain {chain})"
-        vms = [vm for device in dependent_devices for vm in cloud.affected_by(device)]
+        vms = [vm for device in dependent_devices for vm in cloud.vms_behind(device)]
         yield Problem(Kind.MISSING_CHAIN, subject, text, fix, vms)
 
 
@@ -88,7 +88,7 @@ def _vms_depending_on(cloud: Cloud, group: str) -> list[str]:
     filters = {port.id: (port.in_filter, port.out_filter) for port in cloud.running}
     direct_users = [vm for vm, chains in filters.items() if any(group in rule.condition.groups for rule in topology.rules_reached(chains))]
     devices = [device for device in (*topology.bridges, *topology.routers) if group in topology.missing_groups(device)]
-    return list(dict.fromkeys([*direct_users, *(vm for device in devices for vm in cloud.affected_by(device))]))
+    return list(dict.fromkeys([*direct_users, *(vm for device in devices for vm in cloud.vms_behind(device))]))
 
 
 def lost_chain(topology: Topology, chain: str, device: str) -> tuple[NamedObject, str]:
@@ -104,9 +104,8 @@ def lost_chain(topology: Topology, chain: str, device: str) -> tuple[NamedObject
     for group in dict.fromkeys(in_use):
         missing_directions = [direction for direction in _DIRECTIONS if not _chain_of(topology, group, direction)]
         if missing_directions:
-            return names.group(
-                topology, group
-            ), f"Do not restart any agent yet. {_missing_chain_fix(topology, chain, group, missing_directions)}"
+            owner = names.group(topology, group)
+            return owner, f"Do not restart any agent yet. {_missing_chain_fix(topology, chain, group, missing_directions)}"
     fix = f"Do not restart any agent yet. Delete the rules that jump to chain {chain}, or recreate the port or router that refers to it."
     return names.device(topology, device), fix
 
@@ -311,7 +310,8 @@ def fixed_port_rules(cloud: Cloud, port: Port) -> Iterator[Problem]:
     if not _has_groups(topology, port.id):
         return
     for chain in filter(None, (port.out_filter, port.in_filter)):
-        if topology.chain_owner(chain)[1] != port.id:
+        _role, owner_id = topology.chain_owner(chain)
+        if owner_id != port.id:
             continue
         lost = lost_reply_rule(topology, port.id, chain)
         if lost:
@@ -343,8 +343,10 @@ def _lost_port_rule(topology: Topology, port_id: str, chain: str, kind: Kind, pu
         purpose: What the rule does, such as "accepts replies".
     """
     subject = names.port(topology, port_id)
-    direction = "ingress" if topology.chain_owner(chain)[0] == "OS_PORT_OUTBOUND" else "egress"
+    chain_role, _owner_id = topology.chain_owner(chain)
+    direction = "ingress" if chain_role == "OS_PORT_OUTBOUND" else "egress"  # what leaves the bridge enters the VM
     text = f"the {direction} filter of {subject} has lost the rule that {purpose}"
-    # Filters are simulated with requests only, so the simulation cannot show whether a missing rule for replies is harmless.
+    # A problem with a `suspect` only counts as a fault if simulation shows that the filter now passes different traffic. Only requests
+    # are simulated, so a missing rule for replies has no suspect and always counts.
     suspect = port_id if kind is Kind.TOO_OPEN else None
     return Problem(kind, subject, text, resend("port", [port_id]), [port_id], nodes=[chain], suspect=suspect)

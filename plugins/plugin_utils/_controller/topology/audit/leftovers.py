@@ -36,7 +36,8 @@ def translations(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Proble
     for pair_rules in by_pair.values():
         public, fixed = _address_pair(pair_rules[0])
         floating = cloud.floating_ips.get(public)
-        is_from_neutron = floating is not None or any(topology.chain_owner(rule.chain_id)[0].startswith("OS_FLOAT_") for rule in pair_rules)
+        chain_owners = (topology.chain_owner(rule.chain_id) for rule in pair_rules)
+        is_from_neutron = floating is not None or any(role.startswith("OS_FLOAT_") for role, _owner_id in chain_owners)
         if is_ipv4(public) and is_ipv4(fixed) and is_from_neutron and not _is_accounted_for(floating, router, fixed, by_pair):
             yield _stale_translation(cloud, router, pair_rules)
 
@@ -170,5 +171,5 @@ def enabled(cloud: Cloud, neutron_object: NeutronPort | NeutronRouter | NeutronN
     subject = names.port(topology, uuid) if is_port else names.device(topology, uuid)
     noun: admin_state.Noun = "network" if uuid in topology.bridges else "router"
     fix = admin_state.reconcile(topology, "port" if is_port else noun, uuid)
-    vms = cloud.vms_among([uuid]) if is_port else cloud.affected_by(uuid)
+    vms = cloud.vms_among([uuid]) if is_port else cloud.vms_behind(uuid)
     yield Problem(Kind.TOO_OPEN, subject, f"{subject} is administratively down in Neutron, but up in MidoNet", fix, vms, nodes=[uuid])

@@ -28,7 +28,7 @@ def disabled(cloud: Cloud, bridge: Bridge) -> Iterator[Problem]:
         NotSimulated: A required part of the topology was not read.
     """
     if bridge.admin_up is False:
-        yield Problem.of(drops.disabled_device(cloud.topology, bridge.id), cloud.affected_by(bridge.id), Kind.DISABLED)
+        yield Problem.of(drops.disabled_device(cloud.topology, bridge.id), cloud.vms_behind(bridge.id), Kind.DISABLED)
 
 
 def missing_device(cloud: Cloud, device: str) -> Iterator[Problem]:
@@ -46,7 +46,7 @@ def missing_device(cloud: Cloud, device: str) -> Iterator[Problem]:
     listed = names.listing(names.port(topology, port.id) for port in ports)
     text = f"{subject} is gone from NSDB, while its ports are still there ({listed})"
     fix = "MidoNet does not leave ports behind. Find out who edited or restored ZooKeeper's data, and restore the node from a backup."
-    yield Problem(Kind.MISSING_CHAIN, subject, text, fix, cloud.affected_by(device))
+    yield Problem(Kind.MISSING_CHAIN, subject, text, fix, cloud.vms_behind(device))
 
 
 def dhcp(cloud: Cloud, neutron_subnet: NeutronSubnet) -> Iterator[Problem]:
@@ -63,7 +63,7 @@ def dhcp(cloud: Cloud, neutron_subnet: NeutronSubnet) -> Iterator[Problem]:
     if not is_ipv4(neutron_subnet.prefix) or bridge not in cloud.topology.bridges:
         return
     subject = NamedObject("subnet", neutron_subnet.id, neutron_subnet.name or neutron_subnet.prefix)
-    vms = cloud.in_subnet(bridge, neutron_subnet.prefix)
+    vms = cloud.vm_ports_in_subnet(bridge, neutron_subnet.prefix)
     if neutron_subnet.dhcp is False:
         yield _disabled_dhcp_problem(cloud, subject, neutron_subnet, vms)
         return
@@ -75,14 +75,14 @@ def dhcp(cloud: Cloud, neutron_subnet: NeutronSubnet) -> Iterator[Problem]:
     if not midonet_subnets or midonet_subnets[0].enabled is False:
         text = f"{subject} has DHCP in Neutron, but not in MidoNet, so VMs lose their addresses when their leases end"
         fix = resend("subnet", [subject.id]) if midonet_subnets else _missing_subnet_fix(cloud, neutron_subnet)
-        fix += after_subnet_update(cloud.topology, bridge, is_damaged=True)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(vms), bridge, _DHCP_CLIENTS, nodes=[subject.id])
+        fix += advice_after_subnet_update(cloud.topology, bridge, is_damaged=True)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(vms), place=bridge, prefixes=_DHCP_CLIENTS, nodes=[subject.id])
         return
     if neutron_subnet.gateway and midonet_subnets[0].gateway != neutron_subnet.gateway:
         text = f"DHCP of {subject} announces the gateway {midonet_subnets[0].gateway or 'none'} instead of {neutron_subnet.gateway}"
-        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, bridge, is_damaged=True)
+        fix = resend("subnet", [subject.id]) + advice_after_subnet_update(cloud.topology, bridge, is_damaged=True)
         prefixes = (*_DHCP_CLIENTS, *filter(None, [midonet_subnets[0].gateway]))  # VMs send ARP requests for the wrong gateway
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(vms), bridge, prefixes, [subject.id])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(vms), place=bridge, prefixes=prefixes, nodes=[subject.id])
     yield from _wrong_host_routes(cloud, subject, neutron_subnet, midonet_subnets[0], _port_ids(vms))
     yield from _missing_leases(cloud, subject, midonet_subnets[0], vms)
 
@@ -102,9 +102,9 @@ def _wrong_host_routes(
         announced = ", ".join(sorted(midonet_routes)) or "none"
         expected = ", ".join(sorted(neutron_routes)) or "none"
         text = f"DHCP of {subject} announces the host routes {announced} instead of {expected}"
-        fix = resend("subnet", [subject.id]) + after_subnet_update(cloud.topology, midonet_subnet.bridge_id, is_damaged=True)
+        fix = resend("subnet", [subject.id]) + advice_after_subnet_update(cloud.topology, midonet_subnet.bridge_id, is_damaged=True)
         kind = Kind.NOT_MADE if neutron_routes - midonet_routes else Kind.DRIFT
-        yield Problem(kind, subject, text, fix, vms, midonet_subnet.bridge_id, nodes=[subject.id])
+        yield Problem(kind, subject, text, fix, vms, place=midonet_subnet.bridge_id, nodes=[subject.id])
 
 
 def _missing_subnet_fix(cloud: Cloud, neutron_subnet: NeutronSubnet) -> str:
@@ -121,7 +121,7 @@ def _missing_subnet_fix(cloud: Cloud, neutron_subnet: NeutronSubnet) -> str:
     )
 
 
-def after_subnet_update(topology: Topology, bridge: str, is_damaged: bool = False) -> str:
+def advice_after_subnet_update(topology: Topology, bridge: str, is_damaged: bool = False) -> str:
     """Write the advice to append to any fix that updates a subnet, or "" if the network has no load balancer.
 
     Updating a subnet deletes routes of the network's load balancers, so the advice is to add them again.
@@ -184,8 +184,8 @@ def _disabled_dhcp_problem(cloud: Cloud, subject: NamedObject, neutron_subnet: N
     had_dhcp = any(contains(neutron_subnet.prefix, address) for address in dhcp_addresses)
     text = f"DHCP is disabled on {subject}, so its VMs get no address"
     fix = remedy("Unless they are configured by other means, run `openstack subnet set --dhcp {}`.", subject.id)
-    fix += after_subnet_update(cloud.topology, bridge)
-    return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _port_ids(vms), bridge, _DHCP_CLIENTS)
+    fix += advice_after_subnet_update(cloud.topology, bridge)
+    return Problem(Kind.DISABLED if had_dhcp else Kind.CHOICE, subject, text, fix, _port_ids(vms), place=bridge, prefixes=_DHCP_CLIENTS)
 
 
 def _missing_leases(cloud: Cloud, subject: NamedObject, subnet: Subnet, vms: list[NeutronPort]) -> Iterator[Problem]:
@@ -197,7 +197,7 @@ def _missing_leases(cloud: Cloud, subject: NamedObject, subnet: Subnet, vms: lis
         listed = names.listing(names.port(cloud.topology, port.id) for port in affected_ports)
         text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
         fix = restore_leases(cloud.topology, _port_ids(affected_ports))
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(affected_ports), subnet.bridge_id, _DHCP_CLIENTS, nodes=[subject.id])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(affected_ports), place=subnet.bridge_id, prefixes=_DHCP_CLIENTS, nodes=[subject.id])
 
 
 def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
@@ -223,7 +223,7 @@ def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:
 
 def _is_wrong_gateway(cloud: Cloud, subnet: Subnet, next_hop: str) -> bool:
     """Return whether `next_hop` is the subnet's gateway in MidoNet while Neutron has a different gateway."""
-    neutron_gateway = cloud.wanted_gateways.get((subnet.bridge_id, subnet.network))
+    neutron_gateway = cloud.neutron_subnet_gateways.get((subnet.bridge_id, subnet.network))
     return next_hop == subnet.gateway and neutron_gateway not in (None, next_hop)
 
 
@@ -234,7 +234,7 @@ def _announced_routes(cloud: Cloud, subnet: Subnet) -> dict[tuple[str, str], lis
     """
     leases = subnet.leases_by_mac
     routes: dict[tuple[str, str], list[str]] = {}
-    for port in cloud.in_subnet(subnet.bridge_id, subnet.network):
+    for port in cloud.vm_ports_in_subnet(subnet.bridge_id, subnet.network):
         if port.mac not in leases:
             continue
         settings = settings_for(subnet, leases[str(port.mac)])
@@ -258,17 +258,17 @@ def _dead_route_problem(cloud: Cloud, subnet: Subnet, destination: str, next_hop
     if destination == _METADATA:
         text = f"VMs on {subject} are told to fetch their metadata via {next_hop}"
         fix = remedy("Check Neutron's DHCP agent: `openstack network agent list --network {}`.", bridge)
-        return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+        return Problem(Kind.DEAD_END, subject, text, fix, vms, place=bridge, prefixes=[destination])
     if destination == "0.0.0.0/0" and not cloud.topology.bridges.resolve(bridge).router_ports.all():
         text = f"{subject} has no router, and its VMs are given the gateway {next_hop}"
         neutron_subnet = subnet_of(cloud.topology, bridge, subnet.gateway)
         fix = remedy("If it needs one, run `openstack router add subnet ROUTER {}`.", neutron_subnet.id if neutron_subnet else "SUBNET")
-        return Problem(Kind.CHOICE, subject, text, fix, vms, bridge, [destination])
+        return Problem(Kind.CHOICE, subject, text, fix, vms, place=bridge, prefixes=[destination])
     text = f"DHCP on {subject} announces a route to {destination} via {next_hop}"
     fix = remedy(
         "Correct the subnet's gateway or host routes, or the ports' DHCP options: `openstack subnet list --long --network {}`.", bridge
     )
-    return Problem(Kind.DEAD_END, subject, text, fix, vms, bridge, [destination])
+    return Problem(Kind.DEAD_END, subject, text, fix, vms, place=bridge, prefixes=[destination])
 
 
 def address_entries(cloud: Cloud, port: Port) -> Iterator[Problem]:
@@ -298,13 +298,13 @@ def _wrong_entries(cloud: Cloud, port: Port, mac: str, address: str) -> Iterator
         text = f"the ARP table of {names.device(topology, bridge)} has {listed_mac} for {address}, but {subject} has {mac}"
         purpose = f"Look for a VM that uses {address} too. If there is none, delete the entry."
         fix = repair("arp", [port.id], purpose, [api_repairs.delete_arp_entry(bridge, address, listed_mac)])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], bridge, [address])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], place=bridge, prefixes=[address])
     listed_port = topology.bridges.resolve(bridge).port_of_mac(mac)
     if listed_port not in (None, port.id):
         other = names.port(topology, str(listed_port))
         text = f"the MAC table of {names.device(topology, bridge)} sends frames for {subject} ({mac}) to {other}"
         fix = f"Check whether the VM on {other} uses or reflects {mac}."
-        yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], bridge, [address])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, [port.id], place=bridge, prefixes=[address])
 
 
 def _is_shared(cloud: Cloud, bridge: str, address: str) -> bool:

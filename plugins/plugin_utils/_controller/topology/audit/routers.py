@@ -23,7 +23,7 @@ from ..simulation.router import is_plugged
 from .cloud import Cloud, Kind, Problem
 
 _ANYWHERE = "0.0.0.0/0"
-_NO_COMMAND = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
+_NO_SAFE_FIX = "No safe command is known, because MidoNet has lost more of this router. Search Neutron's log for the call that failed."
 _ROUTING_CHAINS = ("OS_PRE_ROUTING", "OS_POST_ROUTING")
 _SNAT_PORTS_BEFORE_5 = "1-65535"
 # MidoNet XORs a router's UUID with these masks to derive the UUIDs of its two SNAT rules in OS_SKIP_SNAT.
@@ -41,7 +41,7 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
     topology = cloud.topology
     # The state of an edge router is left to the gateway checks.
     if router.admin_up is False and router.id not in topology.uplinks:
-        yield Problem.of(drops.disabled_device(topology, router.id), cloud.affected_by(router.id), Kind.DISABLED)
+        yield Problem.of(drops.disabled_device(topology, router.id), cloud.vms_behind(router.id), Kind.DISABLED)
     for port in router.ports.all():
         peer = port.peer
         if not peer:
@@ -50,7 +50,7 @@ def disabled(cloud: Cloud, router: Router) -> Iterator[Problem]:
         if disabled_ends:
             is_gateway = peer.id == cloud.gateway_ports.get(router.id)
             cut_off = router.id if is_gateway else peer.device_id
-            yield Problem.of(drops.disabled_port(topology, disabled_ends[0].id), cloud.affected_by(cut_off), Kind.DISABLED)
+            yield Problem.of(drops.disabled_port(topology, disabled_ends[0].id), cloud.vms_behind(cut_off), Kind.DISABLED)
 
 
 def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
@@ -62,7 +62,7 @@ def disabled_firewall(cloud: Cloud, router: Router) -> Iterator[Problem]:
     topology = cloud.topology
     for chain in topology.reachable_chains(router.out_filters):
         if drops.is_disabled_firewall(topology, chain):
-            yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.affected_by(router.id), Kind.DISABLED)
+            yield Problem.of(drops.disabled_firewall(topology, chain, router.id), cloud.vms_behind(router.id), Kind.DISABLED)
 
 
 def _linked_router_port(topology: Topology, neutron_port_id: str | None, router: str) -> Port | None:
@@ -110,12 +110,12 @@ def interfaces(cloud: Cloud, neutron_port: NeutronPort) -> Iterator[Problem]:
         text = f"{interface} exists in Neutron, but is not linked in MidoNet"
         prefixes = [subnet.prefix for subnet in topology.neutron.subnets.values() if subnet.network_id == bridge]
         fix = _relink_fix(topology, neutron_port, router) or _missing_interface_fix(topology, neutron_port, addresses[0])
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, prefixes, far_side=bridge)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(bridge), place=router, prefixes=prefixes, far_side=bridge)
     elif not _has_route(topology.routers.resolve(router).routes.all(), port.network):
         text = f"{interface} has lost its route to {port.network}"
         fix = add_route(router, str(port.network), port.id)
         nodes = nodes_dating_loss(topology, port.id)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(bridge), router, [port.network], nodes)
+        yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(bridge), place=router, prefixes=[port.network], nodes=nodes)
 
 
 def _relink_fix(topology: Topology, neutron_port: NeutronPort, router: str) -> str:
@@ -134,7 +134,7 @@ def _missing_interface_fix(topology: Topology, neutron_port: NeutronPort, addres
     """
     subnet = subnet_of(topology, neutron_port.network_id, address)
     if subnet is None:
-        return _NO_COMMAND
+        return _NO_SAFE_FIX
     requests = api_repairs.recreate(api_repairs.PORTS, neutron_port.id)
     requests.append(api_repairs.add_interface(str(neutron_port.device_id), neutron_port.id, subnet.id))
     purpose = "Delete what MidoNet has left of the interface, and copy it from Neutron again. Then check for extra routes that used it."
@@ -162,24 +162,24 @@ def gateway(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Problem]:
     def gateway_problem(defect: str, fix: str, vms: list[str], nodes: Sequence[str | None] = ()) -> Problem:
         """Build the problem for a missing part of the gateway. `defect` is a phrase such as "no default route"."""
         text = f"{subject} has a gateway in Neutron, but {defect} in MidoNet"
-        return Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [_ANYWHERE], nodes)
+        return Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=[_ANYWHERE], nodes=nodes)
 
     if port is None:
-        fix = _missing_gateway_fix(topology, router, neutron_port) if neutron_port else _NO_COMMAND
-        yield gateway_problem("no port on the external network", fix, cloud.affected_by(router))
+        fix = _missing_gateway_fix(topology, router, neutron_port) if neutron_port else _NO_SAFE_FIX
+        yield gateway_problem("no port on the external network", fix, cloud.vms_behind(router))
     elif not _has_route(midonet_router.routes.all(), _ANYWHERE):
         upstream = cloud.upstream_address(port)
         fix = add_route(router, _ANYWHERE, port.id, upstream) if upstream else "Add a default route via the external subnet's gateway."
-        yield gateway_problem("no default route", fix, cloud.affected_by(router), nodes_dating_loss(topology, port.id))
+        yield gateway_problem("no default route", fix, cloud.vms_behind(router), nodes_dating_loss(topology, port.id))
     elif neutron_router.snat is False:
         yield _disabled_snat(cloud, router, port, neutron_port)
     elif neutron_router.snat and not _has_snat(_reachable_rules(topology, midonet_router.out_filters), port):
         fix = _missing_snat_fix(topology, router, port)
-        yield gateway_problem(f"no SNAT rule for {port.address}", fix, cloud.using_snat(router), midonet_router.out_filters)
+        yield gateway_problem(f"no SNAT rule for {port.address}", fix, cloud.vms_using_snat(router), midonet_router.out_filters)
     elif neutron_router.snat and not _has_reverse_snat(_reachable_rules(topology, midonet_router.in_filters), port):
         fix = _missing_snat_fix(topology, router, port)
         yield gateway_problem(
-            f"no rule that translates replies to {port.address} back", fix, cloud.using_snat(router), midonet_router.in_filters
+            f"no rule that translates replies to {port.address} back", fix, cloud.vms_using_snat(router), midonet_router.in_filters
         )
 
 
@@ -207,8 +207,8 @@ def default_next_hop(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Pr
             router_name = names.device(topology, neutron_router.id)
             text = f"{router_name} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
             fix = replace_route(route, port, upstream)
-            vms = cloud.affected_by(neutron_router.id)
-            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, neutron_router.id, [_ANYWHERE], [route.id])
+            vms = cloud.vms_behind(neutron_router.id)
+            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, place=neutron_router.id, prefixes=[_ANYWHERE], nodes=[route.id])
 
 
 def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronPort | None) -> Problem:
@@ -226,12 +226,12 @@ def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronP
         )
         purpose = "Delete the rules of its SNAT, which interrupts the connections that use it."
         fix = api_repairs.repair("nat", [router], purpose, _snat_deletions(topology, router, port))
-        return Problem(Kind.NOT_MADE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
+        return Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_using_snat(router), place=router, prefixes=[_ANYWHERE])
     text = f"SNAT is disabled on {subject}, so VMs without a floating IP leave with their private addresses"
     external = neutron_port.network_id if neutron_port else "NETWORK"
     command = Command.of("openstack", "router", "set", "--external-gateway", external, "--enable-snat", router)
     fix = remedy("Unless these are routed outside, run `{}`.", command)
-    return Problem(Kind.CHOICE, subject, text, fix, cloud.using_snat(router), router, [_ANYWHERE])
+    return Problem(Kind.CHOICE, subject, text, fix, cloud.vms_using_snat(router), place=router, prefixes=[_ANYWHERE])
 
 
 def _missing_gateway_fix(topology: Topology, router: str, port: NeutronPort) -> str:
@@ -250,7 +250,7 @@ def _missing_snat_fix(topology: Topology, router: str, port: Port) -> str:
     missing rules are added by hand. There is no safe command if the router has lost a routing chain.
     """
     if not all(topology.chain_for(role, router) for role in _ROUTING_CHAINS):
-        return _NO_COMMAND
+        return _NO_SAFE_FIX
     if topology.is_before_5:
         return _missing_snat_fix_before_5(topology, router, port)
     requests = [*_snat_deletions(topology, router, port), *api_repairs.switch_snat_off_and_on(router, str(port.peer_id))]
@@ -265,7 +265,7 @@ def _missing_snat_fix_before_5(topology: Topology, router: str, port: Port) -> s
     midonet_router = topology.routers[router]
     inbound, outbound = (str(topology.chain_for(role, router)) for role in _ROUTING_CHAINS)
     if inbound not in midonet_router.in_filters or outbound not in midonet_router.out_filters:
-        return _NO_COMMAND
+        return _NO_SAFE_FIX
     additions = []
     if not _has_snat(_reachable_rules(topology, midonet_router.out_filters), port):
         conditions = ("src", f"!{port.address}/32", "out-ports", port.id)
@@ -340,7 +340,7 @@ def extra_routes(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Proble
             option = Command.of("--route", f"destination={route.destination},gateway={route.gateway}", router)
             text = f"the route of {subject} to {route.destination} via {route.gateway} exists in Neutron, but not in MidoNet"
             fix = remedy("Delete it in Neutron, and add it again: `openstack router unset {} && openstack router set {}`.", option, option)
-            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.affected_by(router), router, [route.destination])
+            yield Problem(Kind.NOT_MADE, subject, text, fix, cloud.vms_behind(router), place=router, prefixes=[route.destination])
 
 
 def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
@@ -363,11 +363,11 @@ def floating_ip(cloud: Cloud, floating: FloatingAddress) -> Iterator[Problem]:
         fix = associate_again(subject.id, floating.port_id, floating.fixed_address)
         # A missing NAT rule affects packets at the router. A missing ARP entry stops them before they get there.
         place, prefixes = (router, [address, floating.fixed_address]) if chains else ("", [address])
-        yield Problem(Kind.NOT_MADE, subject, f"{label} {defect}", fix, vms, place, prefixes, nodes=chains)
-    elif not _is_attached(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
+        yield Problem(Kind.NOT_MADE, subject, f"{label} {defect}", fix, vms, place=place, prefixes=prefixes, nodes=chains)
+    elif not _has_subnet_or_route_for(topology, router, str(floating.fixed_address)) and not _has_lost_interface(cloud, floating):
         text = f"{label} leads nowhere: {names.device(topology, router)} has no interface on the network of {floating.fixed_address}"
         fix = remedy("See whether Neutron has that interface, which MidoNet has then lost: `openstack port list --router {}`.", router)
-        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, router, [address])
+        yield Problem(Kind.NOT_MADE, subject, text, fix, vms, place=router, prefixes=[address])
 
 
 def _has_lost_interface(cloud: Cloud, floating: FloatingAddress) -> bool:
@@ -425,7 +425,7 @@ def _floating_port(cloud: Cloud, floating: FloatingAddress) -> Port | None:
     return next((port for port in linked if contains(str(port.network), floating.address)), gateway_port)
 
 
-def _is_attached(topology: Topology, router: str, address: str) -> bool:
+def _has_subnet_or_route_for(topology: Topology, router: str, address: str) -> bool:
     """Return whether an address is in the subnet of one of a router's ports, or is covered by a non-default route.
 
     A port's subnet counts even if the route to it is missing, because interfaces() reports that.
@@ -461,7 +461,7 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
             fix = _dead_route_fix(cloud, route)
         else:
             continue
-        yield Problem(kind, names.of_route(route), text, fix, cloud.affected_by(router), router, [route.destination], nodes=[route.id])
+        yield Problem(kind, names.of_route(route), text, fix, cloud.vms_behind(router), place=router, prefixes=[route.destination], nodes=[route.id])
 
 
 def _dead_route_fix(cloud: Cloud, route: Route) -> str:
@@ -515,4 +515,4 @@ def empty_pools(cloud: Cloud, router: Router) -> Iterator[Problem]:
         pool = str(vip.pool_id)
         has_members = any(member.pool_id == pool for member in topology.pool_members.all())
         if has_members and not balancer.members_up(topology, pool):
-            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.affected_by(router.id), Kind.DEAD_END)
+            yield Problem.of(drops.empty_pool(pool, f"{vip.address}:{vip.port}"), cloud.vms_behind(router.id), Kind.DEAD_END)

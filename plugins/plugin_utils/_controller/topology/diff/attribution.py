@@ -59,9 +59,9 @@ class Attribution:
         self._cloud = simulator.passing
         self._topology = simulator.passing.topology
         self._space = simulator.passing.space
-        self._shared_scopes: list[_Scope] = []
-        self._receivers_on = cache(self._find_receivers)
-        self._members_of = cache(self._find_members)
+        self._scopes_for_any_sender: list[_Scope] = []
+        self._connections_to_devices = cache(self._find_connections_to_devices)
+        self._connections_to_group_of_chain = cache(self._find_connections_to_group)
 
     def parts(self, difference: Connections, senders: Sequence[Sender]) -> Iterator[AttributedPart]:
         """Split a set of changed connections into parts that have one cause each.
@@ -73,7 +73,7 @@ class Attribution:
         Args:
             difference: The connections that changed for every one of `senders`, labelled with their receivers.
         """
-        for scope in self._shared_scopes:
+        for scope in self._scopes_for_any_sender:
             if part := difference & scope.connections:
                 yield AttributedPart(scope.cause, senders, part)
                 difference -= part
@@ -85,7 +85,7 @@ class Attribution:
                 unexplained -= part
                 yield AttributedPart(scope.cause, senders[index:] if scope.is_for_any_sender else [sender], part)
                 if scope.is_for_any_sender:
-                    self._shared_scopes.append(replace(scope, connections=part))
+                    self._scopes_for_any_sender.append(replace(scope, connections=part))
                     difference -= part
 
     def _scope_of(self, sender: Sender, witness: Witness) -> _Scope:
@@ -99,7 +99,7 @@ class Attribution:
         located = self._simulator.examine(sender, witness) or LocatedEdit(CONTRADICTED)
         cause = self._simulator.cause(located.edit, sender.passing, witness)
         if sender.passing is None:  # the outside
-            receivers = self._receivers_behind(located, witness, ()) or space.everything
+            receivers = self._receivers_behind(located, witness, sender_devices=()) or space.everything
             return _Scope(
                 cause,
                 receivers & headers_in_scope(space, located, witness.connection, [space.client, space.server]),
@@ -124,7 +124,7 @@ class Attribution:
         receiver = self._space.receiver.equal_to(witness.receiver)
         if segment.port == witness.receiver:
             # The edit is at the receiver's port; a security group's rule affects all its members.
-            return receiver | self._members_of(edit.rule.chain_id if edit.rule else None)
+            return receiver | self._connections_to_group_of_chain(edit.rule.chain_id if edit.rule else None)
         if segment.device in sender_devices:  # near the sender
             return self._space.nothing
         if witness.example.server in edit.prefixes:  # specific to the target address, such as a floating IP
@@ -135,7 +135,7 @@ class Attribution:
         if devices.isdisjoint(receiver_devices):
             return self._space.nothing
         # The edit is on the receiver's network or router, so it affects the whole network.
-        return receiver | self._receivers_on(receiver_devices[:1])
+        return receiver | self._connections_to_devices(receiver_devices[:1])
 
     def _receivers_as_far_as(self, witness: Witness, sender_devices: tuple[str, ...]) -> Connections:
         """Return the connections to all receivers that are as far from the sender as the example connection's receiver.
@@ -146,21 +146,21 @@ class Attribution:
             sender_devices: The UUID of the sender's network, followed by the UUIDs of its routers.
         """
         outside = self._space.receiver.equal_to(OUTSIDE)
-        neighbours = self._receivers_on(sender_devices[:1])
+        neighbours = self._connections_to_devices(sender_devices[:1])
         networks = tuple(device for router in sender_devices[1:] for device in self._cloud.linked_to(router))
-        nearby = self._receivers_on(
+        nearby = self._connections_to_devices(
             (*sender_devices, *(device for device in networks if device not in self._topology.neutron.external_networks))
         )
         distances = (outside, neighbours, nearby - neighbours, ~(outside | nearby))
         return next(receivers for receivers in distances if receivers & witness.connection)
 
-    def _find_receivers(self, devices: tuple[str, ...]) -> Connections:
+    def _find_connections_to_devices(self, devices: tuple[str, ...]) -> Connections:
         """Return the connections that are received by a bound port of these devices, or by a router among them."""
         ports = (port.id for device in devices for port in self._topology.device(device).ports.known if port.is_bound)
         routers = (device for device in devices if device in self._topology.routers)
         return self._received_by([*ports, *routers])
 
-    def _find_members(self, chain: str | None) -> Connections:
+    def _find_connections_to_group(self, chain: str | None) -> Connections:
         """Return the connections to the members of the security group that owns a chain. The set is empty for other chains."""
         _role, group = self._topology.chain_owner(chain)
         return self._received_by(

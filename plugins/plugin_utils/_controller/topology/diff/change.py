@@ -25,7 +25,7 @@ from .attribution import AttributedPart
 from .witness import Cause
 
 Kind = Literal["lost", "opened", "gained", "unknown"]
-_MAX_CLASSES = 20  # only this many groups of senders are searched for blocks
+_MAX_SOURCE_GROUPS = 20  # only this many groups of senders are searched for blocks
 
 
 class NamedEndpoint(Struct, frozen=True, order=True):
@@ -105,7 +105,7 @@ class Describer:
             (cloud.outside(variable) & other.outside(variable)) - variable.within(private)
             for variable in (self._space.client, self._space.server)
         )
-        self._not_to_private_outside = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
+        self._all_but_outbound_to_tenant_addresses = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)
 
     def changes(self, kind: Kind, parts: Iterable[AttributedPart]) -> Iterator[Change]:
         """Yield one Change for each edit and direction: into the cloud, out of it, or within it.
@@ -187,10 +187,10 @@ class Describer:
         from_outside = by_sender.get(None)
         if from_outside:
             return dict(self._group_outside_sources(from_outside))
-        classes = defaultdict(list)
+        source_groups = defaultdict(list)
         for vm in filter(None, by_sender):
-            classes[by_sender[vm]].append(NamedEndpoint.of_vm(vm))
-        return classes
+            source_groups[by_sender[vm]].append(NamedEndpoint.of_vm(vm))
+        return source_groups
 
     def _group_outside_sources(self, connections: Connections) -> Iterator[tuple[Connections, list[NamedEndpoint]]]:
         """Group the clients outside the cloud by the connections that changed for them.
@@ -203,21 +203,22 @@ class Describer:
         space, client = self._space, self._space.client
         internet = self._outside_clients - space.union(client.within(Prefix(prefix)) for prefix in PRIVATE_NETWORKS)
         for changed in client.partition((connections & internet) or connections):
+            # A client is affected unless one of the connections in `changed` stayed the same for it.
             affected_clients = ~space.clients_of(changed - connections)
             [ranges] = client.partition(affected_clients).values()
             addresses = self._formatter.addresses(client, ranges, internet if connections & internet else self._outside_clients)
             yield changed, [NamedEndpoint.of_addresses(addresses, everywhere="the internet")]
 
-    def _blocks(self, classes: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
+    def _blocks(self, source_groups: dict[Connections, list[NamedEndpoint]]) -> list[Block]:
         """Split a change into blocks of destinations that have the same sources and services, largest block first.
 
         Args:
-            classes: The sources, grouped by their changed connections. Only the _MAX_CLASSES largest groups are used.
+            source_groups: The sources, grouped by their changed connections. Only the _MAX_SOURCE_GROUPS largest groups are used.
         """
         sources_by_destination: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
-        for connections in sorted(classes, key=lambda connections: -len(classes[connections]))[:_MAX_CLASSES]:
+        for connections in sorted(source_groups, key=lambda connections: -len(source_groups[connections]))[:_MAX_SOURCE_GROUPS]:
             for destination in self._destinations(connections):
-                sources_by_destination[destination] += classes[connections]
+                sources_by_destination[destination] += source_groups[connections]
         grouped = group_by(sources_by_destination, lambda destination: (tuple(sources_by_destination[destination]), destination.services))
         blocks = [Block(sources, destinations, services) for (sources, services), destinations in grouped.items()]
         return sorted(blocks, key=lambda block: -len(block.sources) * len(block.destinations))
@@ -225,8 +226,8 @@ class Describer:
     def _outside_sources(self, connections: Connections) -> tuple[list[NamedEndpoint], bool]:
         """Return ([one endpoint for all outside clients of `connections`], whether the same connections changed for every client)."""
         client = self._space.client
-        classes = client.partition(connections)
-        ranges = sorted((values for ranges in classes.values() for values in ranges), key=lambda values: values.start)
+        source_groups = client.partition(connections)
+        ranges = sorted((values for ranges in source_groups.values() for values in ranges), key=lambda values: values.start)
         are_sources_alike = len(client.partition((connections & self._outside_clients) or connections)) == 1
         return [NamedEndpoint.of_addresses(self._formatter.addresses(client, ranges, self._outside_clients))], are_sources_alike
 
@@ -241,7 +242,7 @@ class Describer:
             all_changed: The union of those sets.
         """
         vms = list(filter(None, by_sender))
-        expected = (all_changed & self._not_to_private_outside) or all_changed
+        expected = (all_changed & self._all_but_outbound_to_tenant_addresses) or all_changed
         unchanged_per_vm = (expected - by_sender[vm] - self._space.receiver.equal_to(vm.port_id) for vm in vms)
         return list(map(NamedEndpoint.of_vm, vms)), not any(unchanged_per_vm)
 

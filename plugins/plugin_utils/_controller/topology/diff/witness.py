@@ -144,7 +144,7 @@ class WitnessSimulator:
             return None
         # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
         # But if both snapshots lack the same state, an edit on the path must have made the reply depend on that state.
-        groups_differ = self.passing.undecided.flow_state.uninformed != self._explainer.flow_state.uninformed
+        groups_differ = self.passing.undecided.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
         failed_on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
         located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
         return located or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))

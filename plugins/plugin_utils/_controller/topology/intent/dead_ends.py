@@ -146,7 +146,7 @@ def _dead_member_problem(cloud: Cloud, router: Router, vip: Vip, address: str, r
     text = f"the connections to {vip.address}:{vip.port} that go to member {address} are lost: {reason}"
     fix = remedy("Bring the member back, or take it out of the pool: see `neutron lbaas-member-list {}`.", pool)
     subject = names.NamedObject("pool member", member.id, address)
-    return Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(router.id), nodes=[member.id])
+    return Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_behind(router.id), nodes=[member.id])
 
 
 def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
@@ -165,7 +165,7 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
         subject = names.NamedObject("container", container.id, container.id)
         with suppress(NotSimulated):
-            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.affected_by(port.device_id))
+            yield Problem(Kind.DEAD_END, subject, text, fix, cloud.vms_behind(port.device_id))
 
 
 def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplainer) -> Iterator[Problem]:
@@ -186,7 +186,7 @@ def _unannounced_networks(cloud: Cloud, vms: RunningVms, explainer: DropExplaine
             if network and announcements.is_missing(edge, address) and _edge_of(topology, vm) == edge:
                 vms_by_network[network].append(vm)
         if not announced and not vms_by_network:
-            vms_by_network[None] = cloud.affected_by(edge)
+            vms_by_network[None] = cloud.vms_behind(edge)
         for network, affected in vms_by_network.items():
             yield replace(Problem.of(explainer.explain_unannounced(edge, network), affected), kind=Kind.BROKEN, function="outside")
 
@@ -206,4 +206,4 @@ def _public_addresses(cloud: Cloud, vms: RunningVms) -> Iterator[tuple[str, str]
     for router in neutron.routers.values():
         gateway = neutron.ports.get(str(router.gateway_port_id))
         if gateway and router.snat is not False:
-            yield from product(filter(is_ipv4, gateway.addresses or ()), cloud.using_snat(router.id))
+            yield from product(filter(is_ipv4, gateway.addresses or ()), cloud.vms_using_snat(router.id))

@@ -302,7 +302,7 @@ class Paths:
         endpoint = destination or intent.only_destination
         if endpoint and endpoint.port:
             return [endpoint.port]
-        return [intent.source.port_id] if intent.source else self._cloud.affected_by(intent.device)
+        return [intent.source.port_id] if intent.source else self._cloud.vms_behind(intent.device)
 
     @cached_property
     def _cloud(self) -> Cloud:

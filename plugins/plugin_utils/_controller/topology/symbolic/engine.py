@@ -55,7 +55,7 @@ class Engine:
             among: Follow only these connections. None means all; only then do the cached device summaries include pings to routers.
         """
         self.space.collect_garbage()
-        gateways_with_state = self._context.flow_state.gateways_informed_by(vm.port_id)
+        gateways_with_state = self._context.flow_state.gateways_with_state_from(vm.port_id)
         request = self._context.request_headers(
             vm.address, self.space.server, source_mac=vm.mac, first_port=vm.port_id, gateways_with_state=gateways_with_state
         )
@@ -203,7 +203,7 @@ class _Requests(RequestLeg):
         Each copy is marked with its uplink (Space.uplink), and with the gateways to which that uplink sends connection and NAT state.
         """
         for uplink, via_uplink in flow.split_by(self.space.uplink, uplinks):
-            gateways_with_state = self.context.flow_state.gateways_informed_by(uplink.id)
+            gateways_with_state = self.context.flow_state.gateways_with_state_from(uplink.id)
             self.attempt(partial(hosts.send_from_outside, self), uplink, via_uplink.rewrite(gateways_with_state=gateways_with_state))
 
     def cross(self, device: Bridge | Router, flow: Flow) -> None:

@@ -18,7 +18,7 @@ from ...network.endpoint import Endpoint
 from ...network.ip import MalformedAddress, contains
 from ...network.packet import ARP, ARP_REQUEST, BROADCAST_ADDRESS, BROADCAST_MAC, ICMP, REMOTE_MAC, TCP, UDP, Packet, first_packet
 from ...network.service import Service
-from ..audit.networks import after_subnet_update, restore_leases
+from ..audit.networks import advice_after_subnet_update, restore_leases
 from ..explain import changes, names
 from ..explain.drops import DropExplanation
 from ..explain.names import NamedObject
@@ -252,7 +252,7 @@ class _Conversation(Struct, frozen=True, dict=True):
             fix = ""
             if subnet:
                 fix = remedy("Choose one outside its allocation pools: `openstack subnet set --gateway ADDRESS {}`.", subnet.id)
-                fix += after_subnet_update(self.topology, network.id)
+                fix += advice_after_subnet_update(self.topology, network.id)
             yield RoundTrip(Reachability.BLOCKED, explanation=DropExplanation(network, f"{network} gives its VMs no gateway", fix))
             return
         for arp in self._simulate(source.port, Packet(mac, BROADCAST_MAC, address, neighbour, ARP_REQUEST, ether_type=ARP)):
@@ -436,7 +436,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         uplink = path.uplink
         conditions = (*prior_conditions, f"the reply returns by {names.port(self.topology, uplink.id)}")
         with_state = list(self._reply_by(uplink, request, arrival, conditions, request.state))
-        if path.shares_state or uplink.host_id in self.explainer.flow_state.gateways_informed_by(request.steps[0].port):
+        if path.shares_state or uplink.host_id in self.explainer.flow_state.gateways_with_state_from(request.steps[0].port):
             yield from with_state
             return
         would_reach = any(trip.verdict is Reachability.REACHES for trip in with_state)

@@ -435,7 +435,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         vm_id=attachment.endpoint["server"],
         mac=attachment.endpoint["mac"],
         runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
-        unseen=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
+        unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 
