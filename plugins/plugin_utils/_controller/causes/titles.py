@@ -40,8 +40,7 @@ def _message_without_details(finding: Finding) -> str:
 def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Witnesses) -> str:
     """Return the title of a cause, worded according to the rule that grouped its findings (see grouping.py).
 
-    The rule "" means a single finding, and "set" the outage of a set of servers. A host that refused the controller access is evidently up,
-    so its title says that it is cut off.
+    A host that refused the controller access is evidently up, so its title says that it is cut off.
 
     Args:
         witnesses_by_check: For each check that needs confirmation, {unresponsive host: hosts that cannot reach it}.
@@ -50,16 +49,16 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
     message = _message_without_details(first)
     other_message_count = len({finding.message for finding in group.findings}) - 1
     match group.grouped_by:
-        case "" if rule := traits[first.check].needs_confirmation:
+        case "" if confirmation := traits[first.check].needs_confirmation:  # a single finding
             witnesses = sorted(witnesses_by_check.get(first.check, {}).get(first.subject.host, ()))
             if first.values.get("problem") in REFUSALS:
                 return t("title.up_but_cut_off", host=first.subject.host, witnesses=join_names(witnesses))
-            return rule.title.format(host=first.subject.host, witnesses=join_names(witnesses))
-        case "":
+            return confirmation.title.format(host=first.subject.host, witnesses=join_names(witnesses))
+        case "":  # a single finding
             return _message_with_host(first)
-        case "set" if outage_texts := traits[group.in_common].outage:
+        case "set" if outage_texts := traits[group.in_common].outage:  # the outage of a set of servers
             return _title_of_outage(group, outage_texts)
-        case "suspect":
+        case "suspect":  # one unevaluated check could explain them all
             return t("title.more", title=_message_with_host(first), n=len(group.findings) - 1)
         case "all" | "datum" | "isolated" | "multipath" | "partition":
             return _title_of_pattern(group)
@@ -128,12 +127,14 @@ def _hosts_and_shared(group: FindingGroup) -> str:
 def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     """Return the remedy text for a cause, or "" if it has none.
 
-    Network faults and a wrong configured value (rule "datum") have texts of their own. Otherwise the findings' remedies are listed.
+    Network faults and a wrong configured value have texts of their own. Otherwise the findings' remedies are listed.
     Remedies that differ only in names are merged, and if several remain, they are prefixed with their hosts.
     """
-    if group.grouped_by in ("isolated", "multipath", "partition"):
+    is_network_fault = group.grouped_by in ("isolated", "multipath", "partition")
+    if is_network_fault:
         return t(f"title.fix_{group.grouped_by}", shared=group.in_common)
-    if group.grouped_by == "datum":
+    is_wrong_configured_value = group.grouped_by == "datum"
+    if is_wrong_configured_value:
         first = group.findings[0]
         return t("title.fix_datum", datum=group.in_common, place=traits[first.check].configured_in, fix=first.remedy)
     if group.grouped_by == "path":  # one pair is enough to find the fault
@@ -169,7 +170,7 @@ def _shared_remedy(findings: Sequence[Finding], is_one_of_several: bool) -> str:
     first = findings[0]
     text = first.remedy.rstrip()
     if is_one_of_several or len(findings) > 1:
-        text = re.sub(r"(?<=[\w`)])$", ".", text)  # another sentence may follow
+        text = re.sub(r"(?<=[\w`)])$", ".", text)  # add a missing full stop, because another sentence may follow
     hosts = sorted(hosts_of(findings) - {""})
     unmentioned = [host for host in hosts if not mentions(text, host)]
     if all(finding.remedy == first.remedy for finding in findings):
@@ -215,7 +216,7 @@ def _without_names(finding: Finding, text: str) -> str:
     """Mask the finding's host, peer and object names in a text, so that texts about different subjects can be compared."""
     subject = finding.subject
     names = {subject.host, subject.peer, subject.name, subject.key}
-    others = finding.values.get("others")
+    others = finding.values.get("others")  # further names that the finding lists
     if isinstance(others, list):
         names.update(name for name in others if isinstance(name, str))
     return without_names(text, names)

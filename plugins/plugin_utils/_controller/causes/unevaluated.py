@@ -36,7 +36,7 @@ def find_suspects(
     roots_by_check = by_check(roots)
     doubtful_by_check = by_check(doubtful)
     failed_by_check = by_check(failed)
-    passing = _Passing(index)
+    passing = _PassedFindings(index)
     by_root: dict[int, dict[int, PossibleCause]] = defaultdict(dict)  # by the id() of the root and of the suspect
     for edge in edges:
         effects = roots_by_check.get(edge.effect)
@@ -52,7 +52,7 @@ def find_suspects(
 
 
 def _links_from_unevaluated(
-    edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], index: FindingIndex, passing: _Passing
+    edge: Edge, causes: Sequence[Finding], roots: Sequence[Finding], index: FindingIndex, passing: _PassedFindings
 ) -> Iterator[tuple[Finding, Finding]]:
     """Yield (cause, root) for each unevaluated finding in `causes` that would explain a root over this edge if it had failed.
 
@@ -63,7 +63,7 @@ def _links_from_unevaluated(
     if not unrefuted:
         return
     effects = (root for root in roots if all_hold(edge.on_effect, root, index))
-    yield from _joined(edge, unrefuted, effects, index, ruled_out=passing.effects_of(edge) if edge.always else ())
+    yield from _pairs_sharing_join_key(edge, unrefuted, effects, index, ruled_out=passing.keys_where_effect_passed(edge) if edge.always else ())
 
 
 def _links_to_incomplete_roots(
@@ -79,13 +79,13 @@ def _links_to_incomplete_roots(
     if not incomplete_roots:
         return
     causes = (cause for cause in failures if all_hold(edge.on_cause, cause, index))
-    for cause, root in _joined(edge, causes, incomplete_roots, index):
+    for cause, root in _pairs_sharing_join_key(edge, causes, incomplete_roots, index):
         is_severe_enough = cause.status == "fail" or root.status == "warn"
         if is_severe_enough:
             yield cause, root
 
 
-def _joined(
+def _pairs_sharing_join_key(
     edge: Edge, causes: Iterable[Finding], roots: Iterable[Finding], index: FindingIndex, ruled_out: Container[Key] = ()
 ) -> Iterator[tuple[Finding, Finding]]:
     """Yield (cause, root) for the findings that share a join key of the edge, such as their host, and have no conflicting values.
@@ -95,20 +95,23 @@ def _joined(
     """
     causes_by_key: dict[Key, list[Finding]] = defaultdict(list)
     for cause in causes:
-        for key in set(cause_keys(cause, edge.join, (), index)):
+        for key in set(cause_keys(cause, edge.join, matches=(), index=index)):
             if key not in ruled_out:
                 causes_by_key[key].append(cause)
     if not causes_by_key:
         return
     for root in roots:
-        for key in effect_keys(root, edge.join, (), index):
+        for key in effect_keys(root, edge.join, matches=(), index=index):
             for cause in causes_by_key.get(key, ()):
                 if _may_match(edge, cause, root, index):
                     yield cause, root
 
 
 def _may_be_effect(edge: Edge, root: Finding, index: FindingIndex) -> bool:
-    """Return whether the edge depends on a value of the root that could not be read, and the root meets all its other conditions."""
+    """Return whether only an unreadable value keeps an unexplained finding (`root`) from being the effect of a cause-effect edge.
+
+    The edge must depend on such a value, and the finding must meet the edge's other conditions.
+    """
     if not any(_needs_unknown_value(condition, root) for condition in (*edge.matches, *edge.on_effect)):
         return False
     return all(condition.holds(root, index) or _needs_unknown_value(condition, root) for condition in edge.on_effect)
@@ -123,12 +126,12 @@ def _needs_unknown_value(condition: Condition | Match, finding: Finding) -> bool
     return condition.name in finding.values and finding.values[condition.name] is None
 
 
-class _Passing:
+class _PassedFindings:
     """Passing findings, loaded only when needed to rule out a suspect."""
 
     def __init__(self, index: FindingIndex) -> None:
         self._index = index
-        self._effects: dict[tuple[str, str], set[Key]] = {}
+        self._passed_keys_cache: dict[tuple[str, str], set[Key]] = {}
 
     def refutes(self, finding: Finding) -> bool:
         """Return whether an unevaluated finding cannot have failed, because a check in its `ruled_out_by` passed on the same host.
@@ -146,15 +149,15 @@ class _Passing:
                     return True
         return False
 
-    def effects_of(self, edge: Edge) -> set[Key]:
+    def keys_where_effect_passed(self, edge: Edge) -> set[Key]:
         """Return the join keys, such as hosts or host pairs, for which the edge's effect check passed."""
-        if (edge.effect, edge.join) not in self._effects:
+        if (edge.effect, edge.join) not in self._passed_keys_cache:
             keys: set[Key] = set()
             for finding in self._index.of_check(edge.effect):
                 if finding.status in PASSED:
-                    keys.update(effect_keys(finding, edge.join, (), self._index))
-            self._effects[edge.effect, edge.join] = keys
-        return self._effects[edge.effect, edge.join]
+                    keys.update(effect_keys(finding, edge.join, matches=(), index=self._index))
+            self._passed_keys_cache[edge.effect, edge.join] = keys
+        return self._passed_keys_cache[edge.effect, edge.join]
 
 
 def _may_hold(condition: Condition, finding: Finding, index: FindingIndex) -> bool:

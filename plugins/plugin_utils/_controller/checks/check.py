@@ -19,15 +19,15 @@ class Check(Struct, frozen=True):
     """One check, with its expressions and texts compiled.
 
     Attributes:
-        subjects: The path to the subjects in the facts, such as ("facts", "links"), ("fleet", "agents") or ("facts",).
-        naming: The expressions for the name, peer and key of a finding's Subject. None leaves that field empty.
+        subjects_path: The path to the subjects in the facts, such as ("facts", "links"), ("fleet", "agents") or ("facts",).
+        subject_expressions: The expressions for the name, peer and key of a finding's Subject. None leaves that field empty.
         definition: The check as written in its file, for the keys that need no compiling.
-        verdicts: (status, condition) pairs, the worst status first.
+        status_conditions: (status, condition) pairs, the worst status first.
         messages: The message for each status.
         remedies: The remedy for each status that has one.
         escalates_when: The extra condition of `fails_when_all`, if there is one.
         proof_fields: The subject's fields that are inserted into the proof command.
-        keeps: The subject's fields to store in a finding's values even if no condition or text reads them.
+        kept_fields: The subject's fields to store in a finding's values even if no condition or text reads them.
         paths: Every path that the conditions, texts and proof read, such as "delta.error_ratio" or "fleet.agents".
         thresholds: The default value of each threshold.
         place: "file:line", for error messages.
@@ -35,33 +35,33 @@ class Check(Struct, frozen=True):
 
     id: str
     role: str
-    asserts: str
+    assertion: str
     layer: Layer
-    subjects: tuple[str, ...]
-    naming: tuple[Expression | None, ...]
+    subjects_path: tuple[str, ...]
+    subject_expressions: tuple[Expression | None, ...]
     definition: Definition
     generations: tuple[str, ...] = ()
     where: Expression | None = None
     skip_when: Expression | None = None
-    verdicts: tuple[tuple[Status, Expression], ...] = ()
+    status_conditions: tuple[tuple[Status, Expression], ...] = ()
     messages: Mapping[str, Template] = field(default_factory=dict)
     remedies: Mapping[str, Template] = field(default_factory=dict)
     escalates_when: Expression | None = None
     proof_fields: tuple[Expression, ...] = ()
-    keeps: tuple[Expression, ...] = ()
+    kept_fields: tuple[Expression, ...] = ()
     paths: frozenset[str] = frozenset()
     thresholds: Mapping[str, Any] = field(default_factory=dict)
     place: str = ""
 
     @property
-    def of_fleet(self) -> bool:
+    def has_fleet_subjects(self) -> bool:
         """Whether the check's subjects come from the fleet facts rather than from one host's facts."""
-        return self.subjects[0] == "fleet"
+        return self.subjects_path[0] == "fleet"
 
     @property
     def reads_fleet(self) -> bool:
         """Whether the check needs fleet facts: for its subjects, for its service's last logged error, or in an expression."""
-        return self.of_fleet or bool(self.definition.log) or any(path.startswith("fleet.") for path in self.paths)
+        return self.has_fleet_subjects or bool(self.definition.log) or any(path.startswith("fleet.") for path in self.paths)
 
     def applies_to(self, groups: Iterable[str]) -> bool:
         """Return whether the check applies to a host in these groups. A check without `groups` applies to all hosts."""

@@ -40,23 +40,23 @@ class Context(Struct):
     """The facts that a check is evaluated against: those of one host, or those of the fleet.
 
     Attributes:
-        root: The facts in which a check's `subjects` path is looked up.
-        names: The variables that expressions can use besides the subject's fields: "fleet" and, for a host, "facts" and "host".
+        facts: The facts in which a check's `subjects` path is looked up.
+        variables: The variables that expressions can use besides the subject's fields: "fleet" and, for a host, "facts" and "host".
         host: The host's name, groups and MidoNet generation. Empty for the fleet.
-        evidence: A cache of the commands that the facts came from, by (host, section).
+        evidence_cache: A cache of the commands that the facts came from, by (host, section).
     """
 
-    root: Facts
-    names: Mapping[str, Any]
+    facts: Facts
+    variables: Mapping[str, Any]
     host: Facts
-    evidence: dict[tuple[str, str], tuple[Evidence, ...]] = field(default_factory=dict)
+    evidence_cache: dict[tuple[str, str], tuple[Evidence, ...]] = field(default_factory=dict)
 
-    def about(self, section: str) -> Facts:
+    def provenance_of(self, section: str) -> Facts:
         """Return the collection state and the source commands of a section of the facts, or {} if they are not recorded.
 
         A section is a top-level key: a subsystem of a host, or one of the fleet facts.
         """
-        by_section = self.root.get("about") or {}
+        by_section = self.facts.get("about") or {}
         return by_section.get(section) or {}
 
 
@@ -79,7 +79,7 @@ class Verdict(Struct):
     @property
     def host(self) -> str:
         """The inventory name of the subject's host; empty for the whole fleet."""
-        return self.frame.names.get("host") or field_of(self.frame.entry, "host") or ""
+        return self.frame.variables.get("host") or field_of(self.frame.entry, "host") or ""
 
     def subject(self) -> Subject:
         """Build the Subject from the check's name, peer and key expressions. Without an entry, only its kind and host are set."""
@@ -87,8 +87,8 @@ class Verdict(Struct):
         if self.frame.entry is None:
             return Subject(*fields)
         # Use a new frame, so that fields that are read only for naming do not end up in the finding's values.
-        frame = Frame(self.frame.names, self.frame.thresholds, self.frame.entry)
-        for expression in self.check.naming:
+        frame = Frame(self.frame.variables, self.frame.thresholds, self.frame.entry)
+        for expression in self.check.subject_expressions:
             value = expression.run(frame) if expression else None
             fields.append("" if value is None else str(value))
         return Subject(*fields)
@@ -104,7 +104,7 @@ class Verdict(Struct):
         traits = self.check.definition.causes
         kept_whole = (AFFECTED_PORTS, traits.other_hosts, traits.except_hosts)
         values: dict[str, Any] = {}
-        for path, value in self.frame.reads.items():
+        for path, value in self.frame.values_read.items():
             if paths is not None and path not in paths:
                 continue
             if isinstance(value, _SCALARS):
@@ -144,11 +144,12 @@ class Evaluator:
 
     def __init__(self, hosts: Iterable[Facts], fleet: Facts, thresholds: Mapping[str, Any]) -> None:
         self._thresholds = thresholds
-        self._fleet = Context(fleet, {"fleet": fleet}, {})
-        self._hosts = []
+        self._fleet_context = Context(fleet, variables={"fleet": fleet}, host={})
+        self._host_contexts = []
         for facts in hosts:
             host = facts.get("host") or {}
-            self._hosts.append(Context(facts, {"fleet": fleet, "facts": facts, "host": host.get("name", "")}, host))
+            variables = {"fleet": fleet, "facts": facts, "host": host.get("name", "")}
+            self._host_contexts.append(Context(facts, variables, host))
 
     def evaluate(self, check: Check) -> Evaluation:
         """Evaluate one check for all of its subjects, in host order.
@@ -169,9 +170,9 @@ class Evaluator:
 
     def _contexts(self, check: Check) -> list[Context]:
         """Return the facts to evaluate the check against: the fleet's, or those of each host in the check's groups."""
-        if check.of_fleet:
-            return [self._fleet]
-        return [context for context in self._hosts if check.applies_to(context.host.get("groups") or ())]
+        if check.has_fleet_subjects:
+            return [self._fleet_context]
+        return [context for context in self._host_contexts if check.applies_to(context.host.get("groups") or ())]
 
     def _verdicts(self, check: Check, context: Context) -> list[Verdict]:
         """Return a verdict for each of the check's subjects on one host, or in the fleet.
@@ -180,7 +181,7 @@ class Evaluator:
         """
         entries = _entries(check, context)
         if isinstance(entries, _NoEntries):
-            return [Verdict(check, context, Frame(context.names, self._thresholds), entries.status, entries.reason)]
+            return [Verdict(check, context, Frame(context.variables, self._thresholds), entries.status, entries.reason)]
         verdicts = []
         for entry in entries:
             frame = Frame(_variables_for(entry, context), self._thresholds, entry)
@@ -188,10 +189,10 @@ class Evaluator:
                 outcome = _decide(check, context, frame)
             except Exception as error:  # the other subjects are still evaluated
                 outcome = "error", _crash_reason(error)
-            if outcome:
+            if outcome:  # None means that `where` filtered the entry out
                 verdicts.append(Verdict(check, context, frame, *outcome))
         reason = check.definition.none_reason or NOTHING_TO_CHECK
-        return verdicts or [Verdict(check, context, Frame(context.names, self._thresholds), "skipped", reason)]
+        return verdicts or [Verdict(check, context, Frame(context.variables, self._thresholds), "skipped", reason)]
 
 
 def evaluate(
@@ -233,22 +234,22 @@ def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
 
     Return _NoEntries instead if those facts are missing, or if the host is not known to run a MidoNet generation that the check supports.
     """
-    if check.generations and not check.of_fleet:
+    if check.generations and not check.has_fleet_subjects:
         generation = context.host.get("generation")
         if generation is None:
             return _NoEntries("unknown", "the host's MidoNet version is unknown")
         if generation not in check.generations:
             return _NoEntries("skipped", f"does not apply to generation {generation}")
-    path = check.subjects[1:]
+    path = check.subjects_path[1:]  # without the leading "facts" or "fleet"
     if not path:  # the subject is the whole host, which has no fields but "facts"
         return [{}]
-    value: Any = reduce(field_of, path, context.root)
+    value: Any = reduce(field_of, path, context.facts)
     if value is not None:
         return value if isinstance(value, list) else [value]
-    source_info = context.about(path[0])
-    if source_info.get("state") == "not_applicable":
-        return _NoEntries("skipped", str(source_info.get("reason") or "does not apply to this host"))
-    return _NoEntries("unknown", str(source_info.get("reason") or f"nothing is known about {path[-1]}"))
+    provenance = context.provenance_of(path[0])
+    if provenance.get("state") == "not_applicable":
+        return _NoEntries("skipped", str(provenance.get("reason") or "does not apply to this host"))
+    return _NoEntries("unknown", str(provenance.get("reason") or f"nothing is known about {path[-1]}"))
 
 
 def _variables_for(entry: Any, context: Context) -> Mapping[str, Any]:
@@ -257,8 +258,8 @@ def _variables_for(entry: Any, context: Context) -> Mapping[str, Any]:
     Variables normally hide fields of the same name, but an entry's own "host" field must override the host that it was collected from.
     """
     if context.host and isinstance(entry, dict) and "host" in entry:
-        return {**context.names, "host": entry["host"]}
-    return context.names
+        return {**context.variables, "host": entry["host"]}
+    return context.variables
 
 
 def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] | None:
@@ -279,7 +280,7 @@ def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] 
     if is_subject is None or is_skipped is None:
         return "unknown", _why_unknown(check, context, frame)
     undecided = False
-    for status, condition in check.verdicts:
+    for status, condition in check.status_conditions:
         holds = condition.run(frame)
         if holds:
             return status, ""
@@ -300,11 +301,11 @@ def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
     if isinstance(entry_reason, str) and entry_reason:
         return entry_reason
 
-    missing = frame.missing()
-    for section in _sections(check.subjects, *missing):
-        source_info = context.about(section)
-        if source_info.get("reason") and source_info.get("state") != "known":
-            return str(source_info["reason"])
+    missing = frame.missing_paths()
+    for section in _sections(check.subjects_path, *missing):
+        provenance = context.provenance_of(section)
+        if provenance.get("reason") and provenance.get("state") != "known":
+            return str(provenance["reason"])
 
     if check.definition.unknown_reason:
         return check.definition.unknown_reason
@@ -340,7 +341,7 @@ def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> Non
 
 def crash_finding(check: Check, host: str, error: Exception) -> Finding:
     """Return a finding with status error for a check that raised an exception. `host` is empty for the whole fleet."""
-    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.asserts, reason=_crash_reason(error))
+    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.assertion, reason=_crash_reason(error))
 
 
 def _build_finding(verdict: Verdict) -> Finding:
@@ -350,12 +351,13 @@ def _build_finding(verdict: Verdict) -> Finding:
     that side effect.
     """
     check, frame = verdict.check, verdict.frame
-    finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.asserts, reason=verdict.reason)
+    finding = Finding(check.id, verdict.subject(), verdict.status, check.layer, check.assertion, reason=verdict.reason)
     _add_message(finding, check, frame)
     _read_kept_fields(finding, check, frame)
     _overrule_by_observed_traffic(finding, frame)
-    _note_consequence(finding, check, frame)
-    if finding.status == "fail" or CONSEQUENCE in frame.reads:  # such a warning may become a cause
+    _mark_for_escalation(finding, check, frame)
+    may_escalate_to_failure = CONSEQUENCE in frame.values_read
+    if finding.status == "fail" or may_escalate_to_failure:
         for proof_field in check.proof_fields:
             proof_field.run(frame)
     finding.values = verdict.values()
@@ -367,9 +369,13 @@ def _build_finding(verdict: Verdict) -> Finding:
 
 
 def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
-    """Fill in the message and the remedy, if one of the check's own conditions decided the status."""
+    """Fill in a finding's message and remedy, if one of the check's conditions, such as `fails_when`, decided its status.
+
+    For `unknown_when`, the message also serves as the reason.
+    """
     status = finding.status
-    if finding.reason or status not in check.messages:
+    is_decided_by_condition = not finding.reason and status in check.messages  # a skip, a crash or missing data comes with a reason
+    if not is_decided_by_condition:
         return
     finding.message = check.messages[status].render(frame)
     if status in check.remedies:
@@ -379,9 +385,12 @@ def _add_message(finding: Finding, check: Check, frame: Frame) -> None:
 
 
 def _read_kept_fields(finding: Finding, check: Check, frame: Frame) -> None:
-    """Read the fields under `keeps`. Reading records them in the frame, from which the finding gets its values."""
+    """Read the extra fields that a check stores with its findings, if one of the check's conditions decided this finding's status.
+
+    Reading a field records it in the frame, from which the finding later gets its values.
+    """
     if finding.status in ("fail", "warn", "info") or finding.is_doubt:
-        for kept_field in check.keeps:
+        for kept_field in check.kept_fields:
             kept_field.run(frame)
 
 
@@ -394,11 +403,11 @@ def _overrule_by_observed_traffic(finding: Finding, frame: Frame) -> None:
     overruled = _OVERRULED.get((finding.status, field_of(observed, "outcome")))
     if overruled:
         finding.status, addition = overruled
-        frame.reads["measured.seen"] = field_of(observed, "seen")
-        finding.message += addition.format(frame.reads["measured.seen"])
+        frame.values_read["measured.seen"] = field_of(observed, "seen")
+        finding.message += addition.format(frame.values_read["measured.seen"])
 
 
-def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
+def _mark_for_escalation(finding: Finding, check: Check, frame: Frame) -> None:
     """Mark a warning or failure that meets the check's `fails_when_all` rule, so that _escalate() can find it.
 
     The mark is the value CONSEQUENCE, which says what the cloud loses if all subjects are affected.
@@ -407,7 +416,7 @@ def _note_consequence(finding: Finding, check: Check, frame: Frame) -> None:
     if rule is None or finding.status not in ("warn", "fail"):
         return
     if check.escalates_when is None or check.escalates_when.run(frame):
-        frame.reads[CONSEQUENCE] = rule.means
+        frame.values_read[CONSEQUENCE] = rule.means
 
 
 def _add_last_error(finding: Finding, verdict: Verdict) -> None:
@@ -427,9 +436,9 @@ def _add_last_error(finding: Finding, verdict: Verdict) -> None:
 
 
 def _add_blocker(finding: Finding, verdict: Verdict) -> None:
-    """Add to a service's failure the blocker that keeps the service from working, which is the first stage at which it fails.
+    """Add to a service's failure the first problem that keeps the service from starting or serving, if one is known.
 
-    The blocker describes the present state, so its remedy replaces any remedy that came from the log.
+    This blocker describes the present state, so its remedy replaces any remedy that came from the log.
     """
     blocked = _entry_of_service(verdict, "obstacles")
     if blocked is None:
@@ -448,7 +457,7 @@ def _entry_of_service(verdict: Verdict, fact: str) -> Any:
 
     The service is the one in the check's `log` key. `fact` must name a list that is sorted by host.
     """
-    entries = verdict.context.names["fleet"].get(fact) or ()
+    entries = verdict.context.variables["fleet"].get(fact) or ()
     start = bisect_left(entries, verdict.host, key=attrgetter("host"))
     end = bisect_right(entries, verdict.host, key=attrgetter("host"))
     for entry in entries[start:end]:
@@ -474,7 +483,7 @@ def _sections(subjects: tuple[str, ...], *paths: str) -> list[str]:
 def _evidence(verdict: Verdict) -> tuple[Evidence, ...]:
     """Return references to the command outputs behind the verdict's subject and the values that the check read."""
     host = verdict.context.host.get("name") or verdict.host
-    sections = _sections(verdict.check.subjects, *verdict.frame.reads)
+    sections = _sections(verdict.check.subjects_path, *verdict.frame.values_read)
     by_section = [_evidence_of_section(verdict.context, host, section) for section in sections]
     if len(by_section) == 1:
         return by_section[0]
@@ -486,11 +495,11 @@ def _evidence_of_section(context: Context, host: str, section: str) -> tuple[Evi
 
     The section lists commands on the subject's own host under "evidence", and commands on other hosts under "shared".
     """
-    if (host, section) not in context.evidence:
-        source_info = context.about(section)
+    if (host, section) not in context.evidence_cache:
+        provenance = context.provenance_of(section)
         evidence: list[Evidence] = []
         if host:
-            evidence += [Evidence(host, command_id) for command_id in source_info.get("evidence") or ()]
-        evidence += [Evidence(source["host"], source["item"]) for source in source_info.get("shared") or ()]
-        context.evidence[host, section] = tuple(dict.fromkeys(evidence))
-    return context.evidence[host, section]
+            evidence += [Evidence(host, command_id) for command_id in provenance.get("evidence") or ()]
+        evidence += [Evidence(source["host"], source["item"]) for source in provenance.get("shared") or ()]
+        context.evidence_cache[host, section] = tuple(dict.fromkeys(evidence))
+    return context.evidence_cache[host, section]

@@ -36,22 +36,22 @@ class Frame(Struct):
     """The state of one evaluation: the variables, and the values that were read.
 
     Attributes:
-        names: The variables, such as "facts", "fleet" and "host".
+        variables: The variables, such as "facts", "fleet" and "host".
         thresholds: The thresholds that override the defaults.
         entry: The subject's entry in the facts. Any name that is not a variable refers to one of its fields.
-        reads: Every path that was read, with its value, which is None if there is no evidence for it.
-        guarded: The paths that were first read by known(), and are therefore allowed to be missing.
+        values_read: Every path that was read, with its value, which is None if there is no evidence for it.
+        optional_paths: The paths that were first read by known(), and are therefore allowed to be missing.
     """
 
-    names: Mapping[str, Any]
+    variables: Mapping[str, Any]
     thresholds: Mapping[str, Any]
     entry: Any = None
-    reads: dict[str, Any] = field(default_factory=dict)
-    guarded: tuple[str, ...] = ()
+    values_read: dict[str, Any] = field(default_factory=dict)
+    optional_paths: tuple[str, ...] = ()
 
-    def missing(self) -> list[str]:
+    def missing_paths(self) -> list[str]:
         """Return the paths that had no value and were not guarded by known(), in the order in which they were read."""
-        return [path for path, value in self.reads.items() if value is None and path not in self.guarded]
+        return [path for path, value in self.values_read.items() if value is None and path not in self.optional_paths]
 
 
 Closure = Callable[[Frame], Any]
@@ -260,7 +260,7 @@ def _split_path(node: ast.expr) -> tuple[ast.Name, list[ast.Attribute]]:
 
 
 def _path_reader(names: Sequence[str]) -> Closure:
-    """Return a closure that reads the path with these components and records the value in frame.reads.
+    """Return a closure that reads the path with these components and records the value in frame.values_read.
 
     The first component is a variable or else a field of the frame's entry. The value is None if any component is missing.
     """
@@ -268,10 +268,10 @@ def _path_reader(names: Sequence[str]) -> Closure:
     first, *rest = names
 
     def read(frame: Frame) -> Any:
-        value = frame.names[first] if first in frame.names else field_of(frame.entry, first)
+        value = frame.variables[first] if first in frame.variables else field_of(frame.entry, first)
         for name in rest:
             value = field_of(value, name)
-        frame.reads[dotted] = value
+        frame.values_read[dotted] = value
         return value
 
     return read
@@ -281,6 +281,7 @@ def _path_reader(names: Sequence[str]) -> Closure:
 
 
 def _compile_and_or(node: ast.BoolOp, scope: Scope) -> Expression:
+    """Compile ``a and b`` or ``a or b``. One true operand decides an ``or``, and one false operand decides an ``and``."""
     operands = _compile_operands(node.values, _BOOLEAN, scope)
     return Expression(_short_circuit(operands, decisive=isinstance(node.op, ast.Or)), _BOOLEAN)
 
@@ -456,7 +457,7 @@ def _compile_call(node: ast.Call, scope: Scope) -> Expression:
 def _compile_known(node: ast.Call, scope: Scope) -> Expression:
     """Compile ``known(path)``, which tests whether a field has a value.
 
-    Unless it was read before, the path is marked as guarded, so that it is not reported as the reason for an unknown result.
+    Unless it was read before, the path is marked as optional, so that it is not reported as the reason for an unknown result.
     """
     [argument] = node.args
     if not isinstance(argument, (ast.Name, ast.Attribute)):
@@ -465,8 +466,8 @@ def _compile_known(node: ast.Call, scope: Scope) -> Expression:
     dotted = ast.unparse(argument)
 
     def known(frame: Frame) -> bool:
-        if dotted not in frame.reads:
-            frame.guarded += (dotted,)
+        if dotted not in frame.values_read:
+            frame.optional_paths += (dotted,)
         return read(frame) is not None
 
     return Expression(known, _BOOLEAN)
@@ -489,7 +490,7 @@ def _compile_limit(node: ast.Call, scope: Scope) -> Expression:
 
     def run(frame: Frame) -> Any:
         value = frame.thresholds.get(name, default)
-        frame.reads[path] = value
+        frame.values_read[path] = value
         return value
 
     return Expression(run, _types_of_value(default))
@@ -545,7 +546,7 @@ def _loop(source: Closure, variable: str, filters: list[Closure], test: Closure)
         results: list[Any] = []
         for element in elements:
             # A new frame keeps the reads of each element out of the finding's values. Only the list itself is recorded.
-            loop_frame = Frame({**frame.names, variable: element}, frame.thresholds, frame.entry)
+            loop_frame = Frame({**frame.variables, variable: element}, frame.thresholds, frame.entry)
             accepted = [condition(loop_frame) for condition in filters]
             if False in accepted:
                 continue

@@ -129,7 +129,7 @@ def load_checks(paths: Iterable[Path | str], schemas: Mapping[str, Schema] | Non
         content = read_check_file(path, CheckError)
         thresholds = {**thresholds, **content.thresholds}
         for place, definition in content.checks:
-            check = _Compiler(definition, place, shapes, thresholds).check()
+            check = _Compiler(definition, place, shapes, thresholds).compile()
             if check.id in places:
                 raise CheckError(f"{check.place}: {check.id}: this id is already used by {places[check.id]}")
             places[check.id] = check.place
@@ -157,52 +157,56 @@ class _Compiler:
     def __init__(self, definition: Definition, place: str, shapes: Mapping[str, ValueShape], thresholds: Mapping[str, Any]) -> None:
         self.definition = definition
         self.place = place
-        self.path = tuple(definition.subjects.split("."))
+        self.subjects_path = tuple(definition.subjects.split("."))
         self.scope = Scope(self._names_in_scope(shapes), thresholds)
 
-    def check(self) -> Check:
+    def compile(self) -> Check:
         """Compile all conditions and texts of the definition into a Check. Raise CheckError if the definition is invalid."""
         definition = self.definition
-        verdicts: list[tuple[Status, Expression]] = []
+        status_conditions: list[tuple[Status, Expression]] = []
         for status, key in _CONDITIONS:
             condition = self._compile_condition(key, getattr(definition, key))
             if condition:
-                verdicts.append((status, condition))
-        if not verdicts:
+                status_conditions.append((status, condition))
+        if not status_conditions:
             raise self._error("fails_when", "is missing, and so are warns_when and info_when")
         if bool(definition.skip_when) != bool(definition.skip_reason):
             raise self._error("skip_when", "must be used with skip_reason")
-        statuses = [status for status, _unused in verdicts]
+        statuses = [status for status, _unused in status_conditions]
         id_prefix = definition.id.partition(".")[0]
         role = definition.role or _ROLE_BY_ID_PREFIX.get(id_prefix, id_prefix)
         return Check(
             id=definition.id,
             role=role,
-            asserts=" ".join(definition.asserts.split()),
+            assertion=" ".join(definition.asserts.split()),
             layer=definition.layer or _LAYER_OF_ROLE.get(role, "underlay"),
-            subjects=self.path,
-            naming=tuple(map(self._subject_part, ("name", "peer", "key"))),
+            subjects_path=self.subjects_path,
+            subject_expressions=tuple(map(self._compile_subject_part, ("name", "peer", "key"))),
             generations=tuple(EARLIER_GENERATIONS.get(name, name) for name in definition.generations),
             where=self._compile_condition("where", definition.where),
             skip_when=self._compile_condition("skip_when", definition.skip_when),
-            verdicts=tuple(verdicts),
+            status_conditions=tuple(status_conditions),
             messages=self._compile_templates("message", definition.message, statuses),
             remedies=self._compile_templates("remedy", definition.remedy, statuses),
-            escalates_when=self._escalates_when(),
-            proof_fields=self._proof_fields(),
-            keeps=self._kept_fields(),
+            escalates_when=self._compile_escalates_when(),
+            proof_fields=self._compile_proof_fields(),
+            kept_fields=self._compile_kept_fields(),
             paths=frozenset(self.scope.paths),
             thresholds=self.scope.thresholds,
             place=self.place,
             definition=definition,
         )
 
-    def _kept_fields(self) -> tuple[Expression, ...]:
-        """Compile the fields that a finding must keep among its values: those under keeps, rests_on and report.breaks."""
-        key_of_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
+    def _compile_kept_fields(self) -> tuple[Expression, ...]:
+        """Compile the fields that a finding must keep among its values, even if no condition or text reads them.
+
+        `keeps` lists them directly, `rests_on` has those that a confirmation round compares, and `report.breaks` those that decide which
+        cloud functions a failure breaks.
+        """
+        yaml_key_by_field = dict.fromkeys(self.definition.keeps, "keeps") | dict.fromkeys(self.definition.rests_on or (), "rests_on")
         for values in self.definition.report.broken_functions.values():
-            key_of_field.update(dict.fromkeys(values, "report.breaks"))
-        return tuple(self._compile_value(key, name) for name, key in key_of_field.items())
+            yaml_key_by_field.update(dict.fromkeys(values, "report.breaks"))
+        return tuple(self._compile_value(key, name) for name, key in yaml_key_by_field.items())
 
     def _error(self, key: str, problem: str, column: int = 0, text: str = "") -> CheckError:
         """Return a CheckError about one YAML key of the check. It quotes the faulty expression `text` and the column, if given."""
@@ -220,9 +224,9 @@ class _Compiler:
         """
         entry = self._entry_shape(shapes)
         names = {"fleet": shapes["fleet"]}
-        if self.path[0] == "facts":  # a fleet check has no single host whose facts it could name
+        if self.subjects_path[0] == "facts":  # a fleet check has no single host whose facts it could name
             names.update(facts=shapes["facts"], host=_TEXT)
-        if len(self.path) == 1:
+        if len(self.subjects_path) == 1:
             return names
         for name in entry.fields():
             shape = entry.field(name)
@@ -236,7 +240,7 @@ class _Compiler:
         Raises:
             CheckError: If the path does not lead to an object or a list of objects.
         """
-        path, *names = self.path
+        path, *names = self.subjects_path
         shape = shapes[path]
         for name in names:
             field_shape = shape.field(name)
@@ -249,7 +253,7 @@ class _Compiler:
             raise self._error("subjects", f"{path} is neither a list of objects nor an object")
         return entry
 
-    def _proof_fields(self) -> tuple[Expression, ...]:
+    def _compile_proof_fields(self) -> tuple[Expression, ...]:
         """Compile the {placeholders} that refer to facts in the check's proof, the command with which an operator verifies a failure.
 
         Raises:
@@ -269,7 +273,7 @@ class _Compiler:
         paths = [path for path in placeholders if path.partition(".")[0] in fields - subject_fields]
         return tuple(self._compile_value("report.proof.run", path) for path in paths)
 
-    def _escalates_when(self) -> Expression | None:
+    def _compile_escalates_when(self) -> Expression | None:
         """Compile the extra condition (`and`) of the check's `fails_when_all` rule, or return None if there is none."""
         rule = self.definition.fails_when_all
         if rule is None:
@@ -285,7 +289,7 @@ class _Compiler:
         except ExpressionError as error:
             raise self._error(key, str(error), error.column, " ".join(text.split())) from None
 
-    def _subject_part(self, part: str) -> Expression | None:
+    def _compile_subject_part(self, part: str) -> Expression | None:
         """Compile the expression for the subject's "name", "peer" or "key", or return None if there is none.
 
         "peer" and "key" default to the entry's field of the same name, if it has one.
@@ -325,4 +329,4 @@ class _Compiler:
         try:
             return compile_template(text, self.scope, has_commands=key == "remedy")
         except ExpressionError as error:
-            raise self._error(key, str(error), 0, " ".join(str(to_builtins(text)).split())) from None
+            raise self._error(key, str(error), text=" ".join(str(to_builtins(text)).split())) from None

@@ -151,7 +151,8 @@ def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
         return
     if spec == DURATION_FORMAT and is_number:
         return
-    if re.search(r"\d{3}", spec):
+    has_three_digit_number = re.search(r"\d{3}", spec)
+    if has_three_digit_number:
         raise ExpressionError(f"the width and precision of {source} must be below 100")
     example = 1.5 if is_number else ""
     try:
@@ -161,7 +162,7 @@ def _validate_format(source: str, spec: str, types: frozenset[str]) -> None:
 
 
 def _format_value(value: Any, spec: str) -> str:
-    """Format a value for a message. `spec` is the text after the colon in the braces: a Python format, one of ours, or empty."""
+    """Format a value for a message. `spec` is the text after the colon in the braces: a Python format, a *_FORMAT, or empty."""
     if value is None:
         return t("word.unknown")
     if isinstance(value, bool):

@@ -30,7 +30,7 @@ _MAX_PEERS_PER_RACK = 4
 # The gateway of each test network. Keep in step with roles/connectivity/files/objects.py.
 _GATEWAYS = {"a": ip.parse_address("198.18.0.1"), "b": ip.parse_address("198.19.0.1")}
 _PREFIX_LENGTH = 16
-NONE = "none"  # a placeholder, because the collector rejects empty parameters
+EMPTY_PARAMETER = "none"  # a placeholder, because the collector rejects empty parameters
 
 
 class CannotTest(Exception):
@@ -42,17 +42,17 @@ class Agent(Struct, frozen=True):
 
     Attributes:
         host_id: The host's UUID in NSDB.
-        number: The offset of its test addresses from the gateway's address.
+        address_offset: The offset of its test addresses from the gateway's address.
         subnets: The subnet of each of the host's real IPv4 addresses, by address.
     """
 
     host_id: str
-    number: int
+    address_offset: int
     subnets: dict[str, str]
 
     def address(self, side: str) -> str:
         """Return the host's IP address on test network "a" or "b"."""
-        return str(_GATEWAYS[side] + self.number)
+        return str(_GATEWAYS[side] + self.address_offset)
 
     @property
     def addresses(self) -> str:
@@ -102,7 +102,7 @@ class Plan(Struct, frozen=True):
     def external_parameter(self) -> str:
         """Return HOST_ID@BRIDGE@ROUTER@ADDRESS for the external port, or "none" if the test has no such port."""
         port = self.external
-        return f"{self.agents[port.host].host_id}@{port.bridge}@{port.router}@{port.address}" if port else NONE
+        return f"{self.agents[port.host].host_id}@{port.bridge}@{port.router}@{port.address}" if port else EMPTY_PARAMETER
 
     def endpoints_parameter(self, host: str) -> list[str]:
         """Return SIDE@ADDRESS@PREFIX_LENGTH@GATEWAY for each of the host's endpoints.
@@ -119,9 +119,9 @@ class Plan(Struct, frozen=True):
         """Return INTERFACE@EXTERNAL_ADDRESS for each uplink that the host must observe, or ["none"] if it has none."""
         port = self.external
         if not port:
-            return [NONE]
+            return [EMPTY_PARAMETER]
         interfaces = port.uplinks.get(self.agents[host].host_id, ())
-        return [f"{interface}@{port.address}" for interface in interfaces] or [NONE]
+        return [f"{interface}@{port.address}" for interface in interfaces] or [EMPTY_PARAMETER]
 
 
 def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()) -> tuple[Plan, dict[str, str]]:
@@ -138,13 +138,14 @@ def plan_test(fleet: Fleet, external_address: str, left_out: Container[str] = ()
         CannotTest: No host can take part, or the external address is unusable.
     """
     in_service = [host for host in fleet.agents if host.name not in left_out]
-    blockers = {host.name: blocker for host in in_service if (blocker := _blocker(fleet, host))}
-    usable = [host for host in in_service if host.name not in blockers]
+    reason_by_excluded_host = {host.name: reason for host in in_service if (reason := _reason_to_exclude(fleet, host))}
+    usable = [host for host in in_service if host.name not in reason_by_excluded_host]
     if not usable:
-        raise CannotTest(next(iter(blockers.values()), t("connectivity.no_agent")))
+        raise CannotTest(next(iter(reason_by_excluded_host.values()), t("connectivity.no_agent")))
     agents = {host.name: Agent(str(host.host_id), number, _subnets(host)) for number, host in enumerate(usable, 1)}
     external = _external_port(fleet, usable, external_address) if external_address else None
-    return Plan(secrets.token_hex(4)[:7], _api_host(fleet), agents, external), blockers
+    run_id = secrets.token_hex(4)[:7]
+    return Plan(run_id, _api_host(fleet), agents, external), reason_by_excluded_host
 
 
 def _api_host(fleet: Fleet) -> str:
@@ -164,7 +165,7 @@ def _can_use_api(host: Host) -> bool:
     return bool(login and login["accepted"] and host.api["reads_database"])
 
 
-def _blocker(fleet: Fleet, host: Host) -> str:
+def _reason_to_exclude(fleet: Fleet, host: Host) -> str:
     """Return the reason why the host cannot take part in the test, or "" if it can."""
     if host.info["answer"] not in COLLECTED:
         return t("connectivity.silent")
@@ -178,6 +179,7 @@ def _blocker(fleet: Fleet, host: Host) -> str:
 
 
 def _subnets(host: Host) -> dict[str, str]:
+    """Map each of the host's IPv4 addresses to its subnet."""
     return {source.address: ip.subnet(source.address, source.prefix_length) for source in host.source_addresses}
 
 
@@ -188,10 +190,10 @@ def _external_port(fleet: Fleet, usable: list[Host], address: str) -> ExternalPo
         CannotTest: No external network contains the address, or a router on that network already uses it.
     """
     ports = list(fleet.topology.ports.values())
-    bridge_of = {port.id: port.device_id for port in ports if port.kind == "bridge"}
-    gateway = _external_gateway(ports, bridge_of, address)
-    bridge = bridge_of[str(gateway.peer_id)]
-    if any(port.address == address and bridge_of.get(port.peer_id or "") == bridge for port in ports):
+    bridge_by_port = {port.id: port.device_id for port in ports if port.kind == "bridge"}
+    gateway = _external_gateway(ports, bridge_by_port, address)
+    bridge = bridge_by_port[str(gateway.peer_id)]
+    if any(port.address == address and bridge_by_port.get(port.peer_id or "") == bridge for port in ports):
         raise CannotTest(t("connectivity.address_of_router", address=address))
     # Prefer a running agent, then a host that is not a gateway: from a gateway, packets would not cross a tunnel as those of VMs do.
     host = min(usable, key=lambda host: (not host.agent["running"], host.is_in("gateway")))

@@ -52,7 +52,7 @@ from .types import (
 )
 
 FORMAT = 2
-Dating = Callable[[NumberedCause], NumberedCause]
+_AddAge = Callable[[NumberedCause], NumberedCause]
 
 _STATUSES_BELOW_FAIL: tuple[Status, ...] = ("warn", "unknown", "info")
 
@@ -63,7 +63,7 @@ _NOTES_PER_CHECK = 3
 _QUOTED_PREFIX_LENGTH = 80  # characters; findings shorten the messages that they quote
 
 
-def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) -> Diagnosis:
+def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -> Diagnosis:
     """Build the content of diagnosis.json, with the most important results first.
 
     Args:
@@ -75,9 +75,10 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
     failed_causes = _numbered_causes(_failed_causes(inputs, index), inputs, with_age)
     crashes = [f"{finding.check} on {finding.subject}: {finding.reason}" for finding in index.with_status("error")]
     tool_errors = sorted({*inputs.tool_errors, *crashes})
+    tool_failed = bool(tool_errors)
     unresponsive = inputs.unresponsive - absent_hosts(inputs.out_of_service)
     vms = _vms_by_state(inputs, index, failed_causes)
-    functions = Functions(inputs, index.kept, failed_causes, vms.get("unknown", [])).statuses()
+    functions = Functions(inputs, index.by_status, failed_causes, vms.get("unknown", [])).statuses()
     result: Diagnosis = {
         "format": FORMAT,
         "tool": {"name": "midonet.diagnostics", "version": inputs.run.tool.version},
@@ -88,22 +89,22 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "changes_source": inputs.changes_source,
         "coverage": {
             "hosts": _host_coverage(inputs.hosts, index),
-            "checks": _check_coverage(inputs.asserts, index),
+            "checks": _check_coverage(inputs.assertion_by_check, index),
             "unread": list(inputs.unread),
         },
         "counts": {
             "by_layer": {layer: _status_counts(index.by_layer.get(layer, Counter())) for layer in LAYERS},
             "by_check": {check: _status_counts(by_status) for check, by_status in sorted(index.by_check.items())},
         },
-        "asserts": dict(sorted(inputs.asserts.items())),
+        "asserts": dict(sorted(inputs.assertion_by_check.items())),
         "causes": failed_causes,
         "unconfirmed": list(map(finding_dict, _sorted_findings(inputs.unconfirmed))),
         "warnings": _warning_groups(index, inputs),
-        "unexplained": [{**_message_entry(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained],
+        "unexplained": [{**_message_entry(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained_messages],
         "waived": list(map(finding_dict, index.waived)),
-        "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived],
+        "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived_causes],
         "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
-        "notes": [*_note_on_last_known(inputs), *_notes(index.with_status("info"), inputs.details)],
+        "notes": [*_note_on_stale_topology(inputs), *_notes(index.with_status("info"), inputs.details)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(inputs.out_of_service),
         "ignored_waivers": [_note(info) for info in index.with_status("info") if info.subject.kind == "waiver"],
@@ -113,11 +114,11 @@ def diagnosis(inputs: DiagnosisInput, with_age: Dating = lambda cause: cause) ->
         "broken": list(map(finding_dict, index.with_status("error"))),
         "tool_errors": tool_errors,
         "functions": functions,
-        "verdict": _verdict(index, inputs, functions, unresponsive, bool(tool_errors)),
-        "next": _next_steps(bool(tool_errors), failed_causes, functions, unresponsive, inputs),
+        "verdict": _verdict(index, inputs, functions, unresponsive, tool_failed),
+        "next": _next_steps(tool_failed, failed_causes, functions, unresponsive, inputs),
     }
-    if inputs.details.own:
-        result["own_checks"] = inputs.details.own
+    if inputs.details.custom_sections:
+        result["own_checks"] = inputs.details.custom_sections
     return result
 
 
@@ -158,9 +159,9 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
     return notes
 
 
-def _note_on_last_known(inputs: DiagnosisInput) -> list[Note]:
+def _note_on_stale_topology(inputs: DiagnosisInput) -> list[Note]:
     """Return a note if the VMs and changes come from a topology snapshot taken without a ZooKeeper quorum."""
-    return [{"check": "", "message": inputs.last_known, "remedy": ""}] if inputs.last_known else []
+    return [{"check": "", "message": inputs.stale_topology_note, "remedy": ""}] if inputs.stale_topology_note else []
 
 
 def _provisional_entries(index: _FindingIndex) -> list[FindingEntry]:
@@ -177,12 +178,14 @@ def _provisional_notes(infos: Sequence[Finding]) -> list[Note]:
     transitional = [info for info in infos if TRANSITIONAL_STATE in info.values]
     transitional.sort(key=lambda info: info.values[TRANSITIONAL_STATE] != "migrating")
     message_by_vm = {info.values.get("server_id") or info.subject.key: info.message for info in transitional}
-    vms = list(message_by_vm.values())
-    if vms:
-        message = t("confirmation.transitional", vms="; ".join(vms[:_NOTES_PER_CHECK]), more=len(vms[_NOTES_PER_CHECK:]))
+    vm_messages = list(message_by_vm.values())
+    if vm_messages:
+        message = t("confirmation.transitional", vms="; ".join(vm_messages[:_NOTES_PER_CHECK]), more=len(vm_messages[_NOTES_PER_CHECK:]))
         return [{"check": transitional[0].check, "message": message, "remedy": ""}]
-    gone = [info for info in infos if CONFIRMATION in info.values]
-    return [{"check": gone[0].check, "message": t("confirmation.changed", n=len(gone)), "remedy": ""}] if gone else []
+    vanished = [info for info in infos if CONFIRMATION in info.values]
+    if not vanished:
+        return []
+    return [{"check": vanished[0].check, "message": t("confirmation.changed", n=len(vanished)), "remedy": ""}]
 
 
 def _note(finding: Finding) -> Note:
@@ -198,7 +201,7 @@ class _FindingIndex(Struct):
     Attributes:
         by_layer: The number of findings with each status, by layer.
         by_check: The same counts by check ID.
-        kept: The findings that are not passed, skipped or waived, by status.
+        by_status: The findings that are not passed, skipped or waived, by status.
         waived: The findings that a waiver covers.
         reached_by: For each probed host, the hosts that reached it.
         missed_by: For each probed host, the hosts that failed to reach it.
@@ -206,16 +209,17 @@ class _FindingIndex(Struct):
 
     by_layer: dict[str, Counter[str]] = field(default_factory=dict)
     by_check: dict[str, Counter[str]] = field(default_factory=dict)
-    kept: dict[str, list[Finding]] = field(default_factory=dict)
+    by_status: dict[str, list[Finding]] = field(default_factory=dict)
     waived: list[Finding] = field(default_factory=list)
     reached_by: dict[str, set[str]] = field(default_factory=dict)
     missed_by: dict[str, set[str]] = field(default_factory=dict)
 
     def with_status(self, status: str) -> list[Finding]:
-        return self.kept.get(status, [])
+        """Return the findings with this status that are not waived. Passed and skipped findings are not stored."""
+        return self.by_status.get(status, [])
 
     def add_probe(self, probe: Finding) -> None:
-        """Record whether the host of a probe's finding reached its peer."""
+        """Record whether a host reached its peer, given the finding of a check that probes peers, such as a ping."""
         subject = probe.subject
         if probe.status in ("pass", "info", "warn"):
             self.reached_by.setdefault(subject.peer, set()).add(subject.host)
@@ -224,21 +228,21 @@ class _FindingIndex(Struct):
 
 
 def _index_findings(
-    findings: Iterable[Finding], counts: Mapping[tuple[str, str], Mapping[str, int]], probing_checks: Collection[str]
+    findings: Iterable[Finding], precomputed_counts: Mapping[tuple[str, str], Mapping[str, int]], probing_checks: Collection[str]
 ) -> _FindingIndex:
     """Count and group the findings of a run.
 
     Args:
-        counts: Precomputed status counts by (layer, check ID). If empty, `findings` are counted instead.
+        precomputed_counts: Status counts by (layer, check ID). If empty, `findings` are counted instead.
         probing_checks: The IDs of the checks that show whether a peer host is reachable.
     """
     index = _FindingIndex()
-    for (layer, check), by_status in counts.items():
-        index.by_layer.setdefault(layer, Counter()).update(by_status)
-        index.by_check.setdefault(check, Counter()).update(by_status)
+    for (layer, check), status_counts in precomputed_counts.items():
+        index.by_layer.setdefault(layer, Counter()).update(status_counts)
+        index.by_check.setdefault(check, Counter()).update(status_counts)
     for finding in findings:
         status = finding.status
-        if not counts:
+        if not precomputed_counts:
             index.by_layer.setdefault(finding.layer, Counter())[status] += 1
             index.by_check.setdefault(finding.check, Counter())[status] += 1
         if finding.check in probing_checks and finding.subject.peer:
@@ -246,23 +250,23 @@ def _index_findings(
         if finding.waiver:
             index.waived.append(finding)
         elif status not in ("pass", "skipped"):
-            index.kept.setdefault(status, []).append(finding)
+            index.by_status.setdefault(status, []).append(finding)
     index.waived = _sorted_findings(index.waived)
-    index.kept = {status: _sorted_findings(kept) for status, kept in index.kept.items()}
+    index.by_status = {status: _sorted_findings(group) for status, group in index.by_status.items()}
     return index
 
 
 def _add_promoted_warnings(causes: Iterable[Cause], index: _FindingIndex) -> None:
     """Add to the index the info findings that root cause analysis promoted to warnings because they explain other findings."""
-    clues = set(map(finding_key, index.with_status("info")))
-    warnings = index.kept.setdefault("warn", [])
-    warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in clues]
+    info_keys = set(map(finding_key, index.with_status("info")))
+    warnings = index.by_status.setdefault("warn", [])
+    warnings += [root for root in _roots_of(causes) if root.status == "warn" and finding_key(root) in info_keys]
 
 
 def _drop_shown_log_messages(inputs: DiagnosisInput, index: _FindingIndex) -> None:
     """Remove from the index's warnings the log messages that are already shown under a cause or as unexplained."""
-    messages = chain(inputs.unexplained, *(cause.quotes for cause in inputs.causes))
-    index.kept["warn"] = _without(index.with_status("warn"), chain.from_iterable(messages))
+    messages = chain(inputs.unexplained_messages, *(cause.quotes for cause in inputs.causes))
+    index.by_status["warn"] = _without(index.with_status("warn"), chain.from_iterable(messages))
 
 
 def _roots_of(causes: Iterable[Cause]) -> Iterator[Finding]:
@@ -278,6 +282,7 @@ def _symptoms_of(causes: Iterable[Cause]) -> Iterator[Finding]:
 
 
 def _host_names(findings: Iterable[Finding]) -> list[str]:
+    """Return the findings' distinct hosts in natural order. Findings about the whole fleet have the host "", which is left out."""
     return natural_order({finding.subject.host for finding in findings} - {""})
 
 
@@ -328,13 +333,13 @@ def _incomplete_host(host: HostSummary, index: _FindingIndex) -> IncompleteHost:
     }
 
 
-def _check_coverage(asserts: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
+def _check_coverage(assertions: Mapping[str, str], index: _FindingIndex) -> CheckCoverage:
     """Count the checks that were evaluated, partly evaluated, not evaluated and not applicable.
 
     Args:
-        asserts: The assertion of each check in the run, by check ID. It includes checks that produced no finding.
+        assertions: The assertion of each check in the run, by check ID. It includes checks that produced no finding.
     """
-    checks = {*asserts, *index.by_check}
+    checks = {*assertions, *index.by_check}
     evaluated = _checks_with(EVALUATED, index)
     unknown = _checks_with(["unknown"], index)
     crashed = _checks_with(["error"], index)
@@ -375,7 +380,7 @@ def _failed_causes(inputs: DiagnosisInput, index: _FindingIndex) -> list[Cause]:
     return failed
 
 
-def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: Dating) -> list[NumberedCause]:
+def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: _AddAge) -> list[NumberedCause]:
     """Build each cause's entry with its impact, age and commands, and number the entries from 1, most urgent first.
 
     `with_age` fills in the age from earlier runs. Age only breaks ties between causes of equal impact.
@@ -384,13 +389,14 @@ def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: 
     summaries = {host.name: host for host in inputs.hosts}
 
     def unnumbered_entry(cause: Cause) -> NumberedCause:
+        """Build a cause's entry in diagnosis.json, with placeholders for its number and age."""
         entry = _cause_entry(cause, inputs)
         return {
             "number": 0,
             "is_new": False,
             "since": None,
             "impact": inputs.impact.entry(cause),
-            "prove": prove(entry, inputs.login, host_by_group, summaries, inputs.details),
+            "prove": prove(entry, inputs.connection_options, host_by_group, summaries, inputs.details),
             "look_for": look_for(entry, inputs.details),
             "confirm": [_command_after_fix([entry], inputs)],
             **entry,
@@ -405,51 +411,61 @@ def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: 
 def _command_after_fix(causes: Iterable[CauseEntry], inputs: DiagnosisInput) -> str:
     """Return the playbook command that verifies a fix, watching long enough for any intermittent cause to recur."""
     seconds = max(seconds_to_watch(cause, inputs.timeline, inputs.details) for cause in causes)
-    return rerun(inputs.login, inputs.options, minutes_to_watch(seconds, inputs.run.turns))
+    return rerun(inputs.connection_options, inputs.playbook_options, minutes_to_watch(seconds, inputs.run.turns))
 
 
 def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
     """Return a sort key that is highest for the cause to show first.
 
-    Causes that break a cloud function rank highest. Ties go to the more credible cause, then to the one that affects more VMs, then to the
-    newer one. `since` is None if no earlier run saw the cause.
+    Causes that break a cloud function rank highest. Ties go to a cause that is proven, that may cost more than spare capacity, and that is
+    more than just possible, in that order. After that, more affected VMs win, and then the newer cause.
     """
     impact = entry["impact"]
     is_outage = bool(impact["functions"])
-    credibility = not cause.unproven, not impact["only_capacity"], cause.certainty != "possible"
-    recency = entry["since"] is None, entry["since"]
-    return is_outage, credibility, impact["vm_count"], recency
+    significance = not cause.unproven, not impact["only_capacity"], cause.certainty != "possible"
+    is_seen_for_first_time = entry["since"] is None
+    recency = is_seen_for_first_time, entry["since"]
+    return is_outage, significance, impact["vm_count"], recency
 
 
 def _vms_by_state(inputs: DiagnosisInput, index: _FindingIndex, causes: Sequence[NumberedCause]) -> dict[str, list[Vm]]:
-    """Group the VMs by their VmState, in which "hurt" means affected and "on_its_way" means in a transitional state.
+    """Group the VMs by the state that the report shows for them.
 
     A run that is limited to some hosts omits the VMs on other hosts, unless a cause affects them.
     """
     affected = {port for cause in causes for port in affected_ports(cause)}
-    # A finding is "overtaken" if the cloud changed before the finding could be confirmed.
-    in_transition = {
-        info.subject.key
-        for info in index.with_status("info")
-        if TRANSITIONAL_STATE in info.values or info.values.get(CONFIRMATION) == "overtaken"
-    }
+    changing = {info.subject.key for info in index.with_status("info") if _is_about_changing_subject(info)}
     unchecked = _unchecked_ports(inputs, index.with_status("unknown"))
-
-    def state(vm: Vm) -> VmState:
-        if vm.port in affected:
-            return "hurt"
-        if vm.port in in_transition or vm.attachment == "in_transition":
-            return "on_its_way"
-        if vm.attachment == "stopped":
-            return "not_running"
-        if vm.port in inputs.waived_ports:
-            return "waived"
-        return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
-
     vms = inputs.impact.vms
     if inputs.impact.is_limited:
         vms = [vm for vm in vms if vm.attachment != "left_out" or vm.port in affected]
-    return group_by(vms, state)
+    return group_by(vms, lambda vm: _vm_state(vm, affected=affected, changing=changing, waived=inputs.waived_ports, unchecked=unchecked))
+
+
+def _is_about_changing_subject(finding: Finding) -> bool:
+    """Return whether a finding is about a VM in a transitional state, or the cloud changed before the finding could be confirmed."""
+    changed_before_confirmation = finding.values.get(CONFIRMATION) == "overtaken"
+    return TRANSITIONAL_STATE in finding.values or changed_before_confirmation
+
+
+def _vm_state(vm: Vm, *, affected: set[str], changing: set[str], waived: Collection[str], unchecked: set[str]) -> VmState:
+    """Return the state that the report shows for a VM's port.
+
+    Args:
+        affected: The UUIDs of the ports that a root cause affects.
+        changing: The ports that were changing during the run, for example because their VM was booting or migrating.
+        waived: The ports whose outage the operator has accepted.
+        unchecked: The ports that cannot be called healthy because a check's result is unknown.
+    """
+    if vm.port in affected:
+        return "hurt"
+    if vm.port in changing or vm.attachment == "in_transition":
+        return "on_its_way"
+    if vm.attachment == "stopped":
+        return "not_running"
+    if vm.port in waived:
+        return "waived"
+    return "fine" if vm.attachment == "plugged" and vm.port not in unchecked else "unknown"
 
 
 def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[str]:
@@ -458,8 +474,8 @@ def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[
     These are the ports that would be affected if the unknown findings were failures. A finding counts only if it is a suspected fault
     (unsettled), or if new connections depend on its check.
     """
-    needed = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
-    losses = inputs.impact.losses(replace(finding, status="fail") for finding in needed)
+    relevant = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
+    losses = inputs.impact.losses(replace(finding, status="fail") for finding in relevant)
     return {vm.port for loss in losses for vm in loss.vms}
 
 
@@ -548,7 +564,7 @@ def _symptom_group(check: str, symptoms: Sequence[Symptom]) -> SymptomGroup:
         "hosts": _host_names(findings),
         "explained_by": sorted({symptom.explained_by for symptom in symptoms}),
         "because": sorted({symptom.because for symptom in symptoms}),
-        "findings": [finding_dict(finding, number < _MAX_SYMPTOMS_WITH_EVIDENCE) for number, finding in enumerate(findings)],
+        "findings": [finding_dict(finding, with_evidence=number < _MAX_SYMPTOMS_WITH_EVIDENCE) for number, finding in enumerate(findings)],
     }
 
 
@@ -615,19 +631,22 @@ def _warning_summary(warnings: Sequence[Finding], causes: Sequence[Cause]) -> st
 
 
 def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list[UnknownGroup]:
-    """Group unknown findings, merging the hosts on which the same checks could not be evaluated for the same reason."""
-    by_reason: dict[tuple[str, str], list[str]] = defaultdict(list)
+    """Group unknown findings, merging the hosts on which the same checks could not be evaluated for the same reason.
+
+    A group is marked "no_answer" if all its hosts are `unresponsive`. Findings about the whole fleet have the host "".
+    """
+    checks_by_reason_and_host: dict[tuple[str, str], list[str]] = defaultdict(list)
     for finding in findings:
-        by_reason[finding.reason, finding.subject.host].append(finding.check)
+        checks_by_reason_and_host[finding.reason, finding.subject.host].append(finding.check)
     groups: dict[tuple[str, frozenset[str]], set[str]] = defaultdict(set)
-    for (reason, host), checks in by_reason.items():
+    for (reason, host), checks in checks_by_reason_and_host.items():
         groups[reason, frozenset(checks)].add(host)
     entries: list[UnknownGroup] = [
         {
             "reason": reason,
             "checks": sorted(checks),
             "hosts": natural_order(hosts - {""}),
-            "count": sum(len(by_reason[reason, host]) for host in hosts),
+            "count": sum(len(checks_by_reason_and_host[reason, host]) for host in hosts),
             "no_answer": hosts <= unresponsive,
         }
         for (reason, checks), hosts in groups.items()
@@ -648,8 +667,8 @@ def _verdict(
     unmet = verdict.unmet_requirements(functions)
     gaps = _gaps(index, inputs, functions, unresponsive) + unmet
     accept_incomplete = inputs.run.accept_incomplete and not unmet
-    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, bool(inputs.unexplained))
-    if inputs.unexplained and worst != "fail":
+    outcome = verdict.outcome(worst, inputs.run.threshold, gaps, has_unexplained=bool(inputs.unexplained_messages))
+    if inputs.unexplained_messages and worst != "fail":
         worst = "warn"
     return {
         "outcome": outcome,
@@ -658,7 +677,7 @@ def _verdict(
         "not_checked": gaps,
         "worst": worst,
         "threshold": inputs.run.threshold,
-        "exceeded": verdict.exceeded(outcome, inputs.run.threshold, accept_incomplete, bool(inputs.unexplained)),
+        "exceeded": verdict.exceeded(outcome, inputs.run.threshold, accept_incomplete, has_unexplained=bool(inputs.unexplained_messages)),
         "tool_failed": tool_failed,
     }
 
@@ -679,15 +698,15 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     At most one unconfirmed failure is listed, and none that involves an unresponsive host, because that host is listed already. Cloud
     functions in an unknown state are listed only if there is no other reason.
     """
-    gaps = verdict.gaps(index.with_status("unknown"), inputs.needed, unresponsive, inputs.hosts)
-    if inputs.lacks_layers:
-        gaps.insert(0, verdict.gap("other_layers", inputs.lacks_layers))
+    gaps = verdict.gaps(index.with_status("unknown"), inputs.role_by_needed_check, unresponsive, inputs.hosts)
+    if inputs.hosts_lacking_commands:
+        gaps.insert(0, verdict.gap("other_layers", inputs.hosts_lacking_commands))
     if inputs.run.hosts_of_missing_slices:
         gaps.insert(0, verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
     if inputs.run.is_interrupted:
         interruption = verdict.gap("interrupted")
         for gap in gaps:
-            if gap["hosts"] and inputs.cut_off.issuperset(gap["hosts"]):  # the run did not wait for these hosts
+            if gap["hosts"] and inputs.hosts_not_awaited.issuperset(gap["hosts"]):  # the run did not wait for these hosts
                 gap["fix"] = interruption["fix"]
         gaps.insert(0, interruption)
     for finding in _sorted_findings(inputs.unconfirmed):
@@ -714,14 +733,14 @@ def _next_steps(
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
     if causes and not inputs.run.playbook.is_role:
         steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})
-    for name in natural_order(unresponsive - inputs.cut_off):
-        command = on_hosts("uptime", [name], inputs.login)
+    for name in natural_order(unresponsive - inputs.hosts_not_awaited):
+        command = on_hosts("uptime", [name], inputs.connection_options)
         if command:
             steps.append({"why": t("next.silent", host=name), "do": f"{command} -vvv"})
             break
     has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
     if not causes and has_idle_tunnels:
-        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.login}"})
+        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"})
     if not causes and {"api", "compute"} <= inputs.groups:
-        steps.append({"why": t("next.trace"), "do": trace(inputs.login)})
+        steps.append({"why": t("next.trace"), "do": trace(inputs.connection_options)})
     return steps

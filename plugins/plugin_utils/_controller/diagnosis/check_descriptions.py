@@ -47,7 +47,8 @@ def _whether_clause(check: str) -> str:
     first_word, space, rest = assertion_of(check).rstrip(".").partition(" ")
     if not first_word:
         return plain(check)
-    is_proper_noun = first_word.startswith(_PROPER_NOUNS) or first_word[1:] != first_word[1:].lower()
+    has_inner_capital = first_word[1:] != first_word[1:].lower()
+    is_proper_noun = first_word.startswith(_PROPER_NOUNS) or has_inner_capital
     return t("gap.whether", assertion=f"{first_word if is_proper_noun else first_word.lower()}{space}{rest}")
 
 
@@ -55,9 +56,10 @@ def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
     """Return a sentence about a check that might explain a cause.
 
     Args:
-        suspect: An entry of the cause's `may_follow_from`. Its check either could not be evaluated, or ("judged") failed but could not be
+        suspect: An entry of the cause's `may_follow_from`. Its check either could not be evaluated, or failed but could not be
             linked to the cause.
     """
-    if not suspect["judged"]:
+    was_evaluated = suspect["judged"]
+    if not was_evaluated:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))
     return t("cause.unlinked", check=label(suspect["check"], details), hosts=hosts(suspect["hosts"]), reason=why(suspect["reason"]))

@@ -22,19 +22,19 @@ class CheckDetails(ByCheck[Reporting]):
     """The `report` section of every built-in and custom check, by check ID. An unknown ID gets the defaults.
 
     Attributes:
-        own: The sections of the operator's custom checks as plain data, by check ID. Checks without one are omitted.
+        custom_sections: The sections of the operator's custom checks as plain data, by check ID. Checks without one are omitted.
     """
 
-    def __init__(self, own: Mapping[str, Mapping[str, Any]] | None = None) -> None:
-        self.own = {check: dict(details) for check, details in (own or {}).items()}
+    def __init__(self, custom_sections: Mapping[str, Mapping[str, Any]] | None = None) -> None:
+        self.custom_sections = {check: dict(details) for check, details in (custom_sections or {}).items()}
         built_in = {check: definition.report for check, definition in _collection_checks().items()}
-        super().__init__(built_in | convert(self.own, dict[str, Reporting], "own_checks"), Reporting())
+        super().__init__(built_in | convert(self.custom_sections, dict[str, Reporting], "own_checks"), Reporting())
 
     @classmethod
-    def with_own(cls, definitions: Iterable[Definition]) -> CheckDetails:
+    def with_custom_checks(cls, definitions: Iterable[Definition]) -> CheckDetails:
         """Create the lookup for the built-in checks plus these custom checks of the operator."""
-        own = {definition.id: to_builtins(definition.report) for definition in definitions}
-        return cls({check: details for check, details in own.items() if details})
+        custom_sections = {definition.id: to_builtins(definition.report) for definition in definitions}
+        return cls({check: details for check, details in custom_sections.items() if details})
 
     @classmethod
     def of(cls, result: Mapping[str, Any]) -> CheckDetails:

@@ -50,20 +50,20 @@ class Functions:
     ) -> None:
         self._inputs = inputs
         self._details = inputs.details
-        self._findings = findings
+        self._findings_by_status = findings
         self._causes = causes
         self._unknown_vms = unknown_vms
         self._impact = inputs.impact
         waived = (finding for finding in inputs.findings if finding.waiver)
-        self._waived_counts = Counter(function for finding in waived for function in self._impact.functions_of(finding))
+        self._waived_counts = Counter(function for finding in waived for function in self._impact.functions_broken_by(finding))
         cause_hosts = {root["subject"]["host"] for cause in causes for root in cause["findings"]}
         # Unresponsive hosts that a cause already reports and that nothing depends on. Their missing data does not matter.
-        self._lost_spares = set(filter(self._impact.is_spare, inputs.unresponsive & cause_hosts))
-        self._providers = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
+        self._dispensable_unresponsive_hosts = set(filter(self._impact.is_spare, inputs.unresponsive & cause_hosts))
+        self._hosts_providing = {function: frozenset(providers or ()) for function, providers in self._impact.providers.items()}
 
     def statuses(self) -> list[FunctionStatus]:
-        """Return the status of each cloud function that the run has an entry for, in display order."""
-        return [self._status(function) for function in FUNCTIONS if function in self._providers]
+        """Return the status of each cloud function (tunnels, DHCP and so on) in display order."""
+        return [self._status(function) for function in FUNCTIONS if function in self._hosts_providing]
 
     def _status(self, function: Function) -> FunctionStatus:
         """Build a cloud function's status from the first assessment that applies, trying the worst first.
@@ -75,6 +75,7 @@ class Functions:
             problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
         )
         idle_failing_hosts = set() if problem else self._impact.failing_hosts[function]
+        # Both texts leave the detail unchanged if there are no such hosts, or no waived failures.
         detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
         return FunctionStatus(
             name=function,
@@ -82,7 +83,7 @@ class Functions:
             detail=t("function_detail.waived", detail=detail, n=self._waived_counts[function]),
             fix=assessment.fix,
             hosts=natural_order(assessment.hosts),
-            host_count=len(self._providers[function]),
+            host_count=len(self._hosts_providing[function]),
             causes=list(assessment.causes),
             required=function in self._inputs.run.require,
         )
@@ -101,7 +102,7 @@ class Functions:
         numbers_text = t("title.more", title=listed(list(map(str, numbers[:_MAX_CAUSES]))), n=len(numbers[_MAX_CAUSES:]))
         failing = {host for cause in causes for host in cause["impact"]["functions"][function]}
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
-        where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._providers[function])
+        where = t("function_detail.vms", n=count_vms(vms)) or self._format_host_share(function, failing & self._hosts_providing[function])
         detail = t("function_detail.causes" if len(numbers) > 1 else "function_detail.cause", where=where, numbers=numbers_text)
         return _Assessment("broken", detail, failing, causes=numbers)
 
@@ -114,13 +115,16 @@ class Functions:
                 return _unknown_from(verdict.unconfirmed(failure))
         return None
 
-    def _concerns(self, function: Function, finding: Finding) -> bool:
+    def _is_on_relevant_host(self, function: Function, finding: Finding) -> bool:
         """Return whether a finding's location is relevant to the cloud function.
 
         A finding that affects only its own host is relevant only if that host provides the function.
         """
         host = finding.subject.host
-        return not host or host in self._providers[function] or self._details[finding.check].impact not in ("host", "sender")
+        if not host:  # the finding is about the whole fleet
+            return True
+        affects_only_own_host = self._details[finding.check].impact in ("host", "sender")
+        return host in self._hosts_providing[function] or not affects_only_own_host
 
     def _assess_unknown(self, function: Function) -> _Assessment | None:
         """Return "unknown" with the main reason if evidence about the cloud function is missing, otherwise None."""
@@ -129,8 +133,9 @@ class Functions:
         unchecked = self._undecided_findings(function)
         if unchecked:
             unresponsive = inputs.unresponsive & {finding.subject.host for finding in unchecked}
-            return _unknown_from(verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0])
-        if inputs.impact.providers[function] is None:  # the cloud does not offer it
+            main_gap = verdict.gaps(unchecked, needed, unresponsive, inputs.hosts)[0]
+            return _unknown_from(main_gap)
+        if not self._impact.is_offered(function):
             return None
         if inputs.run.hosts_of_missing_slices:  # the fleet was collected in slices (batches), and some hosts are in none
             return _unknown_from(verdict.gap("no_slice", inputs.run.hosts_of_missing_slices))
@@ -138,23 +143,24 @@ class Functions:
             return _unknown_from(verdict.gap("interrupted"))
         if function == "tunnels" and inputs.run.connectivity and not inputs.tested_pairs:
             return _Assessment("unknown", t("gap.no_pair"), fix=t("gap.no_pair_fix"))
-        return self._assess_unproven_vms() if function == "connections" else None
+        return self._assess_unaccounted_vms() if function == "connections" else None
 
     def _undecided_findings(self, function: Function) -> list[Finding]:
         """Return the unknown and crashed findings that leave the cloud function's state in doubt.
 
         Findings are ignored if they involve an unresponsive host that a cause already reports and that nothing depends on.
         """
-        undecided = (*self._findings.get("unknown", ()), *self._findings.get("error", ()))
-        relevant = (finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._concerns(function, finding))
-        return [finding for finding in relevant if self._lost_spares.isdisjoint((finding.subject.host, finding.subject.peer))]
+        undecided = (*self._findings_by_status.get("unknown", ()), *self._findings_by_status.get("error", ()))
+        relevant = (finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._is_on_relevant_host(function, finding))
+        return [finding for finding in relevant if self._dispensable_unresponsive_hosts.isdisjoint((finding.subject.host, finding.subject.peer))]
 
-    def _assess_unproven_vms(self) -> _Assessment | None:
+    def _assess_unaccounted_vms(self) -> _Assessment | None:
         """Return "unknown" for new connections if a VM may be running but is not shown to be plugged in or broken.
 
         Return None if there is no such VM, or if the run does not cover new connections.
         """
-        vms = [vm for vm in self._unknown_vms if vm.attachment != "plugged" and (vm.interface or vm.host)]
+        possibly_running = (vm for vm in self._unknown_vms if vm.interface or vm.host)
+        vms = [vm for vm in possibly_running if vm.attachment != "plugged"]
         if not vms or self._assess_not_covered("connections"):
             return None
         detail = t("gap.unaccounted", vm=vms[0].name, host=vms[0].host or t("gap.other_host"), more=count_vms(vms) - 1)
@@ -166,11 +172,11 @@ class Functions:
         It does if it is a suspected fault that would break the function, or if its check lists the function in `needed_for`.
         """
         may_break = undecided.is_unsettled and function in self._details[undecided.check].broken_functions
-        return may_break or (undecided.check in self._inputs.needed and function in self._details[undecided.check].needed_for)
+        return may_break or (undecided.check in self._inputs.role_by_needed_check and function in self._details[undecided.check].needed_for)
 
     def _needed_checks(self, function: Function) -> dict[str, str]:
         """Map the ID of each check that the cloud function needs to the Ansible role that defines the check."""
-        return {check: role for check, role in self._inputs.needed.items() if function in self._details[check].needed_for}
+        return {check: role for check, role in self._inputs.role_by_needed_check.items() if function in self._details[check].needed_for}
 
     # Seen working, configured, not offered, or left out
 
@@ -179,16 +185,16 @@ class Functions:
 
         One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway.
         """
-        shown_by = {check: means for check, means in self._witness_checks(function).items() if self._inputs.passed_on.get(check)}
-        seen_on = self._providers[function].intersection(host for check in shown_by for host in self._hosts_passing(check))
+        evidence_by_check = {check: means for check, means in self._checks_observing_traffic(function).items() if self._inputs.passing_hosts_by_check.get(check)}
+        seen_on = self._hosts_providing[function].intersection(host for check in evidence_by_check for host in self._hosts_passing(check))
         seen_on -= self._impact.failing_hosts[function]
-        is_seen = self._shows_every_gateway(shown_by) if function == "outside" else bool(seen_on)
+        is_seen = self._shows_every_gateway(evidence_by_check) if function == "outside" else bool(seen_on)
         if not is_seen:
             return None
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
         detail = t(
             "function_detail.seen",
-            means=listed(sorted(set(shown_by.values()))),
+            means=listed(sorted(set(evidence_by_check.values()))),
             where=self._format_host_share(function, seen_on),
             pairs=pairs,
         )
@@ -200,7 +206,7 @@ class Functions:
         Any gateway that attracts traffic may drop it, even if the others work. An end-to-end check does not show which gateway carried the
         traffic, so it is enough only if at most one gateway is serving.
         """
-        gateways = {host for group in self._impact.groups if group.kind == "gateway" for host in group.serving}
+        gateways = {host for group in self._impact.redundancy_groups if group.kind == "gateway" for host in group.serving}
         end_to_end = [check for check in checks if self._details[check].impact == "outside"]
         if end_to_end and len(gateways) <= 1:
             return True
@@ -213,14 +219,14 @@ class Functions:
 
         A host can have several uplinks or tunnels, and counts only if none of them is in doubt.
         """
-        passed = set(self._inputs.passed_on[check])
-        for findings in self._findings.values():
+        passed = set(self._inputs.passing_hosts_by_check[check])
+        for findings in self._findings_by_status.values():
             for finding in findings:
                 if finding.check == check and finding.status not in UNREPORTED:
                     passed -= {finding.subject.host, finding.subject.peer}
         return passed
 
-    def _witness_checks(self, function: Function) -> dict[str, str]:
+    def _checks_observing_traffic(self, function: Function) -> dict[str, str]:
         """Map the ID of each check that can show the cloud function working to its evidence, such as "test packets"."""
         return {check: shows[function] for check, shows in self._details.having("shows").items() if function in shows}
 
@@ -233,35 +239,36 @@ class Functions:
             None if the function is offered and the run covers it.
         """
         inputs = self._inputs
-        if inputs.impact.providers[function] is None:
+        if not self._impact.is_offered(function):
             return _Assessment("not_offered", t(f"function_absent.{function}"))
-        layers = {role for check, role in self._needed_checks(function).items() if check not in inputs.asserts} - {_OPTIONAL_ROLE}
-        if layers:
-            return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(layers))))
-        if not self._providers[function]:
+        checks_in_run = inputs.assertion_by_check.keys()
+        skipped_roles = {role for check, role in self._needed_checks(function).items() if check not in checks_in_run} - {_OPTIONAL_ROLE}
+        if skipped_roles:
+            return _Assessment("left_out", t("function_detail.layers", layers=", ".join(sorted(skipped_roles))))
+        if not self._hosts_providing[function]:
             return _Assessment("left_out", t("function_detail.no_hosts"))
-        if function == "tunnels" and len(self._providers[function]) == 1:
+        if function == "tunnels" and len(self._hosts_providing[function]) == 1:
             return _Assessment("left_out", t("function_detail.one_host"))
-        missing = [group for group in _SERVER_GROUPS.get(function, ()) if group not in inputs.groups]
-        if not missing:
+        missing_groups = [group for group in _SERVER_GROUPS.get(function, ()) if group not in inputs.groups]
+        if not missing_groups:
             return None
         state: FunctionState = "left_out" if inputs.run.is_limited else "unknown"
-        return _Assessment(state, t("function_detail.no_servers", group=missing[0]), fix=t("function_fix.no_servers", group=missing[0]))
+        return _Assessment(state, t("function_detail.no_servers", group=missing_groups[0]), fix=t("function_fix.no_servers", group=missing_groups[0]))
 
     def _assess_configured(self, function: Function) -> _Assessment:
         """Return "configured": the cloud function's prerequisites were checked, but no traffic showed it working.
 
         If a check that looks for such traffic left an info finding, its message becomes the detail text.
         """
-        witnesses = self._witness_checks(function)
-        messages = (note.message for note in self._findings.get("info", ()) if note.check in witnesses)
+        traffic_checks = self._checks_observing_traffic(function)
+        messages = (info.message for info in self._findings_by_status.get("info", ()) if info.check in traffic_checks)
         measurement = next(messages, "")
         return _Assessment("configured", measurement or t(f"function_idle.{function}"), fix=t(f"function_fix.{function}"))
 
     def _format_host_share(self, function: Function, names: Iterable[str]) -> str:
         """Format these hosts as a share of the function's providers, such as "on 2 of 40 hosts"; "" for no hosts."""
         number = len(set(names))
-        return t("function_detail.share", n=number, total=len(self._providers[function])) if number else ""
+        return t("function_detail.share", n=number, total=len(self._hosts_providing[function])) if number else ""
 
 
 def _unknown_from(gap: NotChecked) -> _Assessment:

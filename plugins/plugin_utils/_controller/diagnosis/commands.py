@@ -28,12 +28,13 @@ from .entries import proof_values
 from .inputs import HostSummary
 from .types import CauseEntry, FindingEntry
 
-_MAX_COMMANDS = 3  # commands per cause, and hosts per command
+_MAX_COMMANDS = 3  # per cause
+_MAX_HOSTS_PER_COMMAND = 3
 # These values come from hosts and will be pasted into a shell.
 _SHELL_SAFE_WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
 _PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
-_TEMPLATE = re.compile(r"\{[{%#]|#jinja2")
-_PLAYBOOK = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace|connectivity))(?: -i INVENTORY)?(?= -e |`)")
+_JINJA_MARKER = re.compile(r"\{[{%#]|#jinja2")
+_PLAYBOOK_COMMAND = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace|connectivity))(?: -i INVENTORY)?(?= -e |`)")
 _SAFE_HOST_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
 
 
@@ -66,7 +67,7 @@ def format_run_options(command_line: Mapping[str, Any], thresholds: Collection[s
     Returns:
         (connection options, playbook options), such as ("-i prod --become", "--limit gw1 -e midonet_minutes=5").
     """
-    safe = {name: value for name, value in command_line.items() if not _TEMPLATE.search(str(value))}
+    safe = {name: value for name, value in command_line.items() if not _JINJA_MARKER.search(str(value))}
     login: list[str] = []
     for name, option in ANSIBLE_OPTIONS.items():
         if name != "subset":
@@ -123,12 +124,12 @@ def with_login(text: str, command_line: Mapping[str, Any]) -> str:
     They are the connection options and the group and deadline variables of the recorded `command_line`. Values that contain a backtick are
     dropped, because backticks delimit the commands in the text.
     """
-    if _PLAYBOOK.search(text) is None:
+    if _PLAYBOOK_COMMAND.search(text) is None:
         return text
     usable = {name: value for name, value in command_line.items() if "`" not in str(value)}
     login, _all_options = format_run_options(usable)
     _no_login, options = format_run_options({name: value for name, value in usable.items() if name.endswith(("_group", "_deadline"))})
-    return _PLAYBOOK.sub(lambda playbook: f"{playbook[1]} {login} {options}".rstrip(), text)
+    return _PLAYBOOK_COMMAND.sub(lambda playbook: f"{playbook[1]} {login} {options}".rstrip(), text)
 
 
 def with_record(command: str, record: Path) -> str:
@@ -201,15 +202,17 @@ def _proof_command(
         calls = [on_hosts(adapted, [host.name for host in same_command_hosts], login) for adapted, same_command_hosts in by_command.items()]
         return "; ".join(filter(None, calls))
     module = _fill_placeholders(proof.module, first) or proof.module.split()[0]
-    verbose = "" if " -a " in module or module == "tunnel_zone_info" else " -v"  # without -v, the other modules print only a summary
-    return _ad_hoc(f"midonet.diagnostics.{shlex.join(module.split(maxsplit=2))}{verbose}", hosts, login)
+    prints_only_summary = " -a " not in module and module != "tunnel_zone_info"
+    verbose = " -v" if prints_only_summary else ""
+    quoted_call = shlex.join(module.split(maxsplit=2))  # "NAME -a ARGUMENTS", with the arguments as one shell word
+    return _ad_hoc(f"midonet.diagnostics.{quoted_call}{verbose}", hosts, login)
 
 
 def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group: Mapping[str, str]) -> list[str]:
     """Choose the hosts on which to run a check's proof command.
 
     API proofs and findings without a host use one host of the proof's inventory group. Otherwise use the first finding's host, plus either
-    its peer or the next findings' hosts if they need the same command: a duplicate is only visible on both of its hosts.
+    its peer or the next findings' hosts if they need the same command: a duplicate address, for example, shows only if both are asked.
     """
     subject = findings[0]["subject"]
     if proof.group == "api" or not subject["host"]:
@@ -218,7 +221,7 @@ def _target_hosts(proof: Proof, findings: Sequence[FindingEntry], host_by_group:
         return list(filter(None, (subject["host"], subject["peer"])))
     command = _fill_placeholders(proof.run, findings[0])
     same_command_hosts = [
-        finding["subject"]["host"] for finding in findings[:_MAX_COMMANDS] if _fill_placeholders(proof.run, finding) == command
+        finding["subject"]["host"] for finding in findings[:_MAX_HOSTS_PER_COMMAND] if _fill_placeholders(proof.run, finding) == command
     ]
     return list(dict.fromkeys(filter(_SAFE_HOST_NAME.fullmatch, same_command_hosts))) or [subject["host"]]
 

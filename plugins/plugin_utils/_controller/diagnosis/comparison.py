@@ -54,15 +54,15 @@ class Side(Struct, frozen=True):
         """Create a side with no hosts or findings, for a point in time of which only the virtual topology is known."""
         empty = {"asserts": {}, "causes": [], "functions": [], "coverage": {"hosts": {"total": 0, "complete": 0, "incomplete": []}}}
         diagnosis = cast("Diagnosis", {**empty, "times": {"started": time.isoformat()}, "tool": {"version": version}})
-        return cls(path, diagnosis, findings=tuple, hosts=())
+        return cls(path, diagnosis, findings=lambda: (), hosts=())
 
 
 class _FindingPair(Struct, frozen=True):
-    """The same finding in both records, with None where it is absent. `latest` is `after` if that exists, otherwise `before`."""
+    """The same finding in both records, with None where it is absent."""
 
     before: Finding | None
     after: Finding | None
-    latest: Finding
+    newest_finding: Finding  # `after` if that exists, otherwise `before`
 
 
 def comparison(
@@ -78,7 +78,7 @@ def comparison(
         accept_incomplete: Tolerate gaps, except for a cloud function that midonet_require names.
     """
     connections = connections or without_topology(has_earlier=False, has_later=False, is_expected=False)
-    details = CheckDetails(CheckDetails.of(before.diagnosis).own | CheckDetails.of(after.diagnosis).own)
+    details = CheckDetails(CheckDetails.of(before.diagnosis).custom_sections | CheckDetails.of(after.diagnosis).custom_sections)
     pairs = _pair_findings(before, after, details)
     findings = _finding_changes(before, after, pairs)
     regressions = findings["appeared"] + findings["worse"]
@@ -105,7 +105,7 @@ def comparison(
         "findings": findings,
         "values": _healthy_value_changes(pairs.values(), details),
         "verdict": {"threshold": threshold, "exceeded": exceeded, "gaps": unmet + gaps},
-        **({"own_checks": details.own} if details.own else {}),
+        **({"own_checks": details.custom_sections} if details.custom_sections else {}),
     }
 
 
@@ -183,6 +183,7 @@ def _was_checked(finding: Finding | None) -> bool:
 
 
 def _is_healthy(finding: Finding) -> bool:
+    """Return whether the finding passed, is only an info, or is a waived failure or warning."""
     return finding.status in EVALUATED and not _is_problem(finding)
 
 
@@ -206,25 +207,26 @@ def _pair_findings(before: Side, after: Side, details: CheckDetails) -> dict[Fin
     To save memory, the earlier findings are read twice: first to store only hashes, and then to fetch the few that matter. An earlier
     problem whose subject has disappeared is paired with the healthy finding that replaced it, if there is one.
     """
-    unmatched = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
+    unmatched_fingerprints = {hash(finding_key(finding)): _fingerprint(finding) for finding in before.findings()}
     later: dict[FindingKey, Finding] = {}
     successors = _Successors(before.diagnosis, details)
     for finding in after.findings():
         key = finding_key(finding)
-        fingerprint = unmatched.pop(hash(key), None)
-        has_changed = fingerprint is not None and fingerprint != _fingerprint(finding)
+        fingerprint = unmatched_fingerprints.pop(hash(key), None)
+        is_new = fingerprint is None
+        has_changed = not is_new and fingerprint != _fingerprint(finding)
         if has_changed or _is_problem(finding):
             later[key] = finding
-        successors.offer(finding, is_new=fingerprint is None)
+        successors.add_if_candidate(finding, is_new=is_new)
     earlier: dict[FindingKey, Finding] = {}
     for finding in before.findings():
         key = finding_key(finding)
-        is_vanished_problem = hash(key) in unmatched and _is_problem(finding)
+        is_vanished_problem = hash(key) in unmatched_fingerprints and _is_problem(finding)
         if key in later or is_vanished_problem:
             earlier[key] = finding
-        if is_vanished_problem and (successor := successors.of(finding)):
+        if is_vanished_problem and (successor := successors.replacement_for(finding)):
             later[key] = successor
-    return {key: _FindingPair(earlier.get(key), later.get(key), latest) for key, latest in (earlier | later).items()}
+    return {key: _FindingPair(earlier.get(key), later.get(key), newest_finding) for key, newest_finding in (earlier | later).items()}
 
 
 class _Successors:
@@ -234,23 +236,26 @@ class _Successors:
     """
 
     def __init__(self, earlier_diagnosis: Mapping[str, Any], details: CheckDetails) -> None:
-        self._merging_healthy = details.having("merges_healthy")
-        self._checks = {root["check"] for cause in earlier_diagnosis["causes"] for root in cause["findings"]}
-        self._candidates: dict[tuple[str, str], list[Finding]] = {}
+        self._checks_merging_healthy = details.having("merges_healthy")
+        self._checks_of_earlier_causes = {root["check"] for cause in earlier_diagnosis["causes"] for root in cause["findings"]}
+        self._candidates_by_check_and_host: dict[tuple[str, str], list[Finding]] = {}
 
-    def offer(self, later: Finding, is_new: bool) -> None:
+    def add_if_candidate(self, later: Finding, is_new: bool) -> None:
         """Remember a finding of the later record if it could be the fixed version of an earlier cause's finding.
 
         It must be healthy, and either have a subject that the earlier record lacks (`is_new`) or represent all healthy subjects of its
         host.
         """
-        if later.check in self._checks and _is_healthy(later) and (is_new or later.check in self._merging_healthy):
-            self._candidates.setdefault((later.check, later.subject.host), []).append(later)
+        if later.check in self._checks_of_earlier_causes and _is_healthy(later) and (is_new or later.check in self._checks_merging_healthy):
+            self._candidates_by_check_and_host.setdefault((later.check, later.subject.host), []).append(later)
 
-    def of(self, vanished: Finding) -> Finding | None:
-        """Return the healthy later finding that replaced a problem whose subject has disappeared, or None."""
-        for candidate in self._candidates.get((vanished.check, vanished.subject.host), ()):
-            if vanished.check in self._merging_healthy or is_same_subject(vanished.subject, candidate.subject):
+    def replacement_for(self, vanished: Finding) -> Finding | None:
+        """Return the later run's healthy finding that replaced a problem whose subject has disappeared, or None.
+
+        Some checks merge all healthy subjects of a host into one finding. For those, any healthy finding on the host matches.
+        """
+        for candidate in self._candidates_by_check_and_host.get((vanished.check, vanished.subject.host), ()):
+            if vanished.check in self._checks_merging_healthy or is_same_subject(vanished.subject, candidate.subject):
                 return candidate
         return None
 
@@ -289,14 +294,14 @@ def _change_kind(pair: _FindingPair) -> str:
 
 def _change_entry(pair: _FindingPair) -> dict[str, Any]:
     """Build a finding's entry in comparison.json, with its status before and after."""
-    latest = pair.latest
+    finding = pair.newest_finding
     return {
-        "check": latest.check,
-        "subject": finding_dict(latest)["subject"],
-        "layer": latest.layer,
+        "check": finding.check,
+        "subject": finding_dict(finding)["subject"],
+        "layer": finding.layer,
         "before": pair.before.status if pair.before else None,
         "after": pair.after.status if pair.after else None,
-        "message": latest.message,
+        "message": finding.message,
         "reason": pair.after.reason if pair.after else "",
         "values": _changed_values(pair),
     }
@@ -326,14 +331,17 @@ def _cause_changes(before: Side, after: Side, pairs: Mapping[FindingKey, _Findin
     """
     earlier = [_cause_change(cause, pairs, is_later=False) for cause in before.diagnosis["causes"]]
     later = [_cause_change(cause, pairs, is_later=True) for cause in after.diagnosis["causes"]]
-    in_later_causes = cause_titles(after.diagnosis)
+    in_later_causes = cause_titles(after.diagnosis).keys()
     unconfirmed = set(map(entry_key, after.diagnosis.get("unconfirmed", ())))
     for change, cause in zip(earlier, before.diagnosis["causes"], strict=True):
         roots = set(map(entry_key, cause["findings"]))
-        if _has_become_warning(change) and roots.isdisjoint(in_later_causes):
+        if not roots.isdisjoint(in_later_causes):
+            continue
+        if _has_become_warning(change):
             change["known"] = False  # it only warns now and belongs to no cause, so it counts as gone
-        elif roots & unconfirmed and roots.isdisjoint(in_later_causes):
-            change.update(known=False, judged=False)  # such as a dead host whose neighbours did not respond either
+        elif roots & unconfirmed:
+            # No longer a cause, but not fixed either: for example a dead host whose neighbours now do not respond to confirm it.
+            change.update(known=False, judged=False)
     return {
         "new": [cause for cause in later if not cause["known"]],
         "still": [cause for cause in later if cause["known"]],
@@ -417,7 +425,7 @@ def _healthy_value_changes(pairs: Iterable[_FindingPair], details: CheckDetails)
 
     Hosts with the same change share one entry. Values that a check declares `volatile` change in normal operation and are ignored.
     """
-    hosts_by_change: dict[tuple[str, str, str, str], dict[str, None]] = {}
+    hosts_by_change: dict[tuple[str, str, str, str], dict[str, None]] = {}  # the inner dicts are ordered sets
     for pair in pairs:
         if not pair.before or not pair.after:
             continue

@@ -26,11 +26,11 @@ def command_for(host: HostSummary, command: str) -> str:
     A service's tools run inside its container, so "nodetool status" becomes "docker exec ID nodetool status". Its files are reached through
     /proc/PID/root, and with Docker or Podman a service restart becomes a container restart. Pipes and other programs stay on the host.
     """
-    for pid, enter_command, service, tools, files in _containers(host):
-        command = re.sub(rf"(^|[;&|] )(?=(?:{tools}) )", rf"\1{enter_command} ", command)
-        # The container's own shell must expand PATH.
-        command = re.sub(rf"^PATH=[\w$:/]+ (?:{tools}) [\w -]*$", rf"{enter_command} sh -c '\g<0>'", command)
-        command = re.sub(files, rf"/proc/{pid}/root\g<0>", command)
+    for pid, enter_command, service, tools_regex, paths_regex in _containers(host):
+        command = re.sub(rf"(^|[;&|] )(?=(?:{tools_regex}) )", rf"\1{enter_command} ", command)
+        # For "PATH=... tool", the container's own shell must expand PATH.
+        command = re.sub(rf"^PATH=[\w$:/]+ (?:{tools_regex}) [\w -]*$", rf"{enter_command} sh -c '\g<0>'", command)
+        command = re.sub(paths_regex, rf"/proc/{pid}/root\g<0>", command)
         if " exec " in enter_command:
             command = command.replace(f"service {service} restart", enter_command.replace(" exec ", " restart "))
     return command
@@ -43,10 +43,12 @@ def remedy_for(host: HostSummary, remedy: str) -> str:
     hint that they are under /proc/PID/root.
     """
     on_other_host = rf" there| on (?!{re.escape(host.name)}(?![\w-]))"
-    remedy = re.sub(rf"(?<=`)\w[^`]*(?=`(?!{on_other_host}))", lambda command: command_for(host, command[0]), remedy)
-    for pid, _enter_command, service, _tools, files in _containers(host):
+    command_for_this_host = rf"(?<=`)\w[^`]*(?=`(?!{on_other_host}))"
+    remedy = re.sub(command_for_this_host, lambda command: command_for(host, command[0]), remedy)
+    for pid, _enter_command, service, _tools_regex, paths_regex in _containers(host):
+        # A service restart is still in the text if the container has no Docker or Podman command to replace it with.
         remedy = re.sub(rf"\b([Rr])un `service {service} restart`(?!{on_other_host})", rf"\1estart the container of {service}", remedy)
-        if re.search(files, remedy):
+        if re.search(paths_regex, remedy):
             remedy = t("cause.in_container", fix=remedy.rstrip("."), host=host.name, root=f"/proc/{pid}/root")
     return remedy
 

@@ -105,7 +105,7 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
 
     Use the change that the cause's findings quote. If they quote none, use the latest change to the cause's objects.
     """
-    if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # the agent's flows are at fault, not the change
+    if all(finding["subject"]["kind"] == "flow" for finding in cause["findings"]):  # datapath flows are at fault, not the change
         return str(cause["remedy"])
     related = [change for change in changes_touching([cause], changes) if change["kind"] != "host"]
     mentioned = [change for change in related if any(change["text"] in finding["message"] for finding in cause["findings"])]
@@ -137,7 +137,8 @@ def _text_about_own_objects(finding: FindingEntry) -> str:
     """
     subject, values = finding["subject"], finding["values"]
     if subject["kind"] == "object":
-        return f"{subject['key']} {values.get('nodes', '')} {finding['message'].replace(values.get('vms') or '', '')}"
+        message_without_vms = finding["message"].replace(values.get("vms") or "", "")
+        return f"{subject['key']} {values.get('nodes', '')} {message_without_vms}"
     return f"{subject['key']} {finding['message']} {finding['remedy']}"
 
 
@@ -152,7 +153,8 @@ def impact_of(cause: NumberedCause) -> str:
     """Describe a cause's impact in one line: the affected VMs, a mere loss of capacity, or that the impact is not known."""
     impact = cause["impact"]
     if impact["only_capacity"]:
-        return "; ".join([t("cause.no_impact"), *impact["left"]])
+        remaining_redundancy = impact["left"]
+        return "; ".join([t("cause.no_impact"), *remaining_redundancy])
     if not impact["vm_count"]:
         return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
     counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])

@@ -48,8 +48,8 @@ class Impact(Struct, frozen=True, dict=True):
 
     Attributes:
         vms: One entry for each VM port.
-        groups: The sets of hosts that back each other up: ZooKeeper, Cassandra and API servers, and gateways.
-        unknown_hosts: The hosts that may run VMs missing from `vms`; None if any host may.
+        redundancy_groups: The sets of hosts that back each other up: ZooKeeper, Cassandra and API servers, and gateways.
+        hosts_with_unlisted_vms: The hosts that may run VMs missing from `vms`; None if any host may.
         providers: The hosts of this run that provide each cloud function; None for a function that the cloud does not offer.
         failures: All failed findings of the run.
         counts: The number of subjects with each status, by check ID.
@@ -57,8 +57,8 @@ class Impact(Struct, frozen=True, dict=True):
     """
 
     vms: Sequence[Vm] = ()
-    groups: Sequence[RedundancyGroup] = ()
-    unknown_hosts: Collection[str] | None = None
+    redundancy_groups: Sequence[RedundancyGroup] = ()
+    hosts_with_unlisted_vms: Collection[str] | None = None
     details: CheckDetails = field(default_factory=CheckDetails)
     providers: Mapping[Function, Collection[str] | None] = field(default_factory=dict)
     failures: Sequence[Finding] = ()
@@ -71,39 +71,39 @@ class Impact(Struct, frozen=True, dict=True):
         return {vm.port: vm for vm in self.vms}
 
     @cached_property
-    def _running(self) -> list[Vm]:
+    def _running_vms(self) -> list[Vm]:
         """The VMs that have a host or a bound interface and are not known to be stopped."""
         return [vm for vm in self.vms if vm.attachment != "stopped" and (vm.interface or vm.host)]
 
     @cached_property
-    def _by_host(self) -> dict[str, list[Vm]]:
-        return group_by((vm for vm in self._running if vm.host), lambda vm: vm.host)
+    def _running_vms_by_host(self) -> dict[str, list[Vm]]:
+        return group_by((vm for vm in self._running_vms if vm.host), lambda vm: vm.host)
 
     @cached_property
-    def _by_tap(self) -> dict[tuple[str, str], Vm]:
+    def _vm_by_tap(self) -> dict[tuple[str, str], Vm]:
         """The VMs by (host, tap interface)."""
         return {(vm.host, vm.interface): vm for vm in self.vms if vm.host and vm.interface}
 
     # Hosts and groups
 
-    def on_host(self, host: str) -> list[Vm]:
+    def vms_on_host(self, host: str) -> list[Vm]:
         """Return the VMs that run, or should be running, on the host."""
-        return self._by_host.get(host, [])
+        return self._running_vms_by_host.get(host, [])
 
-    def has_handed_over(self, host: str) -> bool:
+    def is_covered_by_others(self, host: str) -> bool:
         """Return whether other hosts cover all of this host's duties as a server and gateway.
 
         The host may still run VMs.
         """
-        return all(group.can_spare(host) for group in self.groups_of(host))
+        return all(group.can_spare(host) for group in self.redundancy_groups_of(host))
 
     def is_spare(self, host: str) -> bool:
         """Return whether the cloud certainly works without the host: others cover its duties, and it is known to run no VMs."""
-        return self.has_handed_over(host) and self._knows_vms_of(host) and not self.on_host(host)
+        return self.is_covered_by_others(host) and self._knows_vms_of(host) and not self.vms_on_host(host)
 
-    def groups_of(self, host: str, kind: str = "") -> list[RedundancyGroup]:
+    def redundancy_groups_of(self, host: str, kind: str = "") -> list[RedundancyGroup]:
         """Return the host's redundancy groups, optionally only those of one kind, such as "gateway" or "zookeeper"."""
-        return [group for group in self.groups if host in group.members and kind in ("", group.kind)]
+        return [group for group in self.redundancy_groups if host in group.members and kind in ("", group.kind)]
 
     def service_groups(self, finding: Finding) -> list[RedundancyGroup]:
         """Return the host's redundancy groups for the service that a finding is about.
@@ -112,13 +112,13 @@ class Impact(Struct, frozen=True, dict=True):
         empty for a finding about the host in general.
         """
         role, _dot, _name = finding.check.partition(".")
-        is_about_uplink = self.details[finding.check].impact == "gateway" or self.functions_of(finding) == ["outside"]
-        return self.groups_of(finding.subject.host, "gateway" if is_about_uplink else role)
+        is_about_uplink = self.details[finding.check].impact == "gateway" or self.functions_broken_by(finding) == ["outside"]
+        return self.redundancy_groups_of(finding.subject.host, "gateway" if is_about_uplink else role)
 
     def is_last_gateway(self, host: str) -> bool:
         """Return whether the host is a gateway and no other gateway of its redundancy group works."""
         failing = [self.failing_hosts[function] for function in _FORWARDING_FUNCTIONS]
-        for group in self.groups_of(host, "gateway"):
+        for group in self.redundancy_groups_of(host, "gateway"):
             working_others = set(group.serving).difference({host}, *failing)
             if not working_others:
                 return True
@@ -131,7 +131,7 @@ class Impact(Struct, frozen=True, dict=True):
             One phrase for each kind of service, such as "1 of 2 gateways is left".
         """
         phrases: dict[str, str] = {}
-        for group in self.groups:
+        for group in self.redundancy_groups:
             not_serving = set(group.members).difference(group.serving)
             if not_serving.intersection(hosts):
                 members = t(f"members.{group.kind}", n=len(group.members))
@@ -141,7 +141,9 @@ class Impact(Struct, frozen=True, dict=True):
 
     def _knows_vms_of(self, host: str) -> bool:
         """Return whether the list of the host's VMs is known to be complete."""
-        return self.unknown_hosts is not None and host not in self.unknown_hosts
+        if self.hosts_with_unlisted_vms is None:  # any host may run unlisted VMs
+            return False
+        return host not in self.hosts_with_unlisted_vms
 
     @cached_property
     def failing_hosts(self) -> dict[Function, set[str]]:
@@ -149,7 +151,7 @@ class Impact(Struct, frozen=True, dict=True):
         subjects = defaultdict(list)
         for failure in filter(self._breaks_anything, self.failures):
             if self.vms_named_by(failure) is None:  # about a whole host, not particular VMs
-                for function in self.functions_of(failure):
+                for function in self.functions_broken_by(failure):
                     subjects[function].append(failure.subject)
         return {function: blamed_hosts(subjects[function]) for function in FUNCTIONS}
 
@@ -161,7 +163,7 @@ class Impact(Struct, frozen=True, dict=True):
 
     # Failures
 
-    def functions_of(self, finding: Finding) -> list[Function]:
+    def functions_broken_by(self, finding: Finding) -> list[Function]:
         """Return the cloud functions that a finding breaks on its subject, as its check declares in `breaks`.
 
         Only a failure breaks anything. A check can make a function depend on the finding's values.
@@ -179,13 +181,14 @@ class Impact(Struct, frozen=True, dict=True):
         """
         subject = finding.subject
         if subject.kind == "fleet" or self.details[finding.check].impact == "outside":
-            return self._running
+            return self._running_vms
         if self.details[finding.check].impact == "gateway":
-            return None if subject.host else self._running
+            is_about_one_gateway = bool(subject.host)
+            return None if is_about_one_gateway else self._running_vms
         ports = finding.values.get(AFFECTED_PORTS) or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
             return named_vms
-        if vm := self._by_tap.get((subject.host, subject.name)):
+        if vm := self._vm_by_tap.get((subject.host, subject.name)):
             return [vm]
         is_port_without_vm = subject.kind == "port" and subject.key
         return [] if is_port_without_vm or not subject.host else None
@@ -200,34 +203,34 @@ class Impact(Struct, frozen=True, dict=True):
             at_fault: Hosts already known to be faulty. They take the blame for failed pairs that they are part of.
         """
         losses: list[FunctionLoss] = []
-        by_host: dict[str, set[Function]] = defaultdict(set)
-        pairs = []
+        broken_by_host: dict[str, set[Function]] = defaultdict(set)
+        failed_pairs = []
         for failure in filter(self._breaks_anything, findings):
             scope = self.details[failure.check].impact
             if scope == "server":  # a server affects VMs only through agents, which have failures of their own
-                losses += [FunctionLoss(function, failure.subject.host) for function in self.functions_of(failure)]
+                losses += [FunctionLoss(function, failure.subject.host) for function in self.functions_broken_by(failure)]
             elif (named_vms := self.vms_named_by(failure)) is not None:
                 losses += self._losses_of_named_vms(failure, named_vms)
-            elif _is_pair(failure.subject) and scope != "sender":
-                pairs.append(failure)
+            elif _is_pair(failure.subject) and scope != "sender":  # with "sender", the finding's own host is always to blame
+                failed_pairs.append(failure)
             else:
-                by_host[failure.subject.host].update(self._functions_with_dependents(failure))
-        blamed = blamed_hosts((pair.subject for pair in pairs), {*at_fault, *by_host})
-        for pair in pairs:
+                broken_by_host[failure.subject.host].update(self._functions_with_dependents(failure))
+        blamed = blamed_hosts((pair.subject for pair in failed_pairs), {*at_fault, *broken_by_host})
+        for pair in failed_pairs:
             host, peer = pair.subject.host, pair.subject.peer
             if blamed.issuperset((host, peer)):
                 losses += [*self._losses_towards(host, peer, pair), *self._losses_towards(peer, host, pair)]
             else:
-                by_host[host if host in blamed else peer].update(self._functions_with_dependents(pair))
-        return losses + [loss for host, functions in by_host.items() for loss in self._losses_on_host(host, functions)]
+                broken_by_host[host if host in blamed else peer].update(self._functions_with_dependents(pair))
+        return losses + [loss for host, functions in broken_by_host.items() for loss in self._losses_on_host(host, functions)]
 
     def _losses_towards(self, host: str, peer: str, failure: Finding) -> list[FunctionLoss]:
         """Return the losses of a host's own VMs when its path to one peer fails.
 
         VMs on other hosts do not use that path. Broken tunnels also cost external connectivity if the peer is a gateway that is not down.
         """
-        peer_is_gateway = any(peer not in group.down for group in self.groups_of(peer, "gateway"))
-        functions = self._functions_with_dependents(failure) if peer_is_gateway else self.functions_of(failure)
+        peer_is_gateway = any(peer not in group.down for group in self.redundancy_groups_of(peer, "gateway"))
+        functions = self._functions_with_dependents(failure) if peer_is_gateway else self.functions_broken_by(failure)
         return list(self._losses_of_local_vms(host, functions))
 
     def _functions_with_dependents(self, failure: Finding) -> list[Function]:
@@ -235,9 +238,9 @@ class Impact(Struct, frozen=True, dict=True):
 
         External connectivity ("outside") needs the tunnels to the gateways, so it is added if a broken tunnel may lead to one.
         """
-        functions = self.functions_of(failure)
+        functions = self.functions_broken_by(failure)
         subject = failure.subject
-        may_lead_to_gateway = not _is_pair(subject) or any(self.groups_of(end, "gateway") for end in (subject.host, subject.peer))
+        may_lead_to_gateway = not _is_pair(subject) or any(self.redundancy_groups_of(end, "gateway") for end in (subject.host, subject.peer))
         return [*functions, "outside"] if "tunnels" in functions and may_lead_to_gateway else functions
 
     def _breaks_anything(self, finding: Finding) -> bool:
@@ -246,7 +249,7 @@ class Impact(Struct, frozen=True, dict=True):
         The subjects of a `redundant` check back each other up. While another subject may work, the failure counts only if its host's whole
         redundancy group is down.
         """
-        if not self.functions_of(finding):
+        if not self.functions_broken_by(finding):
             return False
         status_counts = self.counts.get(finding.check, {})
         others_may_work = any(map(status_counts.get, ("pass", "warn", "unknown")))
@@ -260,9 +263,9 @@ class Impact(Struct, frozen=True, dict=True):
         If `vms` is empty, the functions still count as broken for unknown VMs, unless the failure is about a port that is known to belong
         to no VM.
         """
-        is_cloud_wide = vms is self._running
+        is_cloud_wide = vms is self._running_vms  # vms_named_by() returns this very list for a failure of the whole cloud
         host = "" if is_cloud_wide else failure.subject.host
-        functions = self.functions_of(failure)
+        functions = self.functions_broken_by(failure)
         if not vms:
             is_port_without_vm = failure.subject.kind == "port" and host and self._knows_vms_of(host)
             return [] if is_port_without_vm else [FunctionLoss(function, host) for function in functions]
@@ -272,7 +275,7 @@ class Impact(Struct, frozen=True, dict=True):
 
     def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[FunctionLoss]:
         """Yield the losses when these cloud functions fail on a whole host: for its own VMs and, on a gateway, for all VMs behind it."""
-        if self.groups_of(host, "gateway") and functions & _FORWARDING_FUNCTIONS:
+        if self.redundancy_groups_of(host, "gateway") and functions & _FORWARDING_FUNCTIONS:
             yield from self._losses_through_gateway(host, functions)
             if functions == {"outside"}:  # the gateway's own VMs use the uplinks like all other VMs
                 return
@@ -285,7 +288,7 @@ class Impact(Struct, frozen=True, dict=True):
         on every host.
         """
         for function in functions:
-            users = self._vms_using(function, self.on_host(host))
+            users = self._vms_using(function, self.vms_on_host(host))
             providers = self.providers.get(function) or ()
             may_have_users = function in self._lost_everywhere or not self._knows_vms_of(host)
             if users or (may_have_users and host in providers):
@@ -297,8 +300,8 @@ class Impact(Struct, frozen=True, dict=True):
         A gateway that may still attract traffic affects every VM with external connectivity ("outside"). A gateway that is down has
         withdrawn its routes, and affects no VM as long as another gateway serves.
         """
-        groups = self.groups_of(host, "gateway")
-        users = self._vms_using("outside", self._running)
+        groups = self.redundancy_groups_of(host, "gateway")
+        users = self._vms_using("outside", self._running_vms)
         if any(host not in group.down for group in groups):
             return [FunctionLoss(function, host, users) for function in _FORWARDING_FUNCTIONS if function in {"outside", *functions}]
         return [] if all(group.serving for group in groups) else [FunctionLoss("outside", host, users)]
@@ -307,18 +310,24 @@ class Impact(Struct, frozen=True, dict=True):
         """Select the VMs that have this function when the cloud is healthy; "outside" is external connectivity."""
         if function == "outside":
             return [vm for vm in vms if vm.has_external_connectivity or vm.floating_ips]
-        is_offered = self.providers.get(function, ()) is not None
-        return vms if is_offered else []
+        return vms if self.is_offered(function) else []
+
+    def is_offered(self, function: Function) -> bool:
+        """Return whether the cloud offers a function such as metadata, which is assumed unless `providers` has None for it."""
+        return self.providers.get(function, ()) is not None
 
     # Causes
 
     def losses_of(self, cause: Cause) -> list[FunctionLoss]:
         """Return the cloud functions that a cause and its symptoms break, with the affected hosts and VMs."""
         symptoms = [symptom.finding for symptom in cause.symptoms]
-        if all(_is_pair(root.subject) and "outside" in self._functions_with_dependents(root) for root in cause.findings):
+        only_paths_to_gateways_fail = all(
+            _is_pair(root.subject) and "outside" in self._functions_with_dependents(root) for root in cause.findings
+        )
+        if only_paths_to_gateways_fail:
             # The broken tunnels show which VMs lose external connectivity. A failed end-to-end test would count all VMs.
             symptoms = [symptom for symptom in symptoms if "outside" not in self.details[symptom.check].shows]
-        return self.losses([*cause.findings, *symptoms], blamed_hosts(root.subject for root in cause.findings))
+        return self.losses([*cause.findings, *symptoms], at_fault=blamed_hosts(root.subject for root in cause.findings))
 
     def entry(self, cause: Cause) -> ImpactEntry:
         """Summarise a cause's impact for diagnosis.json: the broken cloud functions, the affected VMs and the remaining redundancy."""
@@ -350,7 +359,7 @@ class Impact(Struct, frozen=True, dict=True):
         detects.
         """
         hosts = blamed_hosts(root.subject for root in cause.findings)
-        is_still_serving = any(host in group.serving for host in hosts for group in self.groups_of(host))
+        is_still_serving = any(host in group.serving for host in hosts for group in self.redundancy_groups_of(host))
         has_lost_member = bool(self.describe_redundancy(hosts))
         if not hosts or (is_still_serving and not has_lost_member):
             return False
@@ -367,6 +376,7 @@ class Impact(Struct, frozen=True, dict=True):
 
 
 def _failing_hosts_by_function(losses: Iterable[FunctionLoss]) -> dict[str, list[str]]:
+    """Return the sorted hosts on which each lost cloud function fails. A cloud-wide loss has the host "", which is left out."""
     by_function = group_by(losses, lambda loss: loss.function)
     return {function: sorted({loss.host for loss in by_function[function]} - {""}) for function in FUNCTIONS if function in by_function}
 
@@ -391,7 +401,8 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
     """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
-    return set() if cause["folded"] in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
+    grouping_rule = cause["folded"]
+    return set() if grouping_rule in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
 
 
 def blamed_hosts(subjects: Iterable[Subject], known: Collection[str] = ()) -> set[str]:

@@ -44,23 +44,23 @@ class DiagnosisInput(Struct, frozen=True):
         impact: The cloud's VMs, and how failures affect them.
         waived_ports: The UUIDs of the ports whose loss the operator has accepted.
         zones: The UUIDs of the tunnel zones.
-        waived: The causes found among the waived findings.
+        waived_causes: The causes found among the waived findings.
         unconfirmed: Failures that are not counted as causes.
-        unexplained: Log messages that belong to no cause.
+        unexplained_messages: Log messages that belong to no cause.
         today: The first day of a suggested waiver.
-        asserts: The assertion of each evaluated check, by check ID.
+        assertion_by_check: The assertion of each evaluated check, by check ID.
         details: How each check is reported.
         tool_errors: Internal errors, one line each.
         unread: The parts of the record that could not be read.
-        needed: The Ansible role of each check that a cloud function needs, by check ID, even if it was not evaluated.
+        role_by_needed_check: The Ansible role of each check that a cloud function needs, by check ID, even if it was not evaluated.
         scope: A few words on what the run left out on purpose.
-        passed_on: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
-        login: Ansible's connection options: inventory, user and privileges.
-        options: The playbook options to repeat after a fix.
+        passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
+        connection_options: Ansible's connection options: inventory, user and privileges.
+        playbook_options: The playbook options to repeat after a fix.
         changes_source: A sentence about the source of `changes`, if they come from ZooKeeper's log.
-        last_known: A note for the operator, if the VMs and changes come from a snapshot taken without a quorum.
-        cut_off: The unresponsive hosts that an interrupted run did not wait for.
-        lacks_layers: The hosts that skipped commands which this analysis needs.
+        stale_topology_note: A note for the operator, if the VMs and changes come from a snapshot taken without a quorum.
+        hosts_not_awaited: The unresponsive hosts that an interrupted run did not wait for.
+        hosts_lacking_commands: The hosts that skipped commands which this analysis needs.
     """
 
     hosts: Sequence[HostSummary]
@@ -72,26 +72,26 @@ class DiagnosisInput(Struct, frozen=True):
     waived_ports: Collection[str] = ()
     out_of_service: Sequence[OutOfServiceEntry] = ()
     zones: Sequence[str] = ()
-    waived: Sequence[Cause] = ()
+    waived_causes: Sequence[Cause] = ()
     unconfirmed: Sequence[Finding] = ()
-    unexplained: Sequence[Message] = ()
+    unexplained_messages: Sequence[Message] = ()
     today: datetime.date = field(default_factory=datetime.date.today)
-    asserts: Mapping[str, str] = field(default_factory=dict)
+    assertion_by_check: Mapping[str, str] = field(default_factory=dict)
     details: CheckDetails = field(default_factory=CheckDetails)
     tool_errors: Sequence[str] = ()
     unread: Sequence[str] = ()
-    needed: Mapping[str, str] = field(default_factory=dict)
+    role_by_needed_check: Mapping[str, str] = field(default_factory=dict)
     scope: str = ""
-    passed_on: Mapping[str, Collection[str]] = field(default_factory=dict)
-    login: str = "-i INVENTORY"
-    options: str = ""
+    passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
+    connection_options: str = "-i INVENTORY"
+    playbook_options: str = ""
     times: Times = field(default_factory=Times)
     timeline: Sequence[TimelineRow] = ()
     changes: Sequence[RecentChange] = ()
     changes_source: str = ""
-    last_known: str = ""
-    cut_off: frozenset[str] = frozenset()
-    lacks_layers: Sequence[str] = ()
+    stale_topology_note: str = ""
+    hosts_not_awaited: frozenset[str] = frozenset()
+    hosts_lacking_commands: Sequence[str] = ()
 
     @property
     def unresponsive(self) -> set[str]:

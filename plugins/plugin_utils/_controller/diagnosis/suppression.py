@@ -23,7 +23,7 @@ from .impact import FunctionLoss, Impact, blamed_hosts, count_vms
 from .types import OutOfServiceEntry
 from .waivers import WaiverRule
 
-Symptoms = Callable[[Iterable[Finding]], list[Finding]]  # returns the findings that the given findings explain
+SymptomLookup = Callable[[Iterable[Finding]], list[Finding]]  # returns the findings that the given findings explain
 
 _WORD = re.compile(r"[\w.-]+")
 _HOST_RESPONDED = "meta.host.answered"
@@ -33,12 +33,12 @@ class _SuppressionScope(Struct, frozen=True):
     """The impact that the operator accepts with one waiver or maintenance declaration.
 
     Attributes:
-        rule: The waiver; None for maintenance.
+        waiver_rule: The waiver; None for maintenance.
         host: The host whose services may be down; empty if there is none.
         ports: The UUIDs of the VM ports that may be affected.
     """
 
-    rule: WaiverRule | None
+    waiver_rule: WaiverRule | None
     host: str = ""
     ports: Collection[str] = ()
 
@@ -48,20 +48,20 @@ class Suppression(Struct, frozen=True, dict=True):
 
     Attributes:
         hosts: All hosts of the run.
-        planned: The hosts in maintenance.
-        guarded: The hosts that a standalone role is verifying. Maintenance does not suppress their own findings.
-        effects: The IDs of the checks that show only the effect of a fault, such as a peer that does not respond.
+        hosts_in_maintenance: The hosts in maintenance.
+        hosts_being_verified: The hosts that a standalone role is verifying. Maintenance does not suppress their own findings.
+        effect_only_checks: The IDs of the checks that show only the effect of a fault, such as a peer that does not respond.
     """
 
     impact: Impact
     waivers: Sequence[WaiverRule]
     today: datetime.date
     hosts: Collection[str]
-    planned: frozenset[str]
-    guarded: Collection[str]
-    effects: Collection[str]
+    hosts_in_maintenance: frozenset[str]
+    hosts_being_verified: Collection[str]
+    effect_only_checks: Collection[str]
 
-    def apply(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> list[Finding]:
+    def apply(self, findings: Sequence[Finding], symptoms_of: SymptomLookup) -> list[Finding]:
         """Suppress the findings that waivers and maintenance cover.
 
         If a stopped server is suppressed, so are the checks of that server that could not be evaluated.
@@ -73,25 +73,21 @@ class Suppression(Struct, frozen=True, dict=True):
             All findings, with the suppressed ones marked as waived or skipped, followed by an info finding for each waiver that matches but
             does not apply.
         """
-        accepted, rejections = self._decide_acceptance(findings, symptoms_of)
-        # A failure that still counts keeps all its symptoms, so that its impact is complete.
-        remaining_failures = (finding for finding in findings if finding.status == "fail" and id(finding) not in accepted)
-        explained = set(map(id, symptoms_of(remaining_failures)))
-        roots = [finding for finding in findings if id(finding) in accepted and id(finding) not in explained]
-        suppressed = set(map(id, [*roots, *symptoms_of(roots)]))
-        stopped_services = {_service_of(finding) for finding in findings if id(finding) in suppressed and self._stops_service(finding)}
+        scope_by_accepted_id, rejections = self._decide_acceptance(findings, symptoms_of)
+        suppressed_ids = _ids_to_suppress(findings, scope_by_accepted_id.keys(), symptoms_of)
+        stopped_services = {_service_of(finding) for finding in findings if id(finding) in suppressed_ids and self._stops_service(finding)}
+        marked = []
+        for finding in findings:
+            if id(finding) in suppressed_ids:
+                marked.append(_mark_suppressed(finding, scope_by_accepted_id[id(finding)].waiver_rule))
+            elif _is_unknown_on_stopped_server(finding, stopped_services):
+                marked.append(_mark_suppressed(finding, waiver_rule=None))
+            else:
+                marked.append(finding)
+        unsuppressed = (finding for finding in findings if id(finding) not in suppressed_ids)
+        return marked + self._ignored_waiver_notes(unsuppressed, rejections)
 
-        def revised(finding: Finding) -> Finding:
-            if id(finding) in suppressed:
-                return _mark_suppressed(finding, accepted[id(finding)].rule)
-            host, role = _service_of(finding)
-            is_about_stopped_server = finding.status == "unknown" and role in SERVERS and (host, role) in stopped_services
-            return _mark_suppressed(finding, None) if is_about_stopped_server else finding
-
-        unsuppressed = (finding for finding in findings if id(finding) not in suppressed)
-        return list(map(revised, findings)) + self._ignored_waiver_notes(unsuppressed, rejections)
-
-    def _decide_acceptance(self, findings: Sequence[Finding], symptoms_of: Symptoms) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
+    def _decide_acceptance(self, findings: Sequence[Finding], symptoms_of: SymptomLookup) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
         """Decide for each finding that a waiver or maintenance matches whether it can be suppressed along with its symptoms.
 
         Returns:
@@ -100,11 +96,11 @@ class Suppression(Struct, frozen=True, dict=True):
         """
         accepted: dict[int, _SuppressionScope] = {}
         rejections = {}
-        matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._scopes(finding))]
+        matched = [[finding, *symptoms_of([finding])] for finding in findings if any(self._matching_scopes(finding))]
         # Shortest first puts symptoms before their causes. A symptom that is accepted by itself no longer counts against its cause.
         for finding, *symptoms in sorted(matched, key=len):
             remaining = [finding, *(symptom for symptom in symptoms if id(symptom) not in accepted)]
-            for scope in self._scopes(finding):
+            for scope in self._matching_scopes(finding):
                 rejections[id(finding)] = self._rejection_reason(scope, remaining)
                 if not rejections[id(finding)]:
                     accepted.update(dict.fromkeys(map(id, remaining), scope))
@@ -132,16 +128,16 @@ class Suppression(Struct, frozen=True, dict=True):
     @cached_property
     def _blamed_hosts(self) -> set[str]:
         """The hosts at fault for any failure that breaks a cloud function."""
-        return blamed_hosts(failure.subject for failure in self.impact.failures if self.impact.functions_of(failure))
+        return blamed_hosts(failure.subject for failure in self.impact.failures if self.impact.functions_broken_by(failure))
 
     @cached_property
-    def _absent_hosts(self) -> set[str]:
+    def _hosts_allowed_down(self) -> set[str]:
         """The hosts that are allowed to be completely down.
 
         Other hosts must cover their duties as servers and gateways. A host in maintenance must also run no VMs, whereas a waiver accepts
         the loss of the host's VMs.
         """
-        return {*filter(self.impact.is_spare, self.planned), *filter(self.impact.has_handed_over, self._waived_hosts)}
+        return {*filter(self.impact.is_spare, self.hosts_in_maintenance), *filter(self.impact.is_covered_by_others, self._waived_hosts)}
 
     @cached_property
     def _port_by_name(self) -> dict[str, str]:
@@ -150,7 +146,7 @@ class Suppression(Struct, frozen=True, dict=True):
             name: vm.port for vm in self.impact.vms for name in (vm.port, f"tap{vm.port[:11]}", vm.interface, f"{vm.host}:{vm.interface}")
         }
 
-    def _scopes(self, finding: Finding) -> Iterator[_SuppressionScope]:
+    def _matching_scopes(self, finding: Finding) -> Iterator[_SuppressionScope]:
         """Yield the accepted host and VM ports for each waiver or maintenance declaration that matches a finding.
 
         A waiver for a whole host accepts the loss of its VMs, any other waiver only the port that it names, and maintenance none. The
@@ -159,11 +155,12 @@ class Suppression(Struct, frozen=True, dict=True):
         for host in self._hosts_accounting_for(finding):
             rule = self._host_waivers.get(host)
             # The VMs of a host outside the inventory are known only from the finding about it.
-            vms = self.impact.on_host(host) if host in self.hosts else self.impact.vms_named_by(finding) or ()
+            vms = self.impact.vms_on_host(host) if host in self.hosts else self.impact.vms_named_by(finding) or ()
             yield _SuppressionScope(rule, host, {vm.port for vm in vms} if rule else ())
         for rule in self._unexpired_waivers:
             if rule.covers(finding) and not rule.is_for_whole_hosts:
-                yield _SuppressionScope(rule, ports={self._port_by_name.get(rule.subject, "")})
+                named_port = self._port_by_name.get(rule.subject, "")  # "" matches no VM
+                yield _SuppressionScope(rule, ports={named_port})
 
     def _hosts_accounting_for(self, finding: Finding) -> list[str]:
         """Return the hosts in maintenance or under a whole-host waiver whose outage could explain the finding.
@@ -174,28 +171,28 @@ class Suppression(Struct, frozen=True, dict=True):
         host = _host_of(finding)
         if finding.status in ("error", "info"):
             return []
-        is_result = finding.status != "unknown" and finding.check != _HOST_RESPONDED
+        is_missing_data = finding.status == "unknown" or finding.check == _HOST_RESPONDED
         if self._is_covered_by_maintenance(finding):
             return [host]
         # A host's waiver covers missing data only if the cloud can do without the host.
-        if host in self._host_waivers and (is_result or host in self._absent_hosts):
+        if host in self._host_waivers and (not is_missing_data or host in self._hosts_allowed_down):
             return [host]
         other_hosts = {finding.subject.peer, finding.values.get(OTHER_HOST)}
         if finding.status == "unknown":
             is_needed = finding.is_unsettled or self.impact.details[finding.check].needed_for
             if not is_needed:  # no cloud function depends on the result, so a mention of the host in the reason is enough
                 other_hosts.update(_WORD.findall(finding.reason))
-            return sorted(self._absent_hosts & other_hosts)
-        return sorted(self._absent_hosts & other_hosts) if finding.check in self.effects else []
+            return sorted(self._hosts_allowed_down & other_hosts)
+        return sorted(self._hosts_allowed_down & other_hosts) if finding.check in self.effect_only_checks else []
 
     def _is_covered_by_maintenance(self, finding: Finding) -> bool:
         """Return whether the finding's host is in maintenance and the cloud can do without the host or service concerned.
 
-        A host that a standalone role is verifying (`guarded`) keeps its findings, except those about a peer.
+        A host that a standalone role is verifying keeps its findings, except those about a peer.
         """
         subject = finding.subject
-        is_guarded = subject.host in self.guarded and not subject.peer
-        return subject.host in self.planned and not is_guarded and self.impact.can_do_without(finding)
+        is_guarded = subject.host in self.hosts_being_verified and not subject.peer
+        return subject.host in self.hosts_in_maintenance and not is_guarded and self.impact.can_do_without(finding)
 
     # Whether the impact is acceptable
 
@@ -218,9 +215,9 @@ class Suppression(Struct, frozen=True, dict=True):
         may_be_either_end = subject.kind == "pair" and not (host and self.impact.is_spare(host))
         at_fault = self._blamed_hosts.intersection((subject.host, subject.peer)) if may_be_either_end else {host or subject.host}
         failures = [finding for finding in findings if finding.status == "fail"]
-        if self._is_vital(failures, at_fault):
+        if self._costs_quorum_or_last_gateway(failures, at_fault):
             return "vital"
-        if scope.rule and scope.rule.accepts_impact_of(findings[0]):
+        if scope.waiver_rule and scope.waiver_rule.accepts_impact_of(findings[0]):
             return ""
         function_reasons = [self._rejection_for_function(loss, scope) for loss in self.impact.losses(failures, at_fault)]
         service_reasons = [self._rejection_for_service(failure, host) for failure in failures]
@@ -234,20 +231,21 @@ class Suppression(Struct, frozen=True, dict=True):
         """
         if loss.vms:
             return "" if all(vm.port in scope.ports for vm in loss.vms) else "vms"
-        is_on_waived_host = scope.rule and loss.host == scope.host and loss.host in self._absent_hosts
+        is_on_waived_host = scope.waiver_rule and loss.host == scope.host and loss.host in self._hosts_allowed_down
         return "" if is_on_waived_host else "function"
 
-    def _is_vital(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
+    def _costs_quorum_or_last_gateway(self, failures: Sequence[Finding], at_fault: Collection[str]) -> bool:
         """Return whether these failures cost the ZooKeeper quorum or the last gateway, neither of which can be waived.
 
         Args:
             at_fault: The hosts to blame for failures between two hosts.
         """
         zookeeper_failures = [failure for failure in failures if failure.check.startswith("zookeeper.")]
-        edge_failures = [
+        fleet_wide_gateway_failures = [
             failure for failure in failures if self.impact.details[failure.check].impact == "gateway" and not failure.subject.host
         ]
-        if self.impact.losses(zookeeper_failures + edge_failures):
+        # losses() allows for redundancy, so a failure that the other servers make up for gives no loss.
+        if self.impact.losses(zookeeper_failures + fleet_wide_gateway_failures):
             return True
         host_failures = (failure for failure in failures if self.impact.vms_named_by(failure) is None)
         return any(
@@ -255,7 +253,10 @@ class Suppression(Struct, frozen=True, dict=True):
         )
 
     def _stops_service(self, finding: Finding) -> bool:
-        """Return whether the finding is a failure that means a service is down, which a check declared `redundant` implies."""
+        """Return whether the finding is a failure that means that a service is down.
+
+        Its check says so with `stops_service`, or with `redundant` if its subjects, such as servers, back each other up.
+        """
         details = self.impact.details[finding.check]
         return finding.status == "fail" and (details.stops_service or details.redundant)
 
@@ -272,10 +273,11 @@ class Suppression(Struct, frozen=True, dict=True):
         host = failure.subject.host
         groups = self.impact.service_groups(failure)
         if self._stops_service(failure):
-            is_accepted = accepted_host in {host, failure.subject.peer} - {""} and all(group.works_without(host) for group in groups)
+            involves_accepted_host = bool(accepted_host) and accepted_host in (host, failure.subject.peer)
+            is_accepted = involves_accepted_host and all(group.works_without(host) for group in groups)
             if not is_accepted:
                 return "service"
-        misleads_clients = self.impact.functions_of(failure) and any(host in group.serving for group in groups if group.kind != "gateway")
+        misleads_clients = self.impact.functions_broken_by(failure) and any(host in group.serving for group in groups if group.kind != "gateway")
         return "clients" if misleads_clients else ""
 
     # Reporting
@@ -304,30 +306,51 @@ class Suppression(Struct, frozen=True, dict=True):
             findings: The result of apply().
         """
         waived = [finding for finding in findings if finding.waiver]
-        losses = self.impact.losses(waived, self._absent_hosts)
+        losses = self.impact.losses(waived, self._hosts_allowed_down)
         ports_in_waivers = {self._port_by_name.get(rule.subject) for rule in self._unexpired_waivers}
         named_ports = ports_in_waivers.intersection(finding.subject.key for finding in waived)
-        unproven = [
+        not_plugged_in = [
             vm for vm in self.impact.vms if vm.attachment != "plugged" and (vm.host in self._waived_hosts or vm.port in named_ports)
         ]
-        return {vm.port for vm in unproven} | {vm.port for loss in losses for vm in loss.vms}
+        return {vm.port for vm in not_plugged_in} | {vm.port for loss in losses for vm in loss.vms}
 
     def entries(self) -> Iterator[OutOfServiceEntry]:
         """Yield one report entry for the hosts in maintenance and one for the hosts waived as a whole, if there are any.
 
         The text includes the remaining redundancy, and names the hosts on which the cloud may still depend.
         """
-        at_risk = (group for group in self.impact.groups if not group.works_without(*self.planned, *self._waived_hosts))
-        last_members = {member for group in at_risk for member in group.members}
-        for kind, hosts in (("planned", self.planned - self._waived_hosts), ("waived", self._waived_hosts)):
+        at_risk = (group for group in self.impact.redundancy_groups if not group.works_without(*self.hosts_in_maintenance, *self._waived_hosts))
+        members_still_needed = {member for group in at_risk for member in group.members}
+        for kind, hosts in (("planned", self.hosts_in_maintenance - self._waived_hosts), ("waived", self._waived_hosts)):
             if not hosts:
                 continue
-            absent = hosts & self._absent_hosts
-            hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.on_host(host))
+            absent = hosts & self._hosts_allowed_down
+            hidden_vm_count = count_vms(vm for host in absent for vm in self.impact.vms_on_host(host))
             parts = [t(f"service.{kind}", hosts=plain.hosts(hosts), vms=hidden_vm_count), *self.impact.describe_redundancy(absent)]
-            dispensable = absent - last_members
+            dispensable = absent - members_still_needed
             text = t("service.needed", line="; ".join(parts), hosts=plain.hosts(hosts - dispensable))
             yield OutOfServiceEntry(text=text, hosts=plain.natural_order(hosts), excused=plain.natural_order(absent))
+
+
+def _ids_to_suppress(findings: Sequence[Finding], accepted_ids: Collection[int], symptoms_of: SymptomLookup) -> set[int]:
+    """Return the id() of each finding to suppress: the accepted findings that no unaccepted failure explains, and their symptoms.
+
+    A failure that still counts needs its symptoms, so that its impact is complete.
+
+    Args:
+        accepted_ids: The id() of each finding whose impact a waiver or maintenance accepts.
+        symptoms_of: Returns the findings that the given findings explain.
+    """
+    unaccepted_failures = (finding for finding in findings if finding.status == "fail" and id(finding) not in accepted_ids)
+    explained_ids = set(map(id, symptoms_of(unaccepted_failures)))
+    roots = [finding for finding in findings if id(finding) in accepted_ids and id(finding) not in explained_ids]
+    return set(map(id, [*roots, *symptoms_of(roots)]))
+
+
+def _is_unknown_on_stopped_server(finding: Finding, stopped_services: Collection[tuple[str, str]]) -> bool:
+    """Return whether a finding is an unknown result about a server in `stopped_services`, which has pairs such as ("zk1", "zookeeper")."""
+    host, role = _service_of(finding)
+    return finding.status == "unknown" and role in SERVERS and (host, role) in stopped_services
 
 
 def _host_of(finding: Finding) -> str:
@@ -341,10 +364,10 @@ def _service_of(finding: Finding) -> tuple[str, str]:
     return finding.subject.host, role
 
 
-def _mark_suppressed(finding: Finding, rule: WaiverRule | None) -> Finding:
+def _mark_suppressed(finding: Finding, waiver_rule: WaiverRule | None) -> Finding:
     """Return a copy of the finding marked as waived, or as skipped if it is unknown or there is no waiver (maintenance)."""
-    if rule and finding.status != "unknown":
-        return replace(finding, waiver=rule.waiver)
+    if waiver_rule and finding.status != "unknown":
+        return replace(finding, waiver=waiver_rule.waiver)
     return replace(finding, status="skipped", reason=t("service.skipped"), remedy="", values={})
 
 

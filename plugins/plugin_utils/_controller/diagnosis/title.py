@@ -33,6 +33,7 @@ def title_and_details(cause: Cause, vms: Mapping[str, Vm]) -> list[str]:
         vms: The VMs by port UUID, used to replace UUIDs with names.
     """
     with_names = partial(_with_vm_names, vms)
+    # Text that the first finding quotes, such as a log line, must not be split.
     quotations = [str(root.values.get(name) or "") for root in cause.findings[:1] for name in _QUOTING_VALUES]
     statement, *details = map(with_names, split_details(cause.description, quotations))
     if len(statement) <= MAX_TITLE_LENGTH:

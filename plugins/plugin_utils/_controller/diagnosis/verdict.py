@@ -122,7 +122,8 @@ def _gap_of_findings(findings: Sequence[Finding], unchecked: Iterable[Finding]) 
     first = findings[0]
     host_names = {finding.subject.host for finding in findings} - {""}
     text = first.reason
-    if first.message != first.reason:  # if they are equal, the check supplied a complete sentence
+    check_supplied_sentence = first.message == first.reason
+    if not check_supplied_sentence:
         checks = {finding.check for finding in unchecked if finding.reason == first.reason}
         text = not_checked(checks, hosts(host_names), first.reason)
     return {"text": text, "hosts": sorted(host_names, key=natural), "fix": first.remedy}
@@ -170,12 +171,13 @@ def scope(run: Run) -> str:
     parts = []
     if run.playbook.is_brief:
         parts.append(t("gap.smoke"))
-    if run.slices:
+    if run.slices:  # the fleet was collected in batches, not all at once
         seconds = times(run.slices.started, run.slices.finished)["seconds"]
         parts.append(t("gap.sliced", age=duration(seconds) if seconds else ""))
     if run.options.layers:
         parts.append(t("gap.layers", layers=", ".join(run.options.layers)))
     if run.left_out:
+        # A playbook that answers one question, such as a trace, picks its own hosts. Otherwise the operator limited them.
         parts.append(t("gap.path" if run.playbook.question else "gap.limit", n=run.left_out))
     return "; ".join(parts)
 

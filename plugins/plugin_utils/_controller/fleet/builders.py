@@ -94,7 +94,10 @@ class FleetFacts(dict[str, Any]):
         return self[name]
 
     def __missing__(self, name: str) -> Any:
-        """Build and cache a fact on first access, and store its source under "about"."""
+        """Build and cache a fact on first access, and store its source under "about".
+
+        If errors are being collected, a builder's crash is added to them and the fact becomes None. Otherwise the exception propagates.
+        """
         try:
             self[name], self["about"][name] = self._build_fact(name)
         except Exception as error:  # the checks that do not read it can still be evaluated
@@ -132,6 +135,7 @@ class FleetFacts(dict[str, Any]):
             builder = BUILDERS[name]
             value = builder.function(*map(self._resolve, builder.parameters))
             if builder.is_fact:
-                value, self["about"][name] = value
+                value, source = value
+                self["about"][name] = source
             self._built[name] = list(value) if isinstance(value, Iterator) else value
         return self._built[name]

@@ -109,7 +109,8 @@ def build_former_identities(fleet: Fleet) -> Built[Iterable[FormerIdentity]]:
     bindings = group_by(fleet.bindings, lambda binding: binding.host_id)
     entries = []
     for former in fleet.topology.hosts.values():
-        if former.alive is not False or former.id in fleet.by_id:
+        is_known_dead = former.alive is False
+        if not is_known_dead or former.id in fleet.by_id:
             continue
         name = former.name or ""
         tunnel_addresses = [member.address or "" for member in fleet.topology.zone_members.known if member.host_id == former.id]

@@ -138,7 +138,7 @@ def render(name: str, details: CheckDetails, scripts: Sequence[str] = (), /, **v
     """
     script = "\n".join((_TEMPLATES / file).read_text("utf-8") for file in ("report.js", *scripts))
     style = (_TEMPLATES / "report.css").read_text("utf-8")
-    environment = _environment(json.dumps(details.own))
+    environment = _environment(json.dumps(details.custom_sections))
     return environment.get_template(f"{name}.html.j2").render(
         **values, script=script, style=style, script_hash=_hash(script), style_hash=_hash(style)
     )
@@ -149,7 +149,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     """Create the Jinja environment for the HTML pages, cached so that templates are compiled only once.
 
     Args:
-        own_checks: The details of the operator's own checks (CheckDetails.own), which some filters need. JSON makes them hashable.
+        own_checks: The details of custom checks (CheckDetails.custom_sections), which some filters need. JSON makes them hashable.
     """
     details = CheckDetails(json.loads(own_checks))
     environment = jinja2.Environment(

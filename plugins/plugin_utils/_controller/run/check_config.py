@@ -106,7 +106,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
         return cls(
             checks=_assigned_to_roles(_applicable(checks, record), record),
             edges=edges,
-            details=CheckDetails.with_own(check.definition for check in operator_checks),
+            details=CheckDetails.with_custom_checks(check.definition for check in operator_checks),
             thresholds=thresholds,
             waivers=load_waivers(run.waivers),
             maintenance=maintenance,
@@ -147,7 +147,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
 
     def without_slow_checks(self) -> CheckConfig:
         """Return a copy without the checks that simulate the whole cloud or decode every rule in the topology."""
-        quick_checks = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects) not in _FACTS_OF_EVERY_RULE]
+        quick_checks = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects_path) not in _FACTS_OF_EVERY_RULE]
         return replace(self, checks=quick_checks)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:

@@ -185,7 +185,7 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
     by_role = {}
     for role in roles:
         checks = check_config.checks_of(role)
-        results = by_role[role] = CheckResults(role, {check.id: check.asserts for check in checks}, every, facts.errors)
+        results = by_role[role] = CheckResults(role, {check.id: check.assertion for check in checks}, every, facts.errors)
         hosts = set()
         for check in checks:
             try:

@@ -96,8 +96,8 @@ def _build_suppression(record: Record, check_config: CheckConfig, overview: Host
     """
     impact = Impact(
         vms=latest_vms(record, overview, results.latest),
-        groups=results.latest.groups or overview.groups,
-        unknown_hosts=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
+        redundancy_groups=results.latest.groups or overview.groups,
+        hosts_with_unlisted_vms=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
         details=check_config.details,
         providers={function: None if hosts is None else set(hosts) for function, hosts in overview.providers.items()},
         failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
@@ -129,7 +129,7 @@ def with_suppression(by_role: dict[str, CheckResults], record: Record, check_con
     results = _AllResults(by_role.values(), check_config)
     overview = HostOverview.of(record, check_config)
     suppression = _build_suppression(record, check_config, overview, results)
-    symptoms_of = causes.symptom_lookup(results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effects)
+    symptoms_of = causes.symptom_lookup(results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effect_only_checks)
     by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
@@ -179,25 +179,25 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         waived_ports=suppression.waived_ports(results.findings),
         out_of_service=list(suppression.entries()),
         zones=overview.zones,
-        waived=waived.causes,
+        waived_causes=waived.causes,
         unconfirmed=roots.unconfirmed,
-        unexplained=roots.unexplained,
+        unexplained_messages=roots.unexplained,
         today=check_config.today,
-        asserts=results.asserts,
+        assertion_by_check=results.asserts,
         details=check_config.details,
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
         timeline=overview.timeline,
         changes=overview.changes,
         changes_source=overview.changes_source,
-        last_known=overview.last_known,
-        cut_off=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
-        lacks_layers=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
-        passed_on={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
-        needed=_needed_checks(check_config, suppression.impact),
+        stale_topology_note=overview.last_known,
+        hosts_not_awaited=frozenset(host for host in unresponsive if run.is_interrupted and not record.failed_to_respond(host)),
+        hosts_lacking_commands=[host for host in responsive if not unneeded.issuperset(record.host(host).skipped)],
+        passing_hosts_by_check={check: results.hosts_that_passed(check) for check in check_config.details.having("shows")},
+        role_by_needed_check=_needed_checks(check_config, suppression.impact),
         scope=scope(run),
-        login=login,
-        options=options,
+        connection_options=login,
+        playbook_options=options,
         times=times(run.started, run.finished),
     )
 
@@ -207,7 +207,7 @@ def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
 
     Checks of a service that is deployed, but of which this cloud needs no server, are left out.
     """
-    unused_services = {group.kind for group in impact.groups if group.members and group.needed == 0}
+    unused_services = {group.kind for group in impact.redundancy_groups if group.members and group.needed == 0}
     return {
         check.id: check.role for check in check_config.checks if check.definition.report.needed_for and check.role not in unused_services
     }

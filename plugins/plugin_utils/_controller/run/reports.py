@@ -134,7 +134,7 @@ def _describe_paths(check: Check) -> dict[str, str]:
 
     A label is left out if it is ambiguous, a single word or too long.
     """
-    clauses = {path: _first_clause(_description([*check.subjects, *path.split(".")])) for path in check.paths}
+    clauses = {path: _first_clause(_description([*check.subjects_path, *path.split(".")])) for path in check.paths}
     # Two sources of one type, such as two pings, have the same descriptions.
     uses = Counter(clauses.values())
     return {

@@ -121,7 +121,7 @@ def test_every_check_has_its_three_cases() -> None:
     seen = defaultdict(set)
     for case in CASES:
         seen[case["check"]].add(case["expect"])
-    can_find = {name for name, check in CHECKS.items() if {status for status, _when in check.verdicts} & {"fail", "warn", "info"}}
+    can_find = {name for name, check in CHECKS.items() if {status for status, _when in check.status_conditions} & {"fail", "warn", "info"}}
     lacking = {
         name: seen[name]
         for name in CHECKS

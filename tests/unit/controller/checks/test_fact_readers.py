@@ -48,7 +48,7 @@ def test_every_fact_has_a_reader_or_a_reason() -> None:
     code = "".join(file.read_text("utf-8") for package in READING_PACKAGES for file in (CONTROLLER / package).rglob("*.py"))
     keys = set(re.findall(r'"(\w+)"', code))
     for check in collection_checks():
-        keys.update(check.subjects, *(path.split(".") for path in check.paths))
+        keys.update(check.subjects_path, *(path.split(".") for path in check.paths))
     unread = unread_facts(ValueShape(known_schemas()["facts"]), "", keys)
     unexplained = [fact for fact in unread if not any(fnmatchcase(fact, pattern) for pattern in EXEMPT)]
     assert not unexplained, " ".join(unexplained)

@@ -125,7 +125,7 @@ def broken_fleet() -> DiagnosisInput:
         findings=everything,
         causes=causes,
         unconfirmed=[down, *pings[:2]],
-        asserts=ASSERTS,
+        assertion_by_check=ASSERTS,
         run=Run(kind="troubleshoot", tool=Tool(version="0.1.0")),
         times=TIMES,
     )
@@ -138,7 +138,7 @@ def healthy_fleet(hosts=HOSTS) -> DiagnosisInput:
     return DiagnosisInput(
         hosts=[HostSummary(host) for host in hosts],
         findings=found,
-        asserts=ASSERTS,
+        assertion_by_check=ASSERTS,
         run=Run(kind="troubleshoot", tool=Tool(version="0.1.0")),
         times=TIMES,
     )

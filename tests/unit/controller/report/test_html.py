@@ -71,7 +71,7 @@ def evil() -> DiagnosisInput:
         hosts=[HostSummary(EVIL, (EVIL,), "not_reached", EVIL, (EVIL,)), HostSummary("b", (), "partial", EVIL, (EVIL,))],
         findings=[*found, effect],
         causes=[Cause(EVIL, (found[0],), symptoms([effect], EVIL, EVIL), remedy=EVIL, group=EVIL, grouped_by=EVIL)],
-        asserts={"underlay.link.carrier": EVIL},
+        assertion_by_check={"underlay.link.carrier": EVIL},
         tool_errors=[EVIL],
         unread=[EVIL],
         run=Run(kind=EVIL, tool=Tool(version=EVIL)),

@@ -20,7 +20,7 @@ from msgspec.structs import asdict
 
 from .....module_utils._host.collector.command import Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP
-from ...connectivity.plan import NONE, CannotTest, Member, Plan, choose_peers
+from ...connectivity.plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers
 from ...inventory.client import ApiError
 from ...record.record import Record
 from ...texts import plain, t
@@ -151,7 +151,7 @@ def _send_probes(run: RunState, test: ConnectivityTest, members: list[Member]) -
             "test_endpoints": plan.endpoints_parameter(host),
             "test_uplinks": plan.uplinks_parameter(host),
             "test_patience": _wait_timeout_s(run),
-            "test_target": run.options.external_target or NONE,
+            "test_target": run.options.external_target or EMPTY_PARAMETER,
         }
     hosts_without_tunnel_zone = plan.agents.keys() - test.params.keys()
     for host in hosts_without_tunnel_zone:
