@@ -11,7 +11,7 @@ from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
 from ..plugin_utils._controller.actions import dry_run
 from ..plugin_utils._controller.actions.requirements import missing_packages
-from ..plugin_utils._controller.run.errors import UserError, lacks_packages
+from ..plugin_utils._controller.run.errors import UserError, missing_packages_result
 
 if not missing_packages():
     from ..plugin_utils._controller.actions.query import Query, documented_schema
@@ -33,7 +33,7 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         Python, Ansible's error is replaced with advice on how to read the flows without it.
         """
         if missing_packages():
-            return lacks_packages(missing_packages())
+            return missing_packages_result(missing_packages())
         arguments = dict(self._task.args)
         expression = arguments.pop("query", None)
         try:

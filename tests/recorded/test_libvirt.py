@@ -308,7 +308,7 @@ def test_a_trace_names_the_vm_at_either_end(state, kind, words, fleet, tmp_path)
     hosts = fleet.of("compute")[1:3]
     put(hosts[0].vms[0], state, exists=False)
     record = record_of(fleet, tmp_path)
-    topology = LoadedFacts(record).indexed().topology
+    topology = LoadedFacts(record).build_fleet_index().topology
     ends = [(resolve_endpoint(topology, host.vms[0].port), host.name) for host in hosts]
     collected = {host.name: facts_of(record, host.name) for host in hosts}
     for pair in (ends, ends[::-1]):

@@ -49,7 +49,7 @@ def test_cached_facts_equal_fresh_ones(name: str, tmp_path: Path) -> None:
     collect(source, record, 2)
     number_secrets(record)
     pipeline.diagnose(record)  # no check may change the shared facts
-    assert LoadedFacts(record).of_hosts == uncached_facts(record)
+    assert LoadedFacts(record).host_facts == uncached_facts(record)
     assert topology_of(record).origin == topology_of(Record.open(record.path)).origin
 
 
@@ -75,7 +75,7 @@ def test_replaced_output_outdates_facts_topology_and_names(tmp_path: Path) -> No
     assert topology_of(record).ports and topology_of(record).directory.vms
     for host in record.hosts():
         Record.for_writing(record.path).forget_host_output(host)
-    assert LoadedFacts(record).of_hosts == uncached_facts(record)
+    assert LoadedFacts(record).host_facts == uncached_facts(record)
     assert not topology_of(record).ports and not topology_of(record).directory.vms
 
 

@@ -64,7 +64,7 @@ def dump(name: str) -> str:
 
 
 def replays_of(record) -> list[flows.FlowReplay]:
-    return list(flows.build_replays(LoadedFacts(record).indexed()))
+    return list(flows.build_replays(LoadedFacts(record).build_fleet_index()))
 
 
 DENIED = sampled(to_db("new", 40000))

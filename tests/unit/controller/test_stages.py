@@ -57,7 +57,7 @@ def first_words(screen: list[str]) -> str:
 def test_the_order_changes_no_result_and_shows_no_false_cause(name, tmp_path, screen):
     record = run_live(record_with(tmp_path, *CASES[name][:-1]), screen)
     staged = pipeline.diagnose(record)
-    EarlyCauses(record, screen.append).account_for(staged)
+    EarlyCauses(record, screen.append).print_corrections(staged)
     assert "revised" not in first_words(screen)
     shutil.rmtree(record.path / "findings")
     assert pipeline.diagnose(Record.open(record.path)) == staged
@@ -101,7 +101,7 @@ def test_an_early_cause_is_revised_on_the_screen_exactly_once(outcome, tmp_path,
     (cause,) = pipeline.diagnose(record)["causes"]
     later = [] if outcome == "withdrawn" else [{"number": 1, "findings": [], "symptoms": [cause]}]
     for _analysis in range(2):
-        EarlyCauses(record, screen.append).account_for({"causes": later})
+        EarlyCauses(record, screen.append).print_corrections({"causes": later})
     assert first_words(screen) == "found verifying revised"
     assert outcome in screen[-1] and screen[-1].endswith(cause["title"])
 
@@ -156,7 +156,7 @@ def test_a_vm_is_not_shown_if_a_broken_node_may_explain_it(tmp_path, screen):
 
 def test_a_foreign_record_takes_nothing_back(tmp_path, screen):
     copy = shutil.copytree(run_live(generated(tmp_path, "S25"), screen).path, tmp_path / "copy")
-    EarlyCauses(Record.open(copy), screen.append).account_for({"causes": []})
+    EarlyCauses(Record.open(copy), screen.append).print_corrections({"causes": []})
     assert first_words(screen) == "found verifying"
 
 

@@ -53,7 +53,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         faults in the cloud.
         """
         if missing_packages():
-            return self.on_error(errors.lacks_packages(missing_packages()))
+            return self.on_error(errors.missing_packages_result(missing_packages()))
         variables = task_vars or {}
         try:
             if C.DEFAULT_DEBUG:

@@ -18,7 +18,7 @@ from ..record.record import COLLECTED, Record
 from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run import options as run_options
 from ..run.host_facts import topology_of
-from ..run.nsdb_files import Accepts, preceded_by
+from ..run.nsdb_files import Accepts, with_shell_prefix
 from ..run.vm_names import directory_of_lookup
 from ..texts import t
 from ..texts.plain import plain
@@ -52,7 +52,7 @@ class TopologyReader:
             progress.wants_neutron = False
             self._list_neutron(host.with_double_deadline())
 
-        if progress.wants(host.name, source) and not record.failed_to_respond(host.name):
+        if progress.should_try(host.name, source) and not record.failed_to_respond(host.name):
             match source:
                 case "part" | "nsdb":
                     self._read_as_client(host.with_double_deadline(), source, progress, with_copies=neutron_cache.has_succeeded())
@@ -122,7 +122,7 @@ class TopologyReader:
         commands = host.commands(*missing_ids)
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         has_listed = any(output.command_id == topology_readers.LISTING_COMMAND and output.state == "ok" for output in outputs)
-        progress.add(host.name, "api", outputs, succeeded=has_listed)
+        progress.record_attempt(host.name, "api", outputs, succeeded=has_listed)
         if has_listed and progress.nsdb_failure:
             host.action.note(plain(t("progress.api_stands_in", why=progress.nsdb_failure)))
 
@@ -149,12 +149,12 @@ class TopologyReader:
         is_for_locate_or_trace = bool(user_queries) and not progress.part
         if (
             is_for_locate_or_trace
-            and nsdb_partial_read.has_part(outputs)
+            and nsdb_partial_read.is_partial_read(outputs)
             and needs_whole(topology_of(Record.open(self._record.path)), user_queries)
         ):
             progress.needs_whole = True
             return
-        progress.add(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
+        progress.record_attempt(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
         if progress.source and progress.ensemble.failure:
             host.action.note(plain(t("progress.client_stands_in", why=progress.ensemble.failure)))
 
@@ -191,7 +191,7 @@ class TopologyReader:
             if any("history" in nsdb_journal.header_of(output) for output in collected.outputs):
                 self._store_snapshot(host, source, collected, progress)
         elif source == "root":
-            for output in host.run([preceded_by("nsdb_question=+root", client_commands[0])]).outputs:
+            for output in host.run([with_shell_prefix("nsdb_question=+root", client_commands[0])]).outputs:
                 progress.ensemble.add_root(output)
         else:
             self._read_files_on_server(host.with_double_deadline(), source, progress)
@@ -227,5 +227,5 @@ class TopologyReader:
         self, host: TaskHost, source: topology_readers.Source, collected: HostOutput, progress: topology_readers.Progress
     ) -> None:
         """Save a snapshot that was read from ZooKeeper's files, and note in `progress` which host and attempt succeeded."""
-        progress.add(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
+        progress.record_attempt(host.name, "nsdb", host.add_to_round_1(self._record, collected), succeeded=True)
         progress.of_files = topology_readers.Attempt(host=host.name, source=source)

@@ -40,7 +40,7 @@ def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> Af
     affected_counts = Counter(topology.ports[port].project or "" for port in ports)
     drawn = _projects_within_limits(topology, sorted(affected_counts, key=lambda project: (-affected_counts[project], project)))
     drawings = Drawings(topology, _marks(topology, causes))
-    return AffectedProjects(list(map(drawings.of, drawn)), len(affected_counts) - len(drawn))
+    return AffectedProjects(list(map(drawings.draw_project, drawn)), len(affected_counts) - len(drawn))
 
 
 def _projects_within_limits(topology: Topology, projects: Sequence[str]) -> list[str]:

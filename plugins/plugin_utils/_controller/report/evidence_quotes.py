@@ -55,10 +55,10 @@ def quotes_of(finding: FindingEntry, quote: Quote, details: CheckDetails) -> lis
     unmarked = []
     for host, command_id in sources[:_MAX_SOURCES]:
         file, output = quote(host, command_id)
-        section = _sections(output, section_pattern)
-        if command_id.startswith("topology."):
-            current_state = _sections(section, _NON_HISTORY_HEADING) or section
-            lines = _excerpt_of_topology(current_state, line_pattern, _sections(output, _HOSTS_HEADING))
+        section = _matching_sections(output, section_pattern)
+        if command_id.startswith("topology."):  # a JSON dump, which is quoted object by object
+            current_state = _matching_sections(section, _NON_HISTORY_HEADING) or section
+            lines = _excerpt_of_topology(current_state, line_pattern, _matching_sections(output, _HOSTS_HEADING))
         else:
             lines = _excerpt(section, line_pattern)
         if not lines:
@@ -136,7 +136,13 @@ def _where_to_look(finding: FindingEntry, details: CheckDetails) -> tuple[Proof,
 
 
 def key_lines(cause: CauseEntry, quote: Quote, details: CheckDetails) -> tuple[str, list[str]] | None:
-    """Return (host, lines) with the few lines of output that prove a cause, or None if its first three findings have none."""
+    """Return (host, lines) with the few lines of output that prove a cause, or None if its first three findings have none.
+
+    These are the last lines that the check's proof highlights ("marked") in the first excerpt that has any.
+
+    Args:
+        quote: Returns (path in the record, output) for a host and a command ID.
+    """
     for finding in cause["findings"][:3]:
         for quotation in quotes_of(finding, quote, details):
             marked = [line["text"].strip() for line in quotation["lines"] if line["marked"]]
@@ -165,7 +171,7 @@ def _compile_pattern(template: str, values: Mapping[str, Any]) -> re.Pattern[str
     return re.compile(PLACEHOLDER.sub(placeholder_regex, template))
 
 
-def _sections(output: str, heading: re.Pattern[str] | None) -> str:
+def _matching_sections(output: str, heading: re.Pattern[str] | None) -> str:
     """Return the sections of an output whose "### " heading matches, or the whole output if `heading` is None."""
     if heading is None:
         return output

@@ -32,7 +32,7 @@ from ..texts.plain import hosts, moment, plain, value_text, with_commands
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
 from .evidence_quotes import Quote, key_lines, quotes_of
-from .path_screen import Notes, describe_endpoint, step_state
+from .path_screen import Notes, describe_endpoint, packets_pass_step
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
@@ -43,6 +43,7 @@ _MAX_LIST_LENGTH = 100  # lines per list
 _MAX_LINES = 2000  # in all lists together, and again in all host sections
 _MAX_HOSTS = 500  # hosts with a section of their own
 _MAX_FINDINGS_PER_HOST = 20
+_NO_CAUSE = 0  # causes are numbered from 1
 
 
 def html(
@@ -65,9 +66,10 @@ def html(
     labels = labels or {}
     details = CheckDetails.of(diagnosis)
     causes = diagnosis["causes"][:_MAX_CAUSES]
-    drawn = pictures.draw(diagnosis, probes, labels)
-    sections = _host_sections(diagnosis, drawn["states"], quote)
+    picture_data = pictures.draw(diagnosis, probes, labels)
+    sections = _host_sections(diagnosis, picture_data["states"], quote)
     list_count = len(diagnosis["warnings"]) + sum(1 + len(cause["symptoms"]) for cause in causes)
+    max_lines_per_list = min(_MAX_LIST_LENGTH, 1 + _MAX_LINES // (1 + list_count))
 
     shown_causes = [
         {**cause, "tree": pictures.tree(cause), "key_lines": key_lines(cause, quote, details) if quote else None} for cause in causes
@@ -87,12 +89,12 @@ def html(
         meanings=meanings or {},
         parts=sections,
         labels=labels,
-        drawn=drawn,
+        drawn=picture_data,
         timeline=timeline.drawing(diagnosis.get("timeline", ())),
         projects=projects,
         link=link,
         manual=os.environ.get("MIDONET_MANUAL_URL", "").rstrip("/"),
-        most=min(_MAX_LIST_LENGTH, 1 + _MAX_LINES // (1 + list_count)),
+        most=max_lines_per_list,
     )
 
 
@@ -111,7 +113,7 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
         notes: (source, text) for each result of an opt-in tool, such as a capture.
     """
     simulation = path["simulation"]
-    steps = [{**step, "state": step_state(simulation, step)} for step in simulation["steps"]] if simulation else []
+    steps = [{**step, "state": packets_pass_step(simulation, step)} for step in simulation["steps"]] if simulation else []
     ways = {direction: (_boxes(steps, direction, "device"), _boxes(path["hops"], direction, "host")) for direction in ("there", "back")}
     described_ends = [(end["asked"], describe_endpoint(end)) for end in ends]
     return render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
@@ -238,21 +240,21 @@ def _host_sections(diagnosis: Diagnosis, states: Mapping[str, str], quote: Quote
         if quote and may_quote:
             quotes = quotes_of(finding, quote, details)
             quoted[cause_number, finding["check"]] += 1
-        linked_cause = cause_number if cause_number <= _MAX_CAUSES else 0
+        linked_cause = cause_number if cause_number <= _MAX_CAUSES else _NO_CAUSE  # the page does not show later causes
         section["findings"].append({"finding": finding, "cause": linked_cause, "follows": is_symptom, "quotes": quotes})
     return {host: section for host, section in sections.items() if section["findings"]}
 
 
 def _findings_by_importance(diagnosis: Diagnosis) -> Iterator[tuple[FindingEntry, int, bool]]:
-    """Yield (finding, number of its cause or 0, whether it is a symptom): root findings first, symptoms last."""
+    """Yield (finding, number of its cause or _NO_CAUSE, whether it is a symptom): root findings first, symptoms last."""
     for cause in diagnosis["causes"]:
         for finding in cause["findings"]:
             yield finding, cause["number"], False
     for finding in diagnosis["unconfirmed"]:
-        yield finding, 0, False
+        yield finding, _NO_CAUSE, False
     for warning in (*diagnosis["unexplained"], *diagnosis["warnings"]):
         for finding in warning["findings"]:
-            yield finding, 0, False
+            yield finding, _NO_CAUSE, False
     for cause in diagnosis["causes"]:
         for finding in symptoms_of(cause):
             yield finding, cause["number"], True

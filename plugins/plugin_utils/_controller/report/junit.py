@@ -24,7 +24,7 @@ from ..texts import t
 from ..texts.plain import plain
 
 # The JUnit element for each outcome, in order of precedence. "broke" is an internal error, and "explained" is a symptom of a cause.
-_ELEMENTS: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
+_ELEMENT_BY_OUTCOME: dict[str, type[Failure | Error | Skipped | SystemOut] | None] = {
     "failed": Failure,
     "broke": Error,
     "explained": Skipped,
@@ -45,23 +45,23 @@ class _Case(Struct):
 
     counts: Counter[str] = field(default_factory=Counter)
     lines: dict[str, list[str]] = field(default_factory=dict)
-    title: str = ""  # of the first root cause that includes one of this case's findings
+    cause_title: str = ""  # of the first root cause that includes one of this case's findings
 
-    def add(self, kind: str, line: str, number: int = 1) -> None:
-        """Count `number` findings with the outcome `kind`, and keep their description unless it is a duplicate or over the limit."""
-        self.counts[kind] += number
-        lines = self.lines.setdefault(kind, [])
+    def add(self, outcome: str, line: str, number: int = 1) -> None:
+        """Count `number` findings with this outcome, and keep their description unless it is a duplicate or over the limit."""
+        self.counts[outcome] += number
+        lines = self.lines.setdefault(outcome, [])
         if len(lines) < _MAX_LINES and line not in lines:
             lines.append(line)
 
-    def is_full(self, kind: str) -> bool:
+    def is_full(self, outcome: str) -> bool:
         """Return whether the case already has the maximum number of lines for this outcome."""
-        return len(self.lines.get(kind, ())) == _MAX_LINES
+        return len(self.lines.get(outcome, ())) == _MAX_LINES
 
     @property
-    def kind(self) -> str:
+    def outcome(self) -> str:
         """The outcome of the whole case: the one with the highest precedence among its findings."""
-        return next(kind for kind in _ELEMENTS if self.counts[kind])
+        return next(outcome for outcome in _ELEMENT_BY_OUTCOME if self.counts[outcome])
 
 
 def junit(diagnosis: Diagnosis, findings: Iterable[Finding], roles: Mapping[str, str], unreported: Iterable[UnreportedCount] = ()) -> str:
@@ -98,24 +98,24 @@ def _suites(
         roles: The role of each host. Findings without a known host get the role "fleet".
         unreported: Counts of passed and skipped subjects. A placeholder finding is used to classify each count.
     """
-    root_titles, symptom_titles = _titles(diagnosis)
+    root_titles, symptom_titles = _root_and_symptom_titles(diagnosis)
     caveats = _caveats(diagnosis)
     unexplained = {entry_key(entry) for message in diagnosis["unexplained"] for entry in message["findings"]}
     suites: dict[str, dict[tuple[str, str], _Case]] = {layer: defaultdict(_Case) for layer in (*LAYERS, "functions", "tool")}
     for counted in unreported:
         example = Finding(counted.check, Subject("fleet"), counted.status, counted.layer, "", reason=counted.reason)
-        suites[counted.layer][counted.check, counted.role].add(*_outcome(example, symptom_titles, caveats), counted.number)
+        suites[counted.layer][counted.check, counted.role].add(*_outcome_and_description(example, symptom_titles, caveats), counted.number)
     for finding in findings:
         role = roles.get(finding.subject.host, "fleet")
         case = suites[finding.layer][finding.check, role]
-        case.title = case.title or root_titles.get(finding_key(finding), "")
-        kind = None if finding.waiver else _OUTCOME_OF_STATUS.get(finding.status)
-        if kind == "warned" and finding_key(finding) in unexplained:
+        case.cause_title = case.cause_title or root_titles.get(finding_key(finding), "")
+        outcome = None if finding.waiver else _OUTCOME_OF_STATUS.get(finding.status)
+        if outcome == "warned" and finding_key(finding) in unexplained:
             case.add("unexplained", f"{finding.subject.host}: {finding.message}")
-        elif kind and case.is_full(kind):  # avoids formatting a line that would be dropped
-            case.counts[kind] += 1
+        elif outcome and case.is_full(outcome):  # avoids formatting a line that would be dropped
+            case.counts[outcome] += 1
         else:
-            case.add(*_outcome(finding, symptom_titles, caveats))
+            case.add(*_outcome_and_description(finding, symptom_titles, caveats))
     for function in diagnosis["functions"]:
         suites["functions"][function["name"], "fleet"].add(_function_outcome(function), describe_function(function))
     for error in diagnosis["tool_errors"]:
@@ -124,7 +124,10 @@ def _suites(
 
 
 def _function_outcome(function: FunctionStatus) -> str:
-    """Return the test outcome (a key of _ELEMENTS) for a cloud function; a required function fails unless it was seen working."""
+    """Return the test outcome for a network function, such as DHCP or metadata.
+
+    A function that the user requires (midonet_require) fails unless it was seen working. "noted" is a pass that also prints its text.
+    """
     if function["state"] == "seen_working":
         return "noted"
     if function["required"] or function["state"] == "broken":
@@ -132,7 +135,7 @@ def _function_outcome(function: FunctionStatus) -> str:
     return {"configured": "noted", "not_offered": "not applicable"}.get(function["state"], "not checked")
 
 
-def _titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
+def _root_and_symptom_titles(diagnosis: Diagnosis) -> tuple[dict[FindingKey, str], dict[FindingKey, str]]:
     """Return two mappings from a finding to the title of its cause: one for root findings, and one for symptoms."""
     roots = {entry_key(root): cause["title"] for cause in diagnosis["causes"] for root in cause["findings"]}
     return roots, {key: title for key, title in cause_titles(diagnosis).items() if key not in roots}
@@ -148,8 +151,8 @@ def _caveats(diagnosis: Diagnosis) -> dict[FindingKey, str]:
     return caveats
 
 
-def _outcome(finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats: Mapping[FindingKey, str]) -> tuple[str, str]:
-    """Return a finding's test outcome (a key of _ELEMENTS) and a one-line description.
+def _outcome_and_description(finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats: Mapping[FindingKey, str]) -> tuple[str, str]:
+    """Return a finding's test outcome (a key of _ELEMENT_BY_OUTCOME) and a one-line description.
 
     Args:
         symptom_titles: The title of each symptom's cause. Symptoms count as "explained", so that only causes fail a pipeline.
@@ -182,24 +185,24 @@ def _outcome(finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats
 
 
 def _test_case(check: str, class_name: str, case: _Case) -> TestCase:
-    """Build the JUnit element for a case, listing only the findings with its decisive outcome.
+    """Build the JUnit element for a case, listing only the findings whose outcome has the highest precedence.
 
     Texts go through plain(), because junitparser does not escape the characters that XML forbids.
     """
     test_case = TestCase(plain(check), plain(class_name))
-    kind = case.kind
-    element = _ELEMENTS[kind]
+    outcome = case.outcome
+    element = _ELEMENT_BY_OUTCOME[outcome]
     if element is None:
         return test_case
-    number = case.counts[kind]
-    count_prefix = t(f"junit.{kind}", n=number, total=case.counts.total()) + ": "
-    lines = list(map(plain, case.lines[kind]))
-    if case.is_full(kind) and number > len(lines):
+    number = case.counts[outcome]
+    count_prefix = t(f"junit.{outcome}", n=number, total=case.counts.total()) + ": "
+    lines = list(map(plain, case.lines[outcome]))
+    if case.is_full(outcome) and number > len(lines):
         lines.append(t("word.more", n=number - len(lines)))
     if element is SystemOut:
         test_case.system_out = "\n".join([count_prefix, *lines])
         return test_case
-    summary = plain(case.title) if kind == "failed" and case.title else lines[0]
+    summary = plain(case.cause_title) if outcome == "failed" and case.cause_title else lines[0]
     result = element(count_prefix + summary)
     result.text = "\n".join(lines)
     test_case.append(result)

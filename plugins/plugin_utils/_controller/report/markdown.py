@@ -43,11 +43,11 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
     result = count(len(causes), "cause") if causes else t(f"outcome.{verdict['outcome']}")
     yield f"## {t('word.diagnosis')}: {result}\n"
     yield _subtitle(diagnosis)
-    yield from (f"\n{_text(line)}" for line in context_lines(diagnosis))
+    yield from (f"\n{_escaped_line(line)}" for line in context_lines(diagnosis))
     if diagnosis["tool_errors"]:
-        yield f"\n{t('page.tool_failed')}: {_text(diagnosis['tool_errors'][0])}"
+        yield f"\n{t('page.tool_failed')}: {_escaped_line(diagnosis['tool_errors'][0])}"
     for cause in causes[:_MAX_CAUSES]:
-        yield f"\n### {cause['number']}. {_text(cause['title'])}\n"
+        yield f"\n### {cause['number']}. {_escaped_line(cause['title'])}\n"
         yield from (f"- {line}" for line in _cause_bullets(cause, quote, CheckDetails.of(diagnosis)))
     if len(causes) > _MAX_CAUSES:
         yield "\n" + t("markdown.more_causes", n=len(causes) - _MAX_CAUSES)
@@ -59,7 +59,7 @@ def _lines(diagnosis: Diagnosis, quote: Quote | None) -> Iterator[str]:
         yield f"\n### {t('page.not_checked')}\n"
         for gap in verdict["not_checked"][:_MAX_GAPS]:
             fix = f" {_format_fix(gap['fix'])}" if gap["fix"] else ""
-            yield f"- {_text(gap['text'])}{fix}"
+            yield f"- {_escaped_line(gap['text'])}{fix}"
 
 
 def _section(title: str, items: Sequence[str]) -> Iterator[str]:
@@ -67,7 +67,7 @@ def _section(title: str, items: Sequence[str]) -> Iterator[str]:
     if items:
         yield f"\n### {title}\n"
     for item in items[:_MAX_MESSAGES]:
-        yield f"- {_text(item)}"
+        yield f"- {_escaped_line(item)}"
     if len(items) > _MAX_MESSAGES:
         yield f"- {t('word.more', n=len(items) - _MAX_MESSAGES)}"
 
@@ -81,41 +81,41 @@ def _subtitle(diagnosis: Diagnosis) -> str:
         t("markdown.coverage", n=coverage["total"], complete=coverage["complete"]),
         diagnosis["verdict"]["scope"],
     ]
-    return " · ".join(map(_text, filter(None, parts)))
+    return " · ".join(map(_escaped_line, filter(None, parts)))
 
 
 def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDetails) -> Iterator[str]:
     """Yield the text of each bullet point under a cause: details, commands, fix, evidence, impact and certainty."""
-    yield from map(_text, cause["details"])
-    yield from (t("markdown.prove", command=_code(command)) for command in cause["prove"])
+    yield from map(_escaped_line, cause["details"])
+    yield from (t("markdown.prove", command=_inline_code(command)) for command in cause["prove"])
     if cause["prove"] and cause["look_for"]:
-        yield t("markdown.look_for", what=_text(cause["look_for"]))
+        yield t("markdown.look_for", what=_escaped_line(cause["look_for"]))
     if cause["remedy"]:
         yield _format_fix(cause["remedy"])
-    yield from (t("markdown.confirm", command=_code(command)) for command in cause["confirm"])
+    yield from (t("markdown.confirm", command=_inline_code(command)) for command in cause["confirm"])
     evidence = key_lines(cause, quote, details) if quote else None
     if evidence:
         host, lines = evidence
-        yield t("markdown.evidence", host=_text(host), line=" ".join(map(_code, lines)))
-    yield from (t("markdown.log", title=_text(message["title"])) for message in cause["quotes"][:_MAX_MESSAGES])
+        yield t("markdown.evidence", host=_escaped_line(host), line=" ".join(map(_inline_code, lines)))
+    yield from (t("markdown.log", title=_escaped_line(message["title"])) for message in cause["quotes"][:_MAX_MESSAGES])
     if age := age_of(cause):
-        yield _text(age)
-    yield t("markdown.impact", impact=_text(impact_of(cause)))
+        yield _escaped_line(age)
+    yield t("markdown.impact", impact=_escaped_line(impact_of(cause)))
     at_fault = hosts_at_fault(cause)
     if at_fault:
-        yield t("markdown.hosts", hosts=_text(hosts(at_fault, 12)))
+        yield t("markdown.hosts", hosts=_escaped_line(hosts(at_fault, 12)))
     if cause["explains"]["findings"]:
-        yield t("markdown.explains", n=cause["explains"]["findings"], hosts=_text(hosts(cause["explains"]["hosts"], 12)))
+        yield t("markdown.explains", n=cause["explains"]["findings"], hosts=_escaped_line(hosts(cause["explains"]["hosts"], 12)))
     yield t("markdown.certainty", certainty=t(f"certainty.{cause['certainty']}"))
 
 
 def _format_fix(remedy: str) -> str:
     """Format a remedy as Markdown, with its commands as inline code."""
-    pieces = [_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
+    pieces = [_inline_code(piece) if is_command else _escaped(piece) for piece, is_command in with_commands(remedy)]
     return t("markdown.fix", fix="".join(pieces))
 
 
-def _text(value: object) -> str:
+def _escaped_line(value: object) -> str:
     """Convert an untrusted value to one line of escaped Markdown."""
     return _escaped(plain(value))
 
@@ -125,7 +125,7 @@ def _escaped(text: str) -> str:
     return _LINKS.sub("\\1\u2060", _MARKUP.sub(r"\\\1", text))
 
 
-def _code(value: object) -> str:
+def _inline_code(value: object) -> str:
     """Format a value as inline code, fenced with more backticks than any run of them in the text."""
     text = plain(value)
     longest_run = max(map(len, re.findall("`+", text)), default=0)

@@ -9,6 +9,7 @@ from the senders to the transit, and from the transit to the destinations.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from itertools import chain
 from typing import Any
 
@@ -50,14 +51,14 @@ def matrix_csv(matrix: Entry) -> str:
 def _destination_rows(matrix: Entry) -> Iterator[_Row]:
     """Yield a row for each destination and each group of its sources: external addresses, VMs, or a transit such as a public network."""
     for destination in matrix["destinations"]:
-        target = destination["name"], destination["id"], _addresses(destination)
+        target = destination["name"], destination["id"], _format_addresses(destination)
         owner = destination["server"] or "", destination["project"] or ""
         for entry in destination["from_outside"]:
-            yield _Row(*target, "outside", _addresses(entry), *_traffic(entry), *owner)
+            yield _Row(*target, "outside", _format_addresses(entry), *_result_and_services(entry), *owner)
         for entry in destination["from_vms"]:
-            yield _Row(*target, "vms", ", ".join(entry["vms"]), *_traffic(entry), *owner)
+            yield _Row(*target, "vms", ", ".join(entry["vms"]), *_result_and_services(entry), *owner)
         for entry in destination["from_transits"]:
-            yield _Row(*target, entry["transit"], _addresses(entry), *_traffic(entry), *owner)
+            yield _Row(*target, entry["transit"], _format_addresses(entry), *_result_and_services(entry), *owner)
 
 
 def _transit_rows(matrix: Entry) -> Iterator[_Row]:
@@ -69,25 +70,30 @@ def _transit_rows(matrix: Entry) -> Iterator[_Row]:
         name = t("matrix.transit", id=transit["id"])
         for entry in transit["senders"]:
             senders = ", ".join(f"{vm}={address}" for vm, address in zip(entry["vms"], entry["seen_as"], strict=True))
-            yield _Row(name, transit["id"], _addresses(entry), "vms", senders, *_traffic(entry))
+            yield _Row(name, transit["id"], _format_addresses(entry), "vms", senders, *_result_and_services(entry))
 
 
 def _not_simulated_rows(matrix: Entry) -> Iterator[_Row]:
-    """Yield rows for the matrix's gaps: connections that were not simulated, VMs without an address, omissions and assumptions."""
+    """Yield rows for the matrix's gaps: connections that were not simulated, VMs without an address, omissions and assumptions.
+
+    These rows have no destination, and any explanation goes into the "services" column.
+    """
+    gap_row = partial(_Row, destination="", id="", address="", source_kind="", sources="")
     for entry in matrix["not_simulated"]:
-        yield _Row("", "", "", "", ", ".join(entry["sources"]), "not_simulated", f"{'; '.join(entry['connections'])}: {entry['reason']}")
+        explanation = f"{'; '.join(entry['connections'])}: {entry['reason']}"
+        yield gap_row(sources=", ".join(entry["sources"]), result="not_simulated", services=explanation)
     if matrix["unaddressed"]:
-        yield _Row("", "", "", "vms", ", ".join(matrix["unaddressed"]), "not_simulated", "all")
+        yield gap_row(source_kind="vms", sources=", ".join(matrix["unaddressed"]), result="not_simulated", services="all")
     for result in ("left_out", "assumed_up"):
-        yield from (_Row("", "", "", "", "", result, phrase) for phrase in matrix[result])
+        yield from (gap_row(result=result, services=explanation) for explanation in matrix[result])
 
 
-def _addresses(entry: Entry) -> str:
+def _format_addresses(entry: Entry) -> str:
     """Format a matrix entry's addresses and their exceptions, as in "10.0.0.0/8 but 10.1.0.0/16"."""
     included = ", ".join(entry["addresses"])
     return f"{included} but {', '.join(entry['excepted'])}" if entry["excepted"] else included
 
 
-def _traffic(entry: Entry) -> tuple[str, str]:
+def _result_and_services(entry: Entry) -> tuple[str, str]:
     """Return the "result" and "services" cells for a matrix entry."""
     return entry["result"], ", ".join(entry["services"])

@@ -58,7 +58,7 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, run_options: Mapp
         run_options: The run's command-line options, for the trace commands that the page suggests.
     """
     builder = Drawings(topology, _unloadable_devices(topology))
-    drawings = list(map(builder.of, builder.projects()))
+    drawings = list(map(builder.draw_project, builder.projects()))
     projects = [_project_summary(topology, drawing) for drawing in drawings]
     projects.sort(key=lambda project: (not project["broken"], natural(project["title"])))
     blocks = {
@@ -135,7 +135,8 @@ def _endpoints(topology: Topology, matrix: Matrix, drawings: Sequence[Drawing]) 
         endpoints.setdefault(vm["port"], _undrawn_endpoint(topology, vm["port"], vm["name"]))
     for destination in matrix["destinations"]:
         endpoint = endpoints.setdefault(destination["id"], _undrawn_endpoint(topology, destination["id"], destination["name"]))
-        endpoint["also"] += [address for address in destination["addresses"] if address not in endpoint["addresses"] + endpoint["also"]]
+        searchable = endpoint["addresses"] + endpoint["also"]  # "also" holds further addresses that a search matches, such as a VIP
+        endpoint["also"] += [address for address in destination["addresses"] if address not in searchable]
     return list(endpoints.values())
 
 

@@ -62,16 +62,15 @@ def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: M
 
 
 def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
-    """Format a stage of a VM's status as a reason for the verdict.
+    """Format a "stage", one prerequisite for a VM's connectivity, as a reason for the verdict.
 
-    The verdict already names who must act on the first reason, so only further reasons name their owner.
+    The stage's "owner" is who must act on it. The verdict already names the owner of the first reason, so only further reasons name theirs.
     """
     if is_first:
         return t("action.because", text=stage["text"])
     owner = stage["owner"]
-    if owner:
-        owner = t(f"action_owner.{owner}")
-    return t("action.also", text=stage["text"], owner=owner)
+    owner_label = t(f"action_owner.{owner}") if owner else owner
+    return t("action.also", text=stage["text"], owner=owner_label)
 
 
 def path_screen(
@@ -127,7 +126,7 @@ def _add_simulation(page: TerminalPage, simulation: Mapping[str, Any], conclusio
     """
     steps = simulation["steps"] if page.is_verbose else _one_step_per_direction(simulation["steps"], conclusion)
     for step in steps:
-        lead, style = _SEEN_MARKS[step_state(simulation, step)]
+        lead, style = _SEEN_MARKS[packets_pass_step(simulation, step)]
         page.put(lead, plain(f"{_ARROWS[step['way']]} {step['device']}: {step['text']}"), style, right=t("trace.simulated"))
         if step["headers"]:
             page.put("        ", plain(step["headers"]), "dim")
@@ -144,12 +143,12 @@ def _one_step_per_direction(steps: Sequence[Mapping[str, Any]], conclusion: str)
     for _direction, grouped in groupby(steps, itemgetter("way")):
         in_direction = list(grouped)
         devices = ", ".join(device for device, _steps in groupby(in_direction, itemgetter("device")))
-        last = next((step for step in in_direction if step["stops"]), in_direction[-1])
-        repeats_conclusion = last["stops"] and last["text"] in conclusion
-        yield {**last, "device": devices, "headers": "", "text": t("trace.stops") if repeats_conclusion else last["text"]}
+        final_step = next((step for step in in_direction if step["stops"]), in_direction[-1])
+        repeats_conclusion = final_step["stops"] and final_step["text"] in conclusion
+        yield {**final_step, "device": devices, "headers": "", "text": t("trace.stops") if repeats_conclusion else final_step["text"]}
 
 
-def step_state(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:
+def packets_pass_step(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:
     """Return whether packets get past a simulated step, or None if the simulation stops there without finding them blocked."""
     if not step["stops"]:
         return True
@@ -167,6 +166,7 @@ def _hop_text(hop: Mapping[str, Any]) -> str:
 
 
 def _add_notes(page: TerminalPage, notes: Notes) -> None:
+    """Add a "source: text" line for each extra result, such as that of a packet capture, and a blank line if there are any."""
     for source, text in notes:
         page.put("    ", plain(f"{source}: {text}"))
     if notes:

@@ -32,7 +32,7 @@ _VALUES_DRAWN = {
     "voters": ("mode",),
     "clocks": ("apart_s",),
 }
-_MAX_ENDS = 30  # rows of the tunnel matrix
+_MAX_MATRIX_ROWS = 30  # rows of the tunnel matrix
 _MAX_ROW_LENGTH = 80  # hosts per row
 # The boundaries between the bins of the clock histogram.
 _CLOCK_LIMITS_S = (0.01, 0.1, 1, 10)
@@ -132,11 +132,11 @@ def draw(diagnosis: Diagnosis, findings: Iterable[Finding], labels: Labels) -> d
         "states": states,
         "rows": host_rows(labels, states),
         "tunnels": matrix(tunnels(by_picture["tunnels"], details), labels),
-        "bgp": _bgp(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
+        "bgp": _bgp_neighbours_by_gateway(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
         "zookeeper": _worst_first(_zookeeper_node(finding) for finding in by_picture["voters"]),
         "quorum": next(quorum_statuses, ""),
         "cassandra": _worst_first(_cassandra_node(finding) for finding in by_picture["ring"]),
-        "clocks": _clocks(by_picture["clocks"]),
+        "clocks": _clock_histogram(by_picture["clocks"]),
     }
 
 
@@ -207,7 +207,7 @@ def tunnels(findings: Iterable[Finding], details: CheckDetails) -> dict[tuple[st
     """Return the state (one of TUNNEL_STATES) of each tested tunnel, keyed by (sending host, peer).
 
     Each check's `tunnel_map` gives the state that its pass or failure implies, and a warning means "slow". A tunnel gets its worst failure,
-    or else the strongest evidence that it works.
+    or else the strongest evidence that it works. TUNNEL_STATES is ordered worst first.
     """
     states_by_check = details.having("tunnel_map")
     failures: dict[tuple[str, str], str] = {}
@@ -220,14 +220,14 @@ def tunnels(findings: Iterable[Finding], details: CheckDetails) -> dict[tuple[st
         elif finding.status in ("fail", "warn"):
             state = states_by_check[finding.check].failed if finding.status == "fail" else "slow"
             failures[ends] = min(state, failures.get(ends, state), key=TUNNEL_STATES.index)
-    return {ends: state for ends, state in (working | failures).items() if all(ends)}
+    return {(host, peer): state for (host, peer), state in (working | failures).items() if host and peer}
 
 
 def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | None:
     """Arrange the tunnels' states as a table, or return None if no tunnel was tested.
 
-    Each row and column (an "end") is a host, or a rack if there are too many hosts and several racks are known. If there are still too
-    many, the ends with the fewest faults are combined into one.
+    Each row and column is a host, or a rack if there are too many hosts and several racks are known. If there are still too
+    many, the rows with the fewest faults are combined into one.
 
     Args:
         states: The state of each tunnel, by (sending host, peer).
@@ -237,45 +237,45 @@ def matrix(states: Mapping[tuple[str, str], str], labels: Labels) -> Matrix | No
         return None
     hosts = sorted(set(chain.from_iterable(states)))
     racks = {host: labels.get(host, {}).get("rack", "") for host in hosts}
-    by_rack = len(hosts) > _MAX_ENDS and len(set(racks.values()) - {""}) > 1
-    end_of = {host: host for host in hosts}
+    by_rack = len(hosts) > _MAX_MATRIX_ROWS and len(set(racks.values()) - {""}) > 1
+    row_by_host = {host: host for host in hosts}
     if by_rack:
-        end_of = {host: rack or host for host, rack in racks.items()}
-    example_host = {end: host for host, end in end_of.items()}
-    shown = {end: example_host[end] for end in _worst_ends(states, end_of)}
-    others = t("picture.others", n=len(example_host) - len(shown))
-    for host, end in end_of.items():
-        if end not in shown:
-            end_of[host] = others
-            shown.setdefault(others, "")
-    return Matrix(shown, _cells(states, end_of), by_rack)
+        row_by_host = {host: rack or host for host, rack in racks.items()}
+    example_host_by_row = {row: host for host, row in row_by_host.items()}
+    shown_rows = {row: example_host_by_row[row] for row in _worst_rows(states, row_by_host)}
+    others_row = t("picture.others", n=len(example_host_by_row) - len(shown_rows))
+    for host, row in row_by_host.items():
+        if row not in shown_rows:
+            row_by_host[host] = others_row
+            shown_rows.setdefault(others_row, "")  # the combined row links to no host
+    return Matrix(shown_rows, _cells(states, row_by_host), by_rack)
 
 
-def _worst_ends(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> list[str]:
+def _worst_rows(states: Mapping[tuple[str, str], str], row_by_host: Mapping[str, str]) -> list[str]:
     """Choose the rows of the tunnel matrix: the hosts or racks with the most faulty tunnels, returned in natural order.
 
     Args:
         states: The state of each tunnel, by (sending host, peer).
-        end_of: Each host's row label: its own name or its rack.
+        row_by_host: Each host's row label: its own name or its rack.
     """
-    faults = dict.fromkeys(end_of.values(), 0)
+    faults = dict.fromkeys(row_by_host.values(), 0)
     for (host, peer), state in states.items():
         if state not in _WORKING_STATES:
-            faults[end_of[host]] += 1
-            faults[end_of[peer]] += 1
-    worst_first = sorted(faults, key=lambda end: (-faults[end], natural(end)))
-    return sorted(worst_first[:_MAX_ENDS], key=natural)
+            faults[row_by_host[host]] += 1
+            faults[row_by_host[peer]] += 1
+    worst_first = sorted(faults, key=lambda row: (-faults[row], natural(row)))
+    return sorted(worst_first[:_MAX_MATRIX_ROWS], key=natural)
 
 
-def _cells(states: Mapping[tuple[str, str], str], end_of: Mapping[str, str]) -> dict[tuple[str, str], Cell]:
+def _cells(states: Mapping[tuple[str, str], str], row_by_host: Mapping[str, str]) -> dict[tuple[str, str], Cell]:
     """Group the tunnels by (row, column) of the matrix, and summarise each group by its worst state.
 
     Args:
         states: The state of each tunnel, by (sending host, peer).
-        end_of: Each host's row and column label, such as its own name or its rack.
+        row_by_host: Each host's row and column label, such as its own name or its rack.
     """
     cells = {}
-    for ends, pairs in group_by(states, lambda pair: (end_of[pair[0]], end_of[pair[1]])).items():
+    for ends, pairs in group_by(states, lambda pair: (row_by_host[pair[0]], row_by_host[pair[1]])).items():
         worst = min((states[pair] for pair in pairs), key=TUNNEL_STATES.index)
         senders = [host for host, peer in pairs if states[host, peer] == worst]
         cells[ends] = Cell(worst, min(senders), len(senders), len(pairs))
@@ -298,7 +298,7 @@ def tree(cause: NumberedCause) -> list[Branch]:
     return top + unplaced
 
 
-def _node(finding: Finding, name: str, detail: str) -> Node:
+def _node_for_finding(finding: Finding, name: str, detail: str) -> Node:
     """Build a picture's box for a finding, replacing the `detail` caption if the check could not be evaluated."""
     if finding.status in ("unknown", "error"):
         detail = t("status.unknown")
@@ -309,7 +309,7 @@ def _worst_first(nodes: Iterable[Node]) -> list[Node]:
     return sorted(nodes, key=lambda node: (STATUSES.index(node.status), natural(node.name)))
 
 
-def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels) -> list[tuple[str, list[Node]]]:
+def _bgp_neighbours_by_gateway(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels) -> list[tuple[str, list[Node]]]:
     """Return (gateway, boxes for its BGP neighbours) for each gateway: first gateways without neighbours, then the worst.
 
     Args:
@@ -326,6 +326,7 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
         neighbours.setdefault(session.subject.host, []).append(node)
 
     def worst_first_key(host: str) -> tuple[int, str]:
+        """Sort gateways without BGP neighbours first, and the rest by their worst neighbour's status and then by name."""
         worst = min((STATUSES.index(node.status) for node in neighbours[host]), default=-1)
         return worst, natural(host)
 
@@ -335,29 +336,29 @@ def _bgp(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Label
 def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:
     """Build the box for a BGP neighbour from the findings about its session state and its received prefixes.
 
-    The box has the session's status, unless the prefix check fails or warns.
+    The box has the session's status, unless the prefix check fails or warns. Without a result for the prefixes, pass `session` twice.
     """
     state = term(session.values.get("session.state", "")).replace("_", " ")
     detail = t("picture.session", state=state, n=prefixes.values.get("session.prefixes_received"))
     decisive = prefixes if prefixes.status in ("fail", "warn") else session
-    return _node(decisive, session.subject.name, detail)
+    return _node_for_finding(decisive, session.subject.name, detail)
 
 
 def _zookeeper_node(finding: Finding) -> Node:
     """Build the box for a ZooKeeper server, showing its mode (such as leader), or else whether it is serving."""
     fallback = t("picture.not_serving") if finding.status == "fail" else t("picture.up")
-    return _node(finding, finding.subject.host, finding.values.get("mode") or fallback)
+    return _node_for_finding(finding, finding.subject.host, finding.values.get("mode") or fallback)
 
 
 def _cassandra_node(finding: Finding) -> Node:
     """Build the box for a Cassandra node, showing that it is up, or how many nodes see it as down."""
     name = finding.subject.host or finding.subject.name
     if finding.status == "pass":
-        return _node(finding, name, t("picture.up"))
-    return _node(finding, name, t("picture.down", n=finding.values.get("down_views"), total=finding.values.get("viewers")))
+        return _node_for_finding(finding, name, t("picture.up"))
+    return _node_for_finding(finding, name, t("picture.down", n=finding.values.get("down_views"), total=finding.values.get("viewers")))
 
 
-def _clocks(findings: Iterable[Finding]) -> dict[str, Any] | None:
+def _clock_histogram(findings: Iterable[Finding]) -> dict[str, Any] | None:
     """Build the histogram of the hosts' clock skew, or return None if no clock was measured.
 
     Returns:
@@ -375,7 +376,7 @@ def _clocks(findings: Iterable[Finding]) -> dict[str, Any] | None:
         bins[label].append(finding.status)
         if skew_s and finding.status in ("fail", "warn"):
             offset = skew_s if finding.values.get("ahead") else -skew_s
-            node = _node(finding, finding.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))
+            node = _node_for_finding(finding, finding.subject.host, t("word.seconds", n=f"{offset:+,.2f}"))
             outliers.append((-skew_s, node))
     if not any(bins[label] for label in _CLOCK_BINS):
         return None

@@ -92,7 +92,7 @@ class Drawings:
     def __init__(self, topology: Topology, broken: Broken) -> None:
         """Index the topology once for all drawings; `broken` gives the fault label to show for each object, by UUID."""
         self._topology = topology
-        self._broken = broken
+        self._fault_by_uuid = broken
         devices: list[Router | Bridge] = [*topology.routers.with_stubs(), *topology.bridges.with_stubs()]
         self._devices = {device.id: device for device in devices}
         self._devices_by_project = group_by(self._devices.values(), _project_of)
@@ -103,17 +103,17 @@ class Drawings:
         self._vips_by_router = group_by(topology.vips.values(), lambda vip: topology.pool_routers.get(vip.pool_id))
         self._members_by_pool = group_by(topology.pool_members.values(), lambda member: member.pool_id)
         self._neighbours = {device.id: _neighbours(device) for device in self._devices.values()}
-        self._upstream_device = self._parents(topology.uplinks, among=set(self._devices), max_depth=len(self._devices))
+        self._upstream_device = self._spanning_trees(topology.uplinks, among=set(self._devices), max_depth=len(self._devices))
 
     def projects(self) -> list[str]:
         """Return the sorted IDs of the projects that have a device or a port."""
         return sorted({*self._devices_by_project, *self._ports_by_project})
 
-    def of(self, project: str | None) -> Drawing:
+    def draw_project(self, project: str | None) -> Drawing:
         """Build the drawing for a project ID, or for the objects without a project if the ID is None or empty."""
         project = project or ""
         ports = group_by(self._ports_by_project.get(project, ()), lambda port: port.device_id)
-        parents = self._forest(self._devices_to_draw(project, ports))
+        parents = self._arrange_in_trees(self._devices_to_draw(project, ports))
         children = group_by(parents, parents.get)
 
         def tree(device_id: str) -> Node:
@@ -128,7 +128,7 @@ class Drawings:
             )
 
         unused = [floating.address for floating in self._floating_by_project.get(project, ()) if not floating.port_id]
-        trees = list(map(tree, children.get("", ())))
+        trees = list(map(tree, children.get("", ())))  # a root has the parent ""
         return Drawing(project, self._title(project), trees, sorted(unused, key=natural), self._is_partial())
 
     def _title(self, project: str) -> str:
@@ -170,13 +170,13 @@ class Drawings:
                 pending.append(self._upstream_device.get(device_id, ""))
         return drawn
 
-    def _forest(self, devices: set[str]) -> dict[str, str]:
+    def _arrange_in_trees(self, devices: set[str]) -> dict[str, str]:
         """Arrange devices in trees rooted nearest to the outside, and return {device ID: parent's ID, or "" for a root}."""
         parents: dict[str, str] = {}
         unplaced = set(devices)
         for root in sorted(devices, key=self._outermost_first):
             if root in unplaced:
-                tree = self._parents([root], among=unplaced, max_depth=_MAX_DEPTH)
+                tree = self._spanning_trees([root], among=unplaced, max_depth=_MAX_DEPTH)
                 unplaced.difference_update(tree)
                 parents.update(tree)
         return parents
@@ -189,9 +189,10 @@ class Drawings:
         topology = self._topology
         label = names.device(topology, device)
         is_external = device in topology.neutron.external_networks
-        return device not in topology.uplinks, not is_external, label.kind != "router", label.kind != "network", natural(label.name), device
+        priorities = (device in topology.uplinks, is_external, label.kind == "router", label.kind == "network")
+        return *(not applies for applies in priorities), natural(label.name), device  # False sorts first
 
-    def _parents(self, roots: Iterable[str], among: set[str], max_depth: int) -> dict[str, str]:
+    def _spanning_trees(self, roots: Iterable[str], among: set[str], max_depth: int) -> dict[str, str]:
         """Search breadth first from `roots`, and return {device ID: parent's ID, or "" for a root} for the devices reached.
 
         The search visits only the devices in `among`, down to `max_depth` levels including the roots.
@@ -285,7 +286,7 @@ class Drawings:
 
     def _fault_marks(self, *uuids: str | None) -> list[Mark]:
         """Return a "fail" mark for each distinct fault reported for these objects."""
-        texts = [self._broken[uuid] for uuid in uuids if uuid and uuid in self._broken]
+        texts = [self._fault_by_uuid[uuid] for uuid in uuids if uuid and uuid in self._fault_by_uuid]
         return [Mark("fail", text) for text in dict.fromkeys(texts)]
 
     def _device_marks(self, device: Device) -> list[Mark]:

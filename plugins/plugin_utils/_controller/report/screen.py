@@ -39,9 +39,9 @@ from ..texts.plain import hosts, plain, shorten, with_short_ids, wrap
 from ..topology.model import group_by
 from .terminal_page import TerminalPage
 
-_FULL_CAUSES = 3  # causes with all their lines
-_SHORT_CAUSES = 6  # causes with title and advice; any further causes share one line
-_FINDING_LINES = {1: 6, 2: 4}  # how many finding lines each cause gets, by the number of causes
+_MAX_FULL_CAUSES = 3  # causes with all their lines
+_MAX_LISTED_CAUSES = 6  # causes with title and advice; any further causes share one line
+_FINDING_LINES_BY_CAUSE_COUNT = {1: 6, 2: 4}  # how many finding lines each cause gets, by the number of causes
 _MIN_FINDING_LINES = 2
 _MAX_TITLE_LINES = 4  # on a narrow screen
 _MAX_DETAIL_LINES = 4  # a quoted message ends with its exception, which is the most useful part
@@ -86,7 +86,7 @@ class _Screen(TerminalPage):
 
     def __init__(self, width: int, colour: bool, details: CheckDetails) -> None:
         super().__init__(width, colour)
-        self._details = details
+        self._check_details = details
 
     def draw(self, diagnosis: Diagnosis, report: str) -> str:
         """Add every part of the screen and return its text; `report` is the path of the full report, or ""."""
@@ -95,7 +95,7 @@ class _Screen(TerminalPage):
         if not causes:
             self._add_verdict_without_causes(diagnosis)
         self._add_causes(causes)
-        self._add_changes(_related_changes(causes[:_SHORT_CAUSES], diagnosis.get("changes", ())))
+        self._add_changes(_related_changes(causes[:_MAX_LISTED_CAUSES], diagnosis.get("changes", ())))
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._add_functions(diagnosis["functions"], max_lines=1 if causes else 2)
         self.blank()
@@ -111,19 +111,19 @@ class _Screen(TerminalPage):
         The first few causes that are new since the previous run are shown whatever their rank. To make them stand out, causes that earlier
         runs already saw ("since") and that break no cloud function are then collapsed.
         """
-        new_numbers = [cause["number"] for cause in causes if cause["is_new"]][:_FULL_CAUSES]
+        new_numbers = [cause["number"] for cause in causes if cause["is_new"]][:_MAX_FULL_CAUSES]
         collapsed_numbers = set()
         if new_numbers:
             collapsed_numbers = {cause["number"] for cause in causes if cause["since"] and not cause["impact"]["functions"]}
         omitted_symptom_counts = []
         for cause in causes:
             number = cause["number"]
-            if number > _SHORT_CAUSES and number not in new_numbers:
+            if number > _MAX_LISTED_CAUSES and number not in new_numbers:
                 omitted_symptom_counts.append(cause["explains"]["findings"])
             elif number in collapsed_numbers:
                 self._add_old_cause(cause)
-            elif number <= _FULL_CAUSES:
-                self._add_full_cause(cause, _FINDING_LINES.get(len(causes) - len(collapsed_numbers), _MIN_FINDING_LINES))
+            elif number <= _MAX_FULL_CAUSES:
+                self._add_full_cause(cause, _FINDING_LINES_BY_CAUSE_COUNT.get(len(causes) - len(collapsed_numbers), _MIN_FINDING_LINES))
             else:
                 self._add_short_cause(cause)
         if omitted_symptom_counts:
@@ -161,7 +161,7 @@ class _Screen(TerminalPage):
                 self._add_finding_line(replace(finding, check=""))
         self.more("      ", findings[max_findings:], text_key="screen.more_facts")
         for suspect in cause["may_follow_from"][:_MAX_SUSPECTS]:
-            self.put("    ?   ", perhaps_from(suspect, self._details), "yellow", max_lines=2)
+            self.put("    ?   ", perhaps_from(suspect, self._check_details), "yellow", max_lines=2)
         has_space = max_findings > _MIN_FINDING_LINES
         self._add_log_messages(cause["quotes"][: _MAX_QUOTES if has_space else 1])
         self._add_impact(cause)
@@ -177,7 +177,7 @@ class _Screen(TerminalPage):
         """Add a lower-ranked cause in brief: its title, one inconclusive check that might explain it, its impact and its fix."""
         self._add_title(cause, keep_certainty=False)
         if cause["may_follow_from"]:
-            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._details), "yellow", max_lines=1)
+            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._check_details), "yellow", max_lines=1)
         if age_of(cause) or cause["impact"]["vm_count"] or cause["impact"]["only_capacity"]:  # omit an unknown impact
             self._add_impact(cause)
         self._add_advice(cause)
@@ -199,7 +199,7 @@ class _Screen(TerminalPage):
         self.more("      ", changes[_MAX_CHANGES:], text_key="screen.more_facts")
 
     def _add_functions(self, functions: Sequence[FunctionStatus], max_lines: int) -> None:
-        """Add the state of each cloud function, in at most `max_lines` lines each, as a table if the terminal is wide enough."""
+        """Add the state of each network function, such as DHCP, in at most `max_lines` lines each, as a table if the width allows."""
         self.blank()
         for function in functions:
             name = t(f"function.{function['name']}")
@@ -249,7 +249,7 @@ class _Screen(TerminalPage):
         """
         self.blank()
         certainty = t(f"certainty.{cause['certainty']}")
-        text_width = self.width - 4
+        text_width = self.width - 4  # the cause's number takes 4 columns
         width_beside_certainty = text_width - cell_len(certainty) - 2
         title = plain(cause["title"])
         lines = wrap(title, text_width, most=_MAX_TITLE_LINES)
@@ -294,7 +294,7 @@ class _Screen(TerminalPage):
                 if cell_len(text) <= self.width // 2:
                     return text
             return hosts(names, 1)
-        where = self._where(subjects[0])
+        where = self._location(subjects[0])
         if len(subjects) > 1:
             return t("screen.times", where=where, n=len(subjects))
         if is_in_title and subjects[0]["host"]:  # the title has the message, so name the subject
@@ -302,7 +302,7 @@ class _Screen(TerminalPage):
         return where
 
     @staticmethod
-    def _where(subject: SubjectEntry) -> str:
+    def _location(subject: SubjectEntry) -> str:
         """Return a finding's location: "host → peer", the host, or the subject's name if it has no host."""
         host = plain(subject["host"])
         peer = plain(subject["peer"])
@@ -317,9 +317,9 @@ class _Screen(TerminalPage):
             lead += f"{shorten(with_short_ids(finding.where), self.width // 2)}  "
         text_width = self.width - cell_len(lead)
         width_beside_check = text_width - len(finding.check) - 2
-        # The check's ID is shown if the message still fits on one line, or keeps a quarter of the width.
-        shows_check = width_beside_check >= min(max(cell_len(finding.message), 1), self.width // 4)
-        check = finding.check if shows_check else ""
+        fits_on_one_line = width_beside_check >= max(cell_len(finding.message), 1)
+        has_space_to_wrap = width_beside_check >= self.width // 4
+        check = finding.check if fits_on_one_line or has_space_to_wrap else ""
         lines = wrap(with_short_ids(finding.message), width_beside_check if check else text_width, most=2)
         self.line(lead, lines[0], right=check)
         for line in lines[1:]:
@@ -331,7 +331,7 @@ class _Screen(TerminalPage):
         names = hosts(cause["explains"]["hosts"])
         groups = cause["symptoms"]
         if len(groups) == 1:
-            text += f": {label(groups[0]['check'], self._details)}"
+            text += f": {label(groups[0]['check'], self._check_details)}"
             if names:
                 text += f" ({names})"
             self.put("    ", text, max_lines=2)
@@ -339,7 +339,7 @@ class _Screen(TerminalPage):
         if names and cell_len(f"    {text}: {names}") <= self.width:
             text += f": {names}"
         self.put("    ", text, max_lines=1)
-        kinds = [(label(group["check"], self._details), group["count"]) for group in groups]
+        kinds = [(label(group["check"], self._check_details), group["count"]) for group in groups]
         self.put("      ", _format_counts(kinds, self.width - 6), "dim", max_lines=1)
 
     def _add_errors_gaps_and_notes(self, diagnosis: Diagnosis) -> None:
@@ -353,7 +353,7 @@ class _Screen(TerminalPage):
         self.more(" !! ", diagnosis["tool_errors"][_MAX_TOOL_ERRORS:], "magenta")
         self._add_unresponsive_hosts(unresponsive_hosts(diagnosis), diagnosis)
         self._add_unevaluated_checks(diagnosis)
-        unread = diagnosis["coverage"]["unread"]
+        unread = diagnosis["coverage"]["unread"]  # the parts of the record that could not be read
         if unread:
             self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", max_lines=2)
         self._add_warnings(diagnosis["warnings"], with_details=not diagnosis["causes"])
@@ -421,7 +421,7 @@ class _Screen(TerminalPage):
         """Add the first few warnings, including their details if `with_details` is set or they cite a topology change."""
         for warning in warnings[:_MAX_WARNINGS]:
             text = plain(warning["title"])
-            check_id_fits = cell_len(text) + len(warning["check"]) + 6 <= self.width
+            check_id_fits = cell_len(text) + len(warning["check"]) + 6 <= self.width  # 4 columns for the mark, and a gap of 2
             right = warning["check"] if check_id_fits else ""
             self.put(" ~  ", text, max_lines=_MAX_WARNING_LINES if with_details else 2, right=right)
             if warning["details"] and (with_details or _cites_a_change(warning)):
@@ -456,7 +456,7 @@ def _related_changes(causes: Sequence[NumberedCause], changes: Sequence[RecentCh
     relevant = []
     for change in changes_touching(without_change, changes):
         is_from_log = bool(change.get("time"))
-        if not is_from_log or change["former"] or change["kind"] == "host":
+        if not is_from_log or change["former"] or change["kind"] == "host":  # NSDB's "host" objects represent agents
             relevant.append(change)
     return relevant
 

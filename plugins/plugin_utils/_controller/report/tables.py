@@ -53,7 +53,7 @@ TABLES: Mapping[str, Sequence[Table]] = {
 }
 
 # In any other column, null means that the value is not known.
-_NULL_MEANS_NONE = ("error", "namespace", "note", "policy")
+_COLUMNS_WHERE_NULL_IS_EMPTY = ("error", "namespace", "note", "policy")
 
 
 def table_for(module: str, result: Result) -> Table | None:
@@ -73,7 +73,7 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
     columns = table.columns.split()
     rows = [[t("table.host"), *map(_heading, columns)]]
     for host in natural_order(results):
-        for entry in _entries_or_parent(results[host], table.rows.split(), dict.fromkeys(columns)):
+        for entry in _entries_or_parent(results[host], table.rows.split(), unknown_cells=dict.fromkeys(columns)):
             cells = [_cell(_value(entry, column), column) for column in columns]
             rows.append([plain(host), *cells])
     return "\n".join([*_aligned(rows), *_gaps(results)])
@@ -90,9 +90,13 @@ def _entries_or_parent(result: Result, paths: Sequence[str], unknown_cells: Resu
     entries = [entry for path in paths for entry in _entries(result, path.split("."))]
     if entries:
         return entries
-    path, _dot, name = paths[0].rpartition(".")
-    parents = _entries_or_parent(result, [path], unknown_cells) if path else [{name: result.get(name)}]
-    return [{**unknown_cells, **parent} if _value(parent, name) is None else parent for parent in parents]
+    parent_path, _dot, list_name = paths[0].rpartition(".")
+    parents = _entries_or_parent(result, [parent_path], unknown_cells) if parent_path else [{list_name: result.get(list_name)}]
+    rows: list[Result] = []
+    for parent in parents:
+        is_list_unreadable = _value(parent, list_name) is None
+        rows.append({**unknown_cells, **parent} if is_list_unreadable else parent)
+    return rows
 
 
 def _entries(parent: Result, path: Sequence[str]) -> Iterator[Result]:
@@ -123,7 +127,7 @@ def _heading(column: str) -> str:
 
 def _cell(value: Any, column: str) -> str:
     """Format a value for a table cell: "?" if unknown, "-" if empty, a list as its length, and seconds ("_s") as a duration."""
-    if value is None and column not in _NULL_MEANS_NONE:
+    if value is None and column not in _COLUMNS_WHERE_NULL_IS_EMPTY:
         return "?"
     if value is None or value == "":
         return "-"

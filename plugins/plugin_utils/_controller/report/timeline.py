@@ -12,17 +12,21 @@ from ..diagnosis.types import TimelineRow
 from ..texts.plain import natural
 
 _MAX_ROWS = 40
+_PATHS_BETWEEN_HOSTS = ("path", "tunnel", "full_size")
 _LAST_SECOND = 253_402_300_799  # the end of the year 9999, the latest time that datetime supports
 _MIN_BAR_PERCENT = 0.4  # keeps a brief outage visible
 
 
 def rows(watched: Iterable[Mapping[str, Any]]) -> list[TimelineRow]:
-    """Return a timeline row for each entry of fleet.watched that had an outage but also worked at some point.
+    """Return a timeline row for each watched path, link or session that had an outage but also worked at some point.
 
     Paths between hosts come last, because they are numerous and mostly symptoms.
+
+    Args:
+        watched: The entries of the fleet fact `watched`, whose "episodes" are the outages.
     """
     with_outages = [entry for entry in watched if entry["episodes"] and entry["ever_good"]]
-    with_outages.sort(key=lambda entry: (entry["kind"] in ("path", "tunnel", "full_size"), natural(entry["label"])))
+    with_outages.sort(key=lambda entry: (entry["kind"] in _PATHS_BETWEEN_HOSTS, natural(entry["label"])))
     return [
         TimelineRow(
             kind=entry["kind"],

@@ -16,7 +16,7 @@ from .html import render
 from .path_screen import Notes, describe_deciding_stage, describe_endpoint
 from .project_drawing import Drawings
 
-_SIGN_OF_STATUS = {
+_ICON_BY_STATUS = {
     "broken": "fail",
     "suspect": "warn",
     "warning": "warn",
@@ -25,7 +25,7 @@ _SIGN_OF_STATUS = {
     "in_flux": "unknown",
     "works": "pass",
 }
-_SIGN_OF_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
+_ICON_BY_OUTCOME = {"healthy": "pass", "faults": "fail", "incomplete": "unknown"}
 
 
 class Row(Struct, frozen=True):
@@ -50,14 +50,14 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
         # The page renders text in backticks as a command, which a name chosen by a tenant must not trigger.
         reason = describe_deciding_stage(stage, is_first=index == 0).replace("`", "'")
         reasons.append(f"{reason}. {stage['fix']}")
-    answer = Row(verdict["action"], _SIGN_OF_OUTCOME[verdict["outcome"]], " ".join(reasons))
+    answer = Row(verdict["action"], _ICON_BY_OUTCOME[verdict["outcome"]], " ".join(reasons))
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
     if history:
-        sections.append((t("past.title"), [Row(when, "", text) for when, text in history]))
+        sections.append((t("past.title"), [Row(label=when, status="", text=text) for when, text in history]))
     first = ports[0]
     drawing = None
     if first["kind"] == "vm" and first["port"]:
-        drawing = Drawings(topology, _fault_labels(ports)).of(first["project"])
+        drawing = Drawings(topology, _fault_labels(ports)).draw_project(first["project"])
     chosen = [port["port"] for port in ports]  # highlighted in the drawing
     return render(
         "locate", CheckDetails(), title=first["asked"], date=date, answer=answer, sections=sections, drawing=drawing, chosen=chosen
@@ -66,12 +66,15 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
 
 def _rows(port: Mapping[str, Any]) -> list[Row]:
     """Return a port's rows: the status of each stage of its connectivity, followed by details such as its addresses and host."""
-    stages = [Row(t(f"stage_name.{stage['name']}"), _SIGN_OF_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
-    return [*stages, *(Row(label, "", text) for label, text in describe_endpoint(port).items())]
+    stages = [Row(t(f"stage_name.{stage['name']}"), _ICON_BY_STATUS.get(stage["status"], ""), stage["text"]) for stage in port["stages"]]
+    return [*stages, *(Row(label, status="", text=text) for label, text in describe_endpoint(port).items())]
 
 
 def _fault_labels(ports: Sequence[Mapping[str, Any]]) -> dict[str, str]:
-    """Return the drawing's fault labels by UUID, naming the first broken stage for each port and each object that blocks a port."""
+    """Return the drawing's fault labels by UUID, naming the first broken stage for each port and each object that blocks a port.
+
+    A stage is one prerequisite for a port's connectivity. Its "subject" is the UUID of the blocking object, if there is one.
+    """
     marks: dict[str, str] = {}
     for port in ports:
         for stage in port["stages"]:

@@ -35,10 +35,10 @@ from .gc_tuning import without_garbage_collection
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
 # This role needs every command to run, because it searches all their error messages for signs of broken files.
-_ROLE_OF_EVERY_COMMAND = "underlay"
+_ROLE_NEEDING_ALL_COMMANDS = "underlay"
 _HOST_RESPONDED = "meta.host.answered"
 # These facts are slow to build, because they decode every rule in the topology.
-_FACTS_OF_EVERY_RULE = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
+_FACTS_DECODING_ALL_CHAIN_RULES = frozenset({"fleet.broken_nodes", "fleet.topology_coverage"})
 
 
 class CheckConfig(Struct, frozen=True, dict=True):
@@ -126,12 +126,12 @@ class CheckConfig(Struct, frozen=True, dict=True):
 
     def is_out_of_service(self, host: str) -> bool:
         """Return whether the host is in maintenance, or has an unexpired waiver for all its checks."""
-        waivers = (rule for rule in self.waivers if rule.is_for_whole_hosts and not rule.expired(self.today))
-        return self.is_in_maintenance(host) or any(fnmatchcase(host, rule.host) for rule in waivers)
+        waivers = (waiver for waiver in self.waivers if waiver.is_for_whole_hosts and not waiver.expired(self.today))
+        return self.is_in_maintenance(host) or any(fnmatchcase(host, waiver.host) for waiver in waivers)
 
     def may_suppress(self, finding: Finding) -> bool:
         """Return whether maintenance or a waiver matches the finding, so that the diagnosis might suppress it."""
-        return self.is_in_maintenance(finding.subject.host) or any(rule.covers(finding) for rule in self.waivers)
+        return self.is_in_maintenance(finding.subject.host) or any(waiver.covers(finding) for waiver in self.waivers)
 
     @cached_property
     def checks_with_unreported_subjects(self) -> set[str]:
@@ -143,11 +143,13 @@ class CheckConfig(Struct, frozen=True, dict=True):
         for_causes = causes.required_passing_checks(self.edges, ()).union(
             *traits.having("ruled_out_by").values(), traits.having("shows_partition")
         )
-        return for_causes.union(checks_drawn(self.details), self.details.having("probes_peer"), self.details.having("shows"))
+        peer_probes = self.details.having("probes_peer")
+        proofs_that_functions_work = self.details.having("shows")
+        return for_causes.union(checks_drawn(self.details), peer_probes, proofs_that_functions_work)
 
     def without_slow_checks(self) -> CheckConfig:
-        """Return a copy without the checks that simulate the whole cloud or decode every rule in the topology."""
-        quick_checks = [check for check in checks_of_trace(self.checks) if ".".join(check.subjects_path) not in _FACTS_OF_EVERY_RULE]
+        """Return a copy without the checks that simulate the whole cloud or decode every rule of MidoNet's chains."""
+        quick_checks = [check for check in without_cloud_simulation(self.checks) if ".".join(check.subjects_path) not in _FACTS_DECODING_ALL_CHAIN_RULES]
         return replace(self, checks=quick_checks)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
@@ -176,7 +178,7 @@ def unneeded_commands(record: Record) -> set[str]:
     run = record.run
     layers = roles_of(record)
     only_checks_layers = run.playbook.diagnoses and run.playbook.collects_from_fleet and not run.watch_s and not run.connectivity
-    if only_checks_layers and not run.checks and _ROLE_OF_EVERY_COMMAND not in layers:
+    if only_checks_layers and not run.checks and _ROLE_NEEDING_ALL_COMMANDS not in layers:
         return only_for_other_layers(layers)
     return set()
 
@@ -265,10 +267,10 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
         checks = [check for check in checks if check.id != "meta.evidence.age"]
     if record.run.left_out or record.run.hosts_of_missing_slices:  # uncollected hosts would look like agents missing from the inventory
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
-    return checks if record.run.playbook.simulates_cloud else checks_of_trace(checks)
+    return checks if record.run.playbook.simulates_cloud else without_cloud_simulation(checks)
 
 
-def checks_of_trace(checks: Sequence[Check]) -> Sequence[Check]:
+def without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:
     """Return the checks that a trace evaluates: all except the ones that simulate the whole cloud."""
     return [check for check in checks if not check.definition.not_in_trace]
 

@@ -21,7 +21,7 @@ from ..record.cache import Cache
 from ..record.findings import CheckResults, UnreportedSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
-from .check_config import CheckConfig, checks_of_trace, roles_of
+from .check_config import CheckConfig, without_cloud_simulation, roles_of
 from .confirmation.rounds import Confirmation, ConfirmationRound
 from .diagnosis_input import checks_needing_unreported_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
@@ -30,32 +30,32 @@ from .history import checks_to_follow_up
 from .host_facts import topology_of
 
 
-def results_by_role(record: Record, roles: Sequence[str], check_config: CheckConfig, every: bool = False) -> dict[str, CheckResults]:
+def results_by_role(record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False) -> dict[str, CheckResults]:
     """Return the check results of these roles, from the record's cache if it is up to date.
 
     Otherwise all the record's roles are evaluated and cached together, so that the facts are built only once.
 
     Args:
-        every: Keep each passed or skipped subject, instead of just counting them.
+        keep_all_subjects: Keep each passed or skipped subject, instead of just counting them.
     """
-    stored = _stored_results(record, roles, check_config, every)
+    stored = _cached_results(record, roles, check_config, keep_all_subjects)
     if stored is not None:
         return stored
     all_roles = list(dict.fromkeys([*roles, *roles_of(record)]))
     facts = LoadedFacts(record)
-    confirmation = begin_confirmation(facts, all_roles, check_config, every)
+    confirmation = begin_confirmation(facts, all_roles, check_config, keep_all_subjects)
     apply_new_rounds(confirmation, facts, check_config)
-    results = keep_results(confirmation, record, check_config)
+    results = finish_and_cache_results(confirmation, record, check_config)
     return {role: results[role] for role in roles}
 
 
-def begin_confirmation(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, every: bool = False) -> Confirmation:
+def begin_confirmation(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False) -> Confirmation:
     """Evaluate these roles on the initially collected facts, and identify the findings that a further round must confirm.
 
     Args:
-        every: Keep each passed or skipped subject, instead of just counting them.
+        keep_all_subjects: Keep each passed or skipped subject, instead of just counting them.
     """
-    return Confirmation.begin(facts, check_config, _evaluate_roles(facts, roles, check_config, every))
+    return Confirmation.begin(facts, check_config, _evaluate_roles(facts, roles, check_config, keep_all_subjects))
 
 
 @without_garbage_collection()
@@ -72,7 +72,7 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
         return
     known_names = facts.topology.directory
     for number, round_record in enumerate(round_records, start=1):
-        facts = facts.after(round_record)
+        facts = facts.updated_by_round(round_record)
         if number <= confirmation.rounds_done:
             continue
         facts.topology.directory.add(known_names.vms.values())
@@ -83,7 +83,8 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
             for host in round_record.hosts()
             if round_record.failed_to_respond(host) or round_record.has_output(host, *SUBSYSTEMS["links"].commands)
         }
-        passed = _passing_keys({check for check, _subject in confirmation.resampling.inconclusive}, facts, check_config)
+        resampled_checks = {check for check, _subject in confirmation.resampling.inconclusive}
+        passed = _passing_keys(resampled_checks, facts, check_config)
         confirmation.apply_round(ConfirmationRound(facts, findings, collected, passed, confirmation.vms))
         confirmation.plan_resampling(check_config)
         confirmation.tool_errors += facts.errors
@@ -92,17 +93,17 @@ def apply_new_rounds(confirmation: Confirmation, facts: LoadedFacts, check_confi
 def _passing_keys(check_ids: set[str], facts: LoadedFacts, check_config: CheckConfig) -> set[FindingKey]:
     """Evaluate the checks with these IDs, and return the keys of the findings that pass."""
     findings = evaluate(
-        [check for check in check_config.checks if check.id in check_ids], facts.of_hosts, facts.of_fleet, check_config.thresholds
+        [check for check in check_config.checks if check.id in check_ids], facts.host_facts, facts.fleet_facts, check_config.thresholds
     )
     return {finding_key(finding) for finding in findings if finding.status == "pass"}
 
 
 def findings_of(checks: Sequence[Check], facts: LoadedFacts, check_config: CheckConfig) -> list[Finding]:
     """Evaluate the checks, and return the findings that neither passed nor were skipped."""
-    return evaluate(checks, facts.of_hosts, facts.of_fleet, check_config.thresholds, with_unreported=False)
+    return evaluate(checks, facts.host_facts, facts.fleet_facts, check_config.thresholds, with_unreported=False)
 
 
-def keep_results(confirmation: Confirmation, record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
+def finish_and_cache_results(confirmation: Confirmation, record: Record, check_config: CheckConfig) -> dict[str, CheckResults]:
     """Finish the confirmation and return the final results by role, caching them in the record if it is writable."""
     results = _final_results(confirmation, record, check_config)
     for role, role_results in results.items():
@@ -115,13 +116,13 @@ def results_for_trace(record: Record, roles: Sequence[str], check_config: CheckC
 
     Such partial results are not cached, because other playbooks need every check.
     """
-    stored = _stored_results(record, roles, check_config, every=False)
+    stored = _cached_results(record, roles, check_config, keep_all_subjects=False)
     if stored:
         return stored
     # The trace has already decoded the rules on its path. Decoding the rest, perhaps a hundred thousand, is worthwhile only if a
     # malformed object has turned up.
     if topology_of(record).broken:
-        check_config = replace(check_config, checks=checks_of_trace(check_config.checks))
+        check_config = replace(check_config, checks=without_cloud_simulation(check_config.checks))
     else:
         check_config = check_config.without_slow_checks()
     facts = LoadedFacts(record)
@@ -154,44 +155,44 @@ def _final_results(confirmation: Confirmation, record: Record, check_config: Che
     return by_role
 
 
-def _stored_results(record: Record, roles: Sequence[str], check_config: CheckConfig, every: bool) -> dict[str, CheckResults] | None:
+def _cached_results(record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool) -> dict[str, CheckResults] | None:
     """Return the cached results by role, or None if any are missing or outdated.
 
-    With `every`, results are also rejected unless they list each passed or skipped subject.
+    With `keep_all_subjects`, results are also rejected unless they list each passed or skipped subject.
     """
     stored = {}
     for role in roles:
         results = Cache(record, role, CheckResults, check_config.findings_key).read()
-        if results is None or (every and not results.every):
+        if results is None or (keep_all_subjects and not results.every):
             return None
         stored[role] = results
     return stored
 
 
 @without_garbage_collection()
-def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, every: bool) -> dict[str, CheckResults]:
+def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool) -> dict[str, CheckResults]:
     """Evaluate the checks of these roles and return the results by role, saving the host overview on the way.
 
     Earlier evaluations on the same facts are reused. A check that crashes produces an error finding. Checks behind an earlier run's causes
     (`followed_up`) keep their passed and skipped subjects, so that the diagnosis can report what was fixed.
 
     Args:
-        every: Keep each passed or skipped subject of every check, instead of just counting them.
+        keep_all_subjects: Keep each passed or skipped subject of every check, instead of just counting them.
     """
     facts.overview.save(facts.record, check_config)
     host_roles = facts.overview.roles
-    evaluator = Evaluator(facts.of_hosts, facts.of_fleet, check_config.thresholds)
+    evaluator = Evaluator(facts.host_facts, facts.fleet_facts, check_config.thresholds)
     followed_up = checks_to_follow_up(facts.record, facts.overview.zones)
     by_role = {}
     for role in roles:
         checks = check_config.checks_of(role)
-        results = by_role[role] = CheckResults(role, {check.id: check.assertion for check in checks}, every, facts.errors)
+        results = by_role[role] = CheckResults(role, {check.id: check.assertion for check in checks}, keep_all_subjects, facts.errors)
         hosts = set()
         for check in checks:
             try:
                 evaluation = facts.evaluations.get(check.id) or evaluator.evaluate(check)
                 facts.evaluations[check.id] = evaluation
-                hosts |= _add_unreported(results, check, evaluation, host_roles, check_config)
+                hosts |= _add_passed_and_skipped(results, check, evaluation, host_roles, check_config)
                 if check.id in followed_up:
                     results.followed_up[check.id] = [
                         UnreportedSubject(verdict.subject(), verdict.status, verdict.reason, {}) for verdict in evaluation.unreported
@@ -201,11 +202,11 @@ def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: Chec
             if evaluation.findings:
                 results.findings[check.id] = evaluation.findings
             hosts |= {finding.subject.host for finding in evaluation.findings}
-        results.hosts = len(hosts - {""})
+        results.hosts = len(hosts - {""})  # a fleet-wide subject has the host ""
     return by_role
 
 
-def _add_unreported(
+def _add_passed_and_skipped(
     results: CheckResults, check: Check, evaluation: Evaluation, host_roles: Mapping[str, str], check_config: CheckConfig
 ) -> set[str]:
     """Add a check's passed and skipped ("unreported" or "quiet") subjects to `results`, and return their hosts.

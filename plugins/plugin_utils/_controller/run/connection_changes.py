@@ -43,9 +43,9 @@ class _Context(Struct, frozen=True):
 
     check_config: CheckConfig
     accepts_neutron_changes: bool
-    window: HistoryWindow | None
-    record: Path  # the later record, for the suggested trace commands
-    states: Mapping[str, NovaState]  # each VM's latest state in Nova according to that record, by UUID
+    history_window: HistoryWindow | None  # None when two records are compared
+    record_path: Path  # the later record, for the suggested trace commands
+    nova_states: Mapping[str, NovaState]  # each VM's latest state in Nova according to that record, by UUID
 
 
 def connection_changes(before: Record | HistoryWindow, after: Record, accepts_neutron_changes: bool = False) -> ConnectionChanges:
@@ -89,8 +89,8 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
     if difference.contradicted:
         gaps.append(t("connections.contradicted", example=difference.contradicted[0]))
     changes = [_failed_host_change(host, vms, context, earlier) for host, vms in difference.stranded.items()]
-    if context.window:
-        changes += _unbound_vm_changes(context.window, context)
+    if context.history_window:
+        changes += _unbound_vm_changes(context.history_window, context)
     changes += [_describe_change(change, context, later) for change in difference.changes]
     return ConnectionChanges(
         not_compared="",
@@ -112,7 +112,7 @@ def _is_comparable(topology: Topology) -> bool:
 
 def _should_have_topology(record: Record) -> bool:
     """Return whether the run was expected to read the topology: it includes that role, and has an agent or an API host."""
-    fleet = LoadedFacts(record).indexed()
+    fleet = LoadedFacts(record).build_fleet_index()
     has_midonet = bool(fleet.agents or fleet.in_group("api"))
     return has_midonet and "topology" in roles_of(record)
 
@@ -131,7 +131,7 @@ def _incompleteness_reason(topology: Topology) -> str | None:
 def _failed_host_change(host: str, vms: list[NamedEndpoint], context: _Context, topology: Topology) -> ConnectionChange:
     """Build the change that reports a failed host's VMs as having lost all connections, rather than as deleted."""
     host_id = topology.ports[vms[0].id].host_id or ""
-    return _all_lost(vms, Edit(host_id, t("connections.host_failed", host=host)), context, topology)
+    return _all_connections_lost(vms, Edit(host_id, t("connections.host_failed", host=host)), context, topology)
 
 
 def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[ConnectionChange]:
@@ -142,15 +142,16 @@ def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[Co
     """
     for vm in window.unbound():
         vm_id = window.now.owner(vm.port_id).server
-        state = context.states.get(vm_id or "")
+        state = context.nova_states.get(vm_id or "")
         if state and state.status.startswith("SHELVED"):
             continue
-        reason = t("past.unbound_or_shelved" if vm_id and not state else "past.unbound")
-        change = _all_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.then)
+        may_be_shelved = bool(vm_id) and not state
+        reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound")
+        change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.then)
         yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}
 
 
-def _all_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
+def _all_connections_lost(vms: list[NamedEndpoint], edit: Edit, context: _Context, topology: Topology) -> ConnectionChange:
     """Build a change stating that these VMs lost every connection; `edit` gives the responsible object and the reason."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     entry = _describe_change(diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
@@ -166,7 +167,7 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
     edit = change.cause.edit
     is_problem = change.kind in WAIVABLE
     waiver = _find_waiver(WAIVABLE[change.kind], change, context.check_config, topology) if is_problem else None
-    events = context.window.events_behind(edit, change.cause.question) if context.window else []
+    events = context.history_window.events_behind(edit, change.cause.question) if context.history_window else []
     return ConnectionChange(
         kind=change.kind,
         text=f"{'; '.join(_statements(change))}: {edit.text}",
@@ -179,7 +180,7 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
         object=edit.object_id,
         by_neutron=edit.by_neutron,
         example=change.cause.example,
-        command=with_record(change.cause.command, context.record),
+        command=with_record(change.cause.command, context.record_path),
         waiver={"reason": waiver.reason, "until": waiver.until} if waiver else None,
         accepted=is_problem and context.accepts_neutron_changes and edit.by_neutron,
         events=list(map(change_entry, events)),
@@ -189,8 +190,8 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
 def _statements(change: diff.Change) -> Iterator[str]:
     """Yield clauses that state which sources lost or gained which services to which destinations.
 
-    A change that does not apply to every combination is described by its largest blocks, the parts that do. A clause therefore holds for
-    everything that it names, unless it says "some".
+    A change may affect only some combinations of its sources, destinations and services. It is then described by its largest "blocks":
+    subsets in which every combination is affected. A clause therefore holds for everything that it names, unless it says "some".
     """
     blocks = change.blocks[:_MAX_BLOCKS] or [Block(change.sources, change.destinations, change.services)]
     for block in blocks:
@@ -240,11 +241,11 @@ def _find_waiver(check: str, change: diff.Change, check_config: CheckConfig, top
     Waivers match findings, so each combination is wrapped in placeholder findings with the ID `check`. If different waivers apply, the one
     that expires first is returned.
     """
-    unexpired_rules = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
+    unexpired_waivers = [rule for rule in check_config.waivers if not rule.expired(check_config.today)]
     waivers = []
     for spellings in _waiver_subjects(change, topology):
         findings = [Finding(check, Subject("connection", name=subject), "fail", "topology", "") for subject in spellings]
-        matching_rule = next((rule for rule in unexpired_rules if any(map(rule.covers, findings))), None)
+        matching_rule = next((rule for rule in unexpired_waivers if any(map(rule.covers, findings))), None)
         if matching_rule is None:
             return None
         waivers.append(matching_rule.waiver)

@@ -37,27 +37,28 @@ class _AllResults:
     """The combined check results of all roles."""
 
     def __init__(self, results: Collection[CheckResults], check_config: CheckConfig) -> None:
+        """Merge the findings, counts and errors of all Ansible roles. The state after confirmation is taken from the first role."""
         self._results = results
-        self.latest = next((role_results.latest for role_results in results), LatestState())
+        self.state_after_confirmation = next((role_results.latest for role_results in results), LatestState())
         self.findings: list[Finding] = []
-        self.counts: dict[str, dict[str, int]] = {}
-        self.asserts: dict[str, str] = {}
+        self.status_counts_by_check: dict[str, dict[str, int]] = {}
+        self.assertion_by_check: dict[str, str] = {}
         self.tool_errors: list[str] = []
         for role_results in results:
             self.findings += role_results.reported()
-            self.counts.update(role_results.counts)
-            self.asserts.update(role_results.asserts)
+            self.status_counts_by_check.update(role_results.counts)
+            self.assertion_by_check.update(role_results.asserts)
             self.tool_errors += role_results.tool_errors
-        self._with_unreported_subjects = checks_needing_unreported_subjects(self.counts, check_config)
+        self._checks_whose_passes_matter = checks_needing_unreported_subjects(self.status_counts_by_check, check_config)
         self._probing_checks = check_config.details.having("probes_peer")
 
     def unreported_of(self, check: str) -> Iterator[Finding]:
         """Yield a check's passed and skipped findings, or nothing if they do not matter for finding root causes."""
-        if check in self._with_unreported_subjects:
+        if check in self._checks_whose_passes_matter:
             for role_results in self._results:
                 yield from role_results.unreported_of(check)
 
-    def sightings_of(self, hosts: Collection[str]) -> Iterator[Finding]:
+    def probes_towards(self, hosts: Collection[str]) -> Iterator[Finding]:
         """Yield the passed or skipped findings in which other hosts probed any of these hosts."""
         if not hosts:
             return
@@ -76,7 +77,7 @@ class _AllResults:
         """Return the finding counts as {(layer, check ID): {status: count}}, leaving out checks whose layer is unknown."""
         layer_of = {check.id: check.layer for check in check_config.checks}
         layer_of.update((finding.check, finding.layer) for finding in self.findings)
-        return {(layer_of[check], check): counts for check, counts in self.counts.items() if check in layer_of}
+        return {(layer_of[check], check): counts for check, counts in self.status_counts_by_check.items() if check in layer_of}
 
 
 def latest_vms(record: Record, overview: HostOverview, latest: LatestState) -> list[Vm]:
@@ -92,16 +93,17 @@ def latest_vms(record: Record, overview: HostOverview, latest: LatestState) -> l
 def _build_suppression(record: Record, check_config: CheckConfig, overview: HostOverview, results: _AllResults) -> Suppression:
     """Build the object that applies waivers and maintenance, together with the impact model that it needs.
 
-    A role that is used alone verifies its hosts, so maintenance does not suppress the findings of the hosts that responded to it.
+    An operator runs a single Ansible role in their own playbook to verify its hosts. In such a run, maintenance therefore does not
+    suppress the findings of the hosts that responded.
     """
     impact = Impact(
-        vms=latest_vms(record, overview, results.latest),
-        redundancy_groups=results.latest.groups or overview.groups,
+        vms=latest_vms(record, overview, results.state_after_confirmation),
+        redundancy_groups=results.state_after_confirmation.groups or overview.groups,
         hosts_with_unlisted_vms=None if overview.unknown_hosts is None else set(overview.unknown_hosts),
         details=check_config.details,
         providers={function: None if hosts is None else set(hosts) for function, hosts in overview.providers.items()},
         failures=[finding for finding in results.findings if finding.status == "fail" and not finding.waiver],
-        counts=results.counts,
+        counts=results.status_counts_by_check,
         is_limited=record.run.is_limited,
     )
     in_maintenance = frozenset(filter(check_config.is_in_maintenance, overview.hosts))
@@ -134,7 +136,7 @@ def with_suppression(by_role: dict[str, CheckResults], record: Record, check_con
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
     *_others, last_results = by_role.values()
-    last_results.findings.update(by_check)  # the notes about waivers belong to no check
+    last_results.findings.update(by_check)  # what remains are notes about the waivers themselves, which no role owns
     return by_role
 
 
@@ -172,7 +174,7 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
     return DiagnosisInput(
         run=run,
         hosts=hosts,
-        findings=[*results.findings, *results.sightings_of(unresponsive)],
+        findings=[*results.findings, *results.probes_towards(unresponsive)],
         counts=results.counts_by_layer(check_config),
         causes=root_causes,
         impact=suppression.impact,
@@ -183,7 +185,7 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         unconfirmed=roots.unconfirmed,
         unexplained_messages=roots.unexplained,
         today=check_config.today,
-        assertion_by_check=results.asserts,
+        assertion_by_check=results.assertion_by_check,
         details=check_config.details,
         tool_errors=list(dict.fromkeys(errors)),
         unread=sorted({*record.problems, *overview.unread}),
@@ -203,9 +205,10 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
 
 
 def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
-    """Return {check ID: role} for the checks that some cloud function depends on.
+    """Return {check ID: role} for the checks that a network function, such as DHCP or external connectivity, depends on.
 
-    Checks of a service that is deployed, but of which this cloud needs no server, are left out.
+    A service's checks are left out if its redundancy group has servers, but the cloud needs none of them to be up. A group's `kind` is
+    the name of the Ansible role that checks it.
     """
     unused_services = {group.kind for group in impact.redundancy_groups if group.members and group.needed == 0}
     return {
@@ -214,6 +217,7 @@ def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
 
 
 def _skipped_if_waived(finding: Finding) -> Finding:
+    """Return the finding as "skipped" if it is waived, so that it cannot become a root cause or explain other failures."""
     return replace(finding, status="skipped") if finding.waiver else finding
 
 
@@ -251,10 +255,10 @@ def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collectio
     undecided = [check for check, statuses in statuses_by_check.items() if _UNDECIDED.intersection(statuses)]
     with_problems = {check for check, statuses in statuses_by_check.items() if set(statuses).difference(UNREPORTED, _UNDECIDED)}
     edges = check_config.edges
-    # One probe that gets through shows that a host is not cut off.
-    probing_checks = edges.traits.having("shows_partition")
-    probes = probing_checks if with_problems.intersection(probing_checks) else ()
-    return with_problems.union(check_config.details.having("probes_peer"), probes, causes.required_passing_checks(edges, undecided))
+    # If one check suggests a network partition, the passes of all such checks matter: one probe that gets through disproves it.
+    partition_checks = edges.traits.having("shows_partition")
+    to_disprove_partition = partition_checks if with_problems.intersection(partition_checks) else ()
+    return with_problems.union(check_config.details.having("probes_peer"), to_disprove_partition, causes.required_passing_checks(edges, undecided))
 
 
 def _collection_errors(record: Record) -> list[str]:

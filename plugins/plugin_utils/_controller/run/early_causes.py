@@ -19,7 +19,7 @@ from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
 from .cache_keys import findings_key
-from .check_config import CheckConfig, checks_of_trace, roles_of
+from .check_config import CheckConfig, without_cloud_simulation, roles_of
 from .check_results import findings_of
 from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
@@ -41,9 +41,9 @@ class EarlyCauses:
     def __init__(self, record: Record, say: Callable[[str], None]) -> None:
         """Keep track of the shown causes in `record`, and print each line through `say`."""
         self._record = record
-        self._say = say
+        self._print = say
         # Stored in the record, because Ansible deletes its temporary directory on Ctrl-C.
-        self._shown = Cache(record, "shown", list[_ShownCause], findings_key(record.path.resolve()))
+        self._shown_causes_cache = Cache(record, "shown", list[_ShownCause], findings_key(record.path.resolve()))
 
     def show_conclusive(self, facts: LoadedFacts, check_config: CheckConfig) -> None:
         """Print the causes that are already certain after collection round 1, whatever round 2 finds.
@@ -52,8 +52,8 @@ class EarlyCauses:
         """
         conclusive = check_config.edges.traits.having("conclusive")
         needed = {edge.cause for edge in check_config.edges if edge.effect in conclusive}.union(conclusive)
-        for rule in check_config.edges.traits.having("needs_confirmation").values():
-            needed.update([rule.confirmed_by, *rule.witnesses])
+        for requirement in check_config.edges.traits.having("needs_confirmation").values():
+            needed.update([requirement.confirmed_by, *requirement.witnesses])
         findings = findings_of(
             [check for check in check_config.checks_of(*roles_of(self._record)) if check.id in needed], facts, check_config
         )
@@ -63,35 +63,36 @@ class EarlyCauses:
             may_be_suppressed = any(map(check_config.may_suppress, cause.findings))
             return not may_be_suppressed and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
-        self._show(filter(is_certain, causes.find(findings, check_config.edges, {}).causes), {})
+        self._show_new_causes(filter(is_certain, causes.find(findings, check_config.edges, {}).causes), vms={})
 
     def show_confirmed(self, confirmation: Confirmation, check_config: CheckConfig) -> None:
         """Print the causes whose findings need no further confirmation, and that no pending check is likely to explain.
 
         While the results are preliminary, the slow checks are still pending, so their possible symptoms are held back. The checks that
-        decode every rule count as pending only if malformed NSDB nodes have already been seen.
+        decode every chain rule count as pending only if malformed NSDB nodes have already been seen.
         """
-        settled = check_config.without_slow_checks().checks if confirmation.has_broken_nodes else checks_of_trace(check_config.checks)
-        pending = {check.id for check in check_config.checks} - {check.id for check in settled}
+        checks_not_awaited = check_config.without_slow_checks().checks if confirmation.has_broken_nodes else without_cloud_simulation(check_config.checks)
+        pending = {check.id for check in check_config.checks} - {check.id for check in checks_not_awaited}
         may_be_symptoms = set()
         if confirmation.is_preliminary:
             may_be_symptoms = {edge.effect for edge in check_config.edges if edge.cause in pending}
 
         def is_confirmed(root: Finding) -> bool:
+            """Return whether a cause's root finding awaits neither a confirmation round nor a slow check that could explain it."""
             return not confirmation.is_unconfirmed(root) and root.check not in may_be_symptoms
 
         with contextlib.suppress(Exception):  # the diagnosis will meet the same error and report it
             inputs = gather_input(self._record, check_config, with_suppression(confirmation.results_so_far(), self._record, check_config))
             certain = (cause for cause in inputs.causes if cause.certainty != "possible")
-            self._show((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
+            self._show_new_causes((cause for cause in certain if all(map(is_confirmed, cause.findings))), inputs.impact.by_port)
 
-    def account_for(self, diagnosis: Diagnosis) -> None:
+    def print_corrections(self, diagnosis: Diagnosis) -> None:
         """Print a correction for each early cause whose root findings are not all root findings in the final diagnosis.
 
         The cause is reported as explained if those findings all turned out to be symptoms, and as withdrawn otherwise. The list of shown
         causes is then cleared.
         """
-        shown = self._shown.read()
+        shown = self._shown_causes_cache.read()
         if not shown:
             return
         roots = {entry_key(root) for cause in diagnosis["causes"] for root in cause["findings"]}
@@ -102,26 +103,27 @@ class EarlyCauses:
                 outcome = "explained" if all(explaining_causes) else "withdrawn"
                 title = early.title if roots.isdisjoint(early.roots) else t("early.part", title=early.title)
                 self._print_line("revised", t(f"early.{outcome}", title=title, n=explaining_causes[0]))
-        self._shown.write([])
+        self._shown_causes_cache.write([])
 
-    def _show(self, candidates: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
+    def _show_new_causes(self, candidates: Iterable[Cause], vms: Mapping[str, Vm]) -> None:
         """Print and remember the first few failing causes that have a root finding not shown before.
 
         `vms` maps port UUIDs to VMs, so that titles can name them.
         """
-        shown = self._shown.read() or []
+        shown = self._shown_causes_cache.read() or []
         shown_roots = {root for early in shown for root in early.roots}
         new_causes = []
         for cause in candidates:
             if not cause.fails:
                 continue
-            title = title_and_details(cause, vms)[0]
+            title, *_details = title_and_details(cause, vms)
             roots = list(map(finding_key, cause.findings))
             if not shown_roots.issuperset(roots):
                 new_causes.append(_ShownCause(title, roots))
         if not new_causes:
             return
-        if not self._shown.write(shown + new_causes[:_MAX_AT_ONCE]):  # a cause that is not remembered could not be withdrawn later
+        is_remembered = self._shown_causes_cache.write(shown + new_causes[:_MAX_AT_ONCE])
+        if not is_remembered:  # a cause that is not remembered could not be withdrawn later
             return
         for early in new_causes[:_MAX_AT_ONCE]:
             self._print_line("found", early.title)
@@ -130,4 +132,4 @@ class EarlyCauses:
 
     def _print_line(self, label: str, text: str) -> None:
         """Print the text on one line, after the label "found" or "revised"."""
-        self._say(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")
+        self._print(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")

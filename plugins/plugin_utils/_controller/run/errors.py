@@ -92,7 +92,7 @@ def refused(error: Exception) -> dict[str, Any]:
     return internal_error_result(one_line(without_secrets(str(error)), _MAX_REFUSAL_LENGTH), midonet_error="refused")
 
 
-def lacks_packages(line: str) -> dict[str, Any]:
+def missing_packages_result(line: str) -> dict[str, Any]:
     """Return the task result (exit code 4) for missing Python packages, with `line` as its message.
 
     The message is not redacted: it quotes no evidence, and redaction might change the paths in its installation command.
@@ -134,7 +134,7 @@ def log_internal_error(record: str, where: str, error: BaseException) -> None:
 def logged_internal_errors(record: str) -> list[str]:
     """Return a line for each error logged in the record at this path, or an empty list if the log is missing or unreadable."""
     try:
-        from ..record.files import Directory  # noqa: PLC0415 (as above)
+        from ..record.files import Directory  # noqa: PLC0415 (imported late, so that a failing import can still be reported)
 
         content, _truncated = Directory(Path(record)).read(ERRORS, cap=_MAX_LOG_BYTES)
     except OSError:

@@ -16,7 +16,7 @@ from msgspec.structs import replace
 
 from ..record.record import Record
 from .check_config import CheckConfig, roles_of
-from .check_results import apply_new_rounds, begin_confirmation, keep_results
+from .check_results import apply_new_rounds, begin_confirmation, finish_and_cache_results
 from .confirmation.rounds import Confirmation, RoundPlan
 from .early_causes import EarlyCauses
 from .facts import LoadedFacts
@@ -51,7 +51,10 @@ def evaluate(
         return None if available is None else confirmation.plan_next_round(record, available)
 
     def show_early_causes(confirmation: Confirmation) -> None:
-        """Print the causes confirmed so far in a run over the whole fleet, concluding first if no further round is possible."""
+        """Print the causes confirmed so far if the playbook collects from the whole fleet.
+
+        If no host can be collected from again (`available` is None), the confirmation is finished first, as there is nothing to wait for.
+        """
         if record.run.playbook.collects:
             EarlyCauses(record, say).show_confirmed(
                 confirmation.concluded(record, check_config) if available is None else confirmation, check_config
@@ -77,14 +80,14 @@ def evaluate(
         if confirmation.rounds_done:
             gc.collect()  # free the previous round's topology
         yield plan
-    keep_results(confirmation, record, CheckConfig.of(record))  # reloaded, because the cache key must cover the new rounds
+    finish_and_cache_results(confirmation, record, CheckConfig.of(record))  # reloaded, because the cache key must cover the new rounds
 
 
 def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
     """Return whether the planned confirmation round should be collected before the intents are verified.
 
-    That is so if a failure is waiting for the first round. The round must also read the topology, because it will later be used to confirm
-    intent violations too.
+    Verifying the intents (simulating all configured connectivity) is slow, so a failure that awaits its first confirmation round goes
+    ahead of it. That round must also read the topology, because it will later be used to confirm intent violations too.
     """
     has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings)
     return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology

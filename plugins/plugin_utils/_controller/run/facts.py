@@ -82,19 +82,20 @@ class LoadedFacts:
 
     Attributes:
         errors: One line for each part that could not be built and was left out.
-        renewed: After a confirmation round, the names of the hosts whose facts it refreshed.
-        replaced: The facts of those hosts before that round.
+        refreshed_hosts: After a confirmation round, the names of the hosts whose facts it refreshed.
+        hosts_before_refresh: The facts of those hosts before that round.
         evaluations: The checks evaluated so far, by ID, so that a second pass evaluates only the remaining ones.
     """
 
     def __init__(self, record: Record, is_confirmation: bool = False) -> None:
+        """Prepare to load facts lazily; `is_confirmation` means that `record` holds a confirmation round, not the initial collection."""
         self.errors: list[str] = []
-        self.renewed: set[str] = set()
-        self.replaced: list[fleet.Host] = []
+        self.refreshed_hosts: set[str] = set()
+        self.hosts_before_refresh: list[fleet.Host] = []
         self.evaluations: dict[str, Evaluation] = {}
         self.record = record
         self._is_confirmation = is_confirmation
-        self._first_record = record
+        self._initial_record = record
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:
@@ -103,6 +104,7 @@ class LoadedFacts:
 
     @cached_property
     def _hosts_as_collected(self) -> list[fleet.Host]:
+        """The hosts with their facts, before any correction for failures of our own probes."""
         return [fleet.Host(facts, self._is_confirmation) for facts in facts_of_hosts(self.record, self.errors)]
 
     @cached_property
@@ -110,36 +112,36 @@ class LoadedFacts:
         """The virtual topology. A confirmation round that has no change history inherits it from the initial collection."""
         topology = topology_of(self.record)
         if self._is_confirmation and topology.history is None:  # a ZooKeeper client cannot read the transaction log
-            topology.history = topology_of(self._first_record).history
+            topology.history = topology_of(self._initial_record).history
         return topology
 
-    def after(self, round_record: Record) -> LoadedFacts:
+    def updated_by_round(self, round_record: Record) -> LoadedFacts:
         """Return new facts that combine these with the output of a confirmation round.
 
         A host keeps its earlier facts unless the round returned a complete list of its network links.
         """
         later = LoadedFacts(round_record, is_confirmation=True)
-        renewed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
-        later._first_record = self._first_record
-        later.replaced = [host for host in self.hosts if host.name in renewed]
-        later.renewed = set(renewed)
-        later._hosts_as_collected = [probe_failures.keep_remote_probes(renewed.get(host.name, host), host) for host in self.hosts]
+        refreshed = {host.name: host for host in later._hosts_as_collected if host.lists_all("links")}
+        later._initial_record = self._initial_record
+        later.hosts_before_refresh = [host for host in self.hosts if host.name in refreshed]
+        later.refreshed_hosts = set(refreshed)
+        later._hosts_as_collected = [probe_failures.keep_remote_probes(refreshed.get(host.name, host), host) for host in self.hosts]
         return later
 
-    def indexed(self) -> Fleet:
+    def build_fleet_index(self) -> Fleet:
         """Build a new index of the hosts and the topology, for lookups across the fleet."""
         return index_hosts(self.hosts, self.topology)
 
     @property
-    def of_hosts(self) -> list[Any]:
+    def host_facts(self) -> list[Any]:
         """Each host's facts, in the form that checks are evaluated on."""
         return [host.facts for host in self.hosts]
 
     @cached_property
-    def of_fleet(self) -> fleet.FleetFacts:
+    def fleet_facts(self) -> fleet.FleetFacts:
         """The fleet facts, which combine the hosts' facts and the topology."""
-        verifier = partial(find_violations, self.record, self._first_record)
-        is_limited = bool(self._first_record.run.left_out)
+        verifier = partial(find_violations, self.record, self._initial_record)
+        is_limited = bool(self._initial_record.run.left_out)
         return fleet.FleetFacts(self.hosts, self.topology, self.errors, verifier=verifier, is_limited=is_limited)
 
     @cached_property
@@ -152,18 +154,18 @@ class LoadedFacts:
         infos = {host.name: host.info for host in self.hosts}
         processes = {host.name: host.processes for host in self.hosts}
         hosts = {name: _describe_host(record, name, infos.get(name, {}), processes.get(name, ())) for name in record.hosts()}
-        indexed = cache(self.indexed)
+        fleet_index = cache(self.build_fleet_index)
         idle = set(record.run.nova.idle).intersection(record.hosts())
-        unknown_hosts = self._try_build("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(indexed())) - idle))
-        vms = self._try_build("listing the VMs", lambda: self._last_known_vms(idle) or all_vms(indexed(), idle))
-        groups = self._try_build("counting the servers", lambda: list(redundancy_groups(indexed())))
+        unknown_hosts = self._try_build("placing the VMs", lambda: sorted(set(hosts_with_unknown_vms(fleet_index())) - idle))
+        vms = self._try_build("listing the VMs", lambda: self._last_known_vms(idle) or all_vms(fleet_index(), idle))
+        groups = self._try_build("counting the servers", lambda: list(redundancy_groups(fleet_index())))
         return HostOverview(
             hosts=hosts,
-            crashes=list(self._crashes()),
+            crashes=list(self._crash_messages()),
             unread=record.problems,
             vms=vms or [],
             timeline=self._try_build("the timeline", self._timeline) or [],
-            providers=self._try_build("finding the hosts of each function", lambda: providers(indexed())) or {},
+            providers=self._try_build("finding the hosts of each function", lambda: providers(fleet_index())) or {},
             changes=self._try_build("listing the changes", self._changes) or [],
             groups=groups or [],
             unknown_hosts=None if self.errors else unknown_hosts,
@@ -199,7 +201,7 @@ class LoadedFacts:
         was_watched = any(host.collection_state("watch") in ("known", "partial") for host in self.hosts)
         return timeline.rows(fleet.watched(self.hosts, self.topology)) if was_watched else []
 
-    def _crashes(self) -> Iterator[str]:
+    def _crash_messages(self) -> Iterator[str]:
         """Yield a line for each crash of our own code while it built a host's facts or parsed the topology."""
         for host in self.hosts:
             for subsystem, status in host.about.items():

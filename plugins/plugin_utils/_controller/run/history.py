@@ -55,24 +55,26 @@ class DiagnosedRun:
     """
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
+        """Index a diagnosis's failures by (check ID, subject), and note which checks and hosts its run covered."""
         self.cloud = _Cloud(set(record.hosts()), set(diagnosis.get("zones", ())))
-        self.since: dict[FindingKey, str] = {}  # when each failure's cause was first seen
+        self.first_seen_by_failure: dict[FindingKey, str] = {}  # when each failure's cause was first seen
         self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, which come and go while a cause stays the same
         for cause in diagnosis["causes"]:
             keys = [entry_key(finding) for finding in findings_of(cause) if finding["status"] == "fail"]
             keys += map(entry_key, cause["findings"])
             since = datetime.fromisoformat(cause.get("since") or diagnosis["times"]["started"] or "").isoformat()
-            self.since |= dict.fromkeys(keys, since)
+            self.first_seen_by_failure |= dict.fromkeys(keys, since)
             self.affected_hosts |= dict.fromkeys(keys, frozenset(cause["impact"]["hosts"]))
 
-        self._seen_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
+        # "" is included so that subjects without a host or peer always count as covered.
+        self._covered_hosts = {"", *self.cloud.hosts} - absent_hosts(diagnosis.get("out_of_service", ()))
         self._waived_or_unconfirmed = set(map(entry_key, [*diagnosis["waived"], *diagnosis["unconfirmed"]]))
         self._blind_spots: set[tuple[str, str]] = set()  # (check ID, host) without a result; the host "" is the whole fleet
         for gap in diagnosis["unknown"]:
             for check in gap["checks"]:
                 self._blind_spots.update((check, host) for host in gap["hosts"] or [""])
-        self._extent = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
-        self._evaluated = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
+        self._run_settings = diagnosis["kind"], diagnosis["verdict"]["scope"], bool(diagnosis["verdict"]["tested_pairs"])
+        self._evaluated_checks = {check for check, counts in diagnosis["counts"]["by_check"].items() if any(map(counts.get, EVALUATED))}
 
     def rules_out(self, key: FindingKey, other: DiagnosedRun) -> bool:
         """Return whether this run could have detected the failure `key` of the other run, and did not find it.
@@ -81,9 +83,10 @@ class DiagnosedRun:
         connectivity.
         """
         check, subject = key
-        ran_check = check in self._evaluated or self._extent == other._extent
-        covered_hosts = {subject.host, subject.peer} <= self._seen_hosts and (check, subject.host) not in self._blind_spots
-        return ran_check and covered_hosts and key not in self.since and key not in self._waived_or_unconfirmed
+        ran_check = check in self._evaluated_checks or self._run_settings == other._run_settings
+        has_covered_hosts = {subject.host, subject.peer} <= self._covered_hosts and (check, subject.host) not in self._blind_spots
+        was_found = key in self.first_seen_by_failure or key in self._waived_or_unconfirmed
+        return ran_check and has_covered_hosts and not was_found
 
 
 def diagnose_with_history(record: Record, check_config: CheckConfig, results: Mapping[str, CheckResults]) -> Diagnosis:
@@ -163,7 +166,14 @@ def _find_previous_run(now: DiagnosedRun, earlier: Sequence[Path], scope: str) -
 
 
 def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
-    """Load a record's run; return None if it is unfinished, has no comparable diagnosis, or was limited to a different scope."""
+    """Load a record's run; return None if it is unfinished, has no comparable diagnosis, or was limited to a different scope.
+
+    Args:
+        scope: The text that describes the hosts and layers to which the current run is limited; "" if it is not.
+
+    Raises:
+        RecordError: The manifest's playbook or finish time is empty. An unfinished run has the finish time None instead.
+    """
     if "diagnosis.json" not in record.files.names() or not record.run.playbook.has_history or record.run.finished is None:
         return None
     if not record.run.kind or not record.run.finished:
@@ -177,12 +187,13 @@ def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
 def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> NumberedCause:
     """Return the cause with `is_new` set if it has appeared or spread to more hosts, or with `since` set if it is old.
 
-    Neither key is set if the previous run was unable to detect some of the cause's findings.
+    `since` is the time from which all its root findings have been seen. Neither key is set if the previous run was unable to detect
+    some of them.
     """
     roots = set(map(entry_key, cause["findings"]))
     if any(before.rules_out(root, now) for root in roots):
         return {**cause, "is_new": True}
-    old_roots = roots & before.since.keys()
+    old_roots = roots & before.first_seen_by_failure.keys()
     if not old_roots:
         return cause
     affected_before = {before.affected_hosts[root] for root in old_roots}
@@ -191,4 +202,4 @@ def _with_age(cause: NumberedCause, before: DiagnosedRun, now: DiagnosedRun) -> 
         return {**cause, "is_new": True}
     if old_roots != roots:
         return cause
-    return {**cause, "since": max(before.since[root] for root in old_roots)}
+    return {**cause, "since": max(before.first_seen_by_failure[root] for root in old_roots)}

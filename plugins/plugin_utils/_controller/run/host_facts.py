@@ -35,7 +35,7 @@ def facts_of(record: Record, host: str, skip: Collection[str] = ()) -> facts.Hos
     Args:
         skip: The subsystems that the caller does not need. They are left unknown to save time, unless all facts are already cached.
     """
-    if skip and not record.has_memo(*_facts_key(record, host)):
+    if skip and not record.has_memo(*_memo_name_and_key(record, host)):
         return facts.build(*_read_host_output(record, host, skip))
     return _cached_facts(record, [host])[0]
 
@@ -96,14 +96,14 @@ def _facts_of_batch(record: Record, hosts: Sequence[str], errors: list[str]) -> 
 
 def _cached_facts(record: Record, hosts: Sequence[str]) -> list[facts.HostFacts]:
     """Return the facts of these hosts, and rebuild only those that are not cached or whose files have changed."""
-    keys = {host: _facts_key(record, host) for host in hosts}
+    keys = {host: _memo_name_and_key(record, host) for host in hosts}
     changed = [host for host in hosts if not record.has_memo(*keys[host])]
     built = facts.build_each([_read_host_output(record, host) for host in changed])
     by_host = dict(zip(changed, built, strict=True))
     return [record.memo(*keys[host], partial(by_host.__getitem__, host)) for host in hosts]
 
 
-def _facts_key(record: Record, host: str) -> tuple[str, object]:
+def _memo_name_and_key(record: Record, host: str) -> tuple[str, object]:
     """Return the name and the cache key under which Record.memo() keeps a host's facts."""
     return f"facts of {host}", (record.cache_key(host), record.planned(host))
 

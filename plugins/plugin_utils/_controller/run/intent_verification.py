@@ -26,7 +26,7 @@ LARGE_CLOUD_PORTS = 200  # the intents of a smaller cloud are verified in under 
 
 
 def is_large_run(record: Record, topology: Topology) -> bool:
-    """Return whether the run's playbook collects from hosts, and the cloud is so large that its intents are slow to verify."""
+    """Return whether the playbook collects from the whole fleet, and the cloud is large enough to be slow to simulate."""
     return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
 
 
@@ -37,15 +37,15 @@ def find_violations(snapshot: Record, run: Record, topology: Topology) -> list[T
         snapshot: The record that `topology` comes from: either `run` or one of its confirmation rounds.
         run: The main record of the run.
     """
-    return _cache(snapshot, run).get_or_compute(lambda: verify(topology))
+    return _violations_cache(snapshot, run).get_or_compute(lambda: verify(topology))
 
 
 def is_verified(record: Record) -> bool:
     """Return whether the record has an up-to-date cached result of intent verification."""
-    return _cache(record, record).read() is not None
+    return _violations_cache(record, record).read() is not None
 
 
-def _cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
+def _violations_cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
     """Return the cache of intent violations in `snapshot`, which is either the record `run` or one of its confirmation rounds."""
     # No threshold or waiver changes the result, but the run's names of VMs do.
     inputs = [(cache_keys.facts_key(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
@@ -59,10 +59,11 @@ class Verification:
     """
 
     def __init__(self, record: Record) -> None:
+        """Fork a process that verifies the intents of the record's topology, and reports back through a pipe."""
         self._record = record
         self._topology = topology_of(record)
-        self._topology.rules.load()  # both processes need them
-        self._names = dict(self._topology.directory.vms)
+        self._topology.rules.load()  # decode the chain rules once, before the fork, as both processes need them
+        self._vm_names_at_start = dict(self._topology.directory.vms)
         self._messages, sender = multiprocessing.Pipe(duplex=False)
         self._process = multiprocessing.get_context("fork").Process(target=self._verify, args=(sender,), daemon=True)
         self._process.start()
@@ -85,8 +86,8 @@ class Verification:
         finally:
             self._process.join()
         topology = topology_of(record)
-        if topology is self._topology and topology.directory.vms == self._names:
-            _cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
+        if topology is self._topology and topology.directory.vms == self._vm_names_at_start:
+            _violations_cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
 
     def _verify(self, sender: Connection) -> None:
         """Verify the intents in the child process, and send the progress and the result to the parent."""

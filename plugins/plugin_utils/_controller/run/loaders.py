@@ -63,7 +63,7 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
     return not set(command.groups).isdisjoint(groups)
 
 
-_LONG_LISTINGS = tuple(f"topology.{name}" for name in ("nsdb", "nsdb_files", "rest", "subnets", "neutron", "neutron_copy", "rules"))
+_TOPOLOGY_LISTING_COMMANDS = tuple(f"topology.{name}" for name in ("nsdb", "nsdb_files", "rest", "subnets", "neutron", "neutron_copy", "rules"))
 
 
 def with_limits(command: Command, options: CommandOptions) -> Command:
@@ -71,7 +71,7 @@ def with_limits(command: Command, options: CommandOptions) -> Command:
 
     midonet_api_bytes replaces the cap on the output. The timeout is raised to two thirds of midonet_host_deadline if that is longer.
     """
-    if command.id not in _LONG_LISTINGS:
+    if command.id not in _TOPOLOGY_LISTING_COMMANDS:
         return command
     timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
     return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)

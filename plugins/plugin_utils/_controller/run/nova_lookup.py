@@ -132,7 +132,8 @@ def directory_for_module(record_path: str, endpoints: Iterable[str] | None, clou
         return directory_of(loaders.open_record(record_path))
     directory = NameDirectory()
     names = None if endpoints is None else extract_vm_names(endpoints)
-    if names is None or names:
+    wants_all_vms = names is None
+    if wants_all_vms or names:
         vms, directory.gaps = fetch_vms(names, cloud, note)
         directory.add(map(owner_of, vms))
     return directory

@@ -45,7 +45,7 @@ class Ensemble(Struct):
     wasted_s: float = 0  # time spent on servers that did not even summarise their files
 
     def add_root(self, output: Output) -> None:
-        """Store MidoNet's generation and its root path in ZooKeeper, from the output of the "root" attempt on a MidoNet host."""
+        """Store MidoNet's generation and its root path in ZooKeeper, as a MidoNet host reported them in this output's header."""
         header = nsdb_journal.header_of(output)
         self.generation = get_str(header, "type") or ""
         self.root = get_str(header, "name")
@@ -53,21 +53,25 @@ class Ensemble(Struct):
     def add_failure(self, host: str, accepts: Accepts, output: Output, seconds: float) -> None:
         """Record that a ZooKeeper server failed to read the topology from its data files.
 
-        After the server's first attempt (`accepts` is "whole"), the summary of its files is kept, to choose a server for a second, less
-        demanding attempt. If there is no summary, the attempt's `seconds` count as wasted. After a second attempt the summary is dropped,
-        so that the next best server is chosen.
+        After the server's first attempt (`accepts` is "whole"), its file summary is kept in `surveys`, to choose a server for a second,
+        less demanding attempt. If there is no summary, the attempt's `seconds` count as wasted. After a second attempt the summary is
+        dropped, so that the next best server is chosen.
         """
-        if accepts != "whole" or not self.failure:
+        is_first_attempt = accepts == "whole"
+        if not is_first_attempt or not self.failure:
             self.failure = f"{host}: {nsdb_failure(output)}"
         self.surveys.pop(host, None)
         try:
-            if accepts == "whole":
+            if is_first_attempt:
                 self.surveys[host] = msgspec.convert(nsdb_journal.header_of(output), MemberFiles)
         except msgspec.ValidationError:
             self.wasted_s += seconds
 
     def host_with_longest_history(self) -> str:
-        """Return the serving ZooKeeper host whose files have the longest history, or "" if there is none."""
+        """Return the serving ZooKeeper host whose files have the longest history, or "" if there is none.
+
+        `surveys` has each server's summary of its data files, in which `reach` is the time of the oldest state that they hold.
+        """
         serving = (host for host, survey in self.surveys.items() if survey.serves)
         return min(serving, key=lambda host: self.surveys[host].reach, default="")
 
@@ -86,16 +90,17 @@ class Ensemble(Struct):
         other_surveys = [survey for other, survey in self.surveys.items() if other != host]
         request = {
             **asdict(since or LAST_HOUR),
-            "is_asked": since is not None,
-            "generation": self.generation or "-",
+            "is_asked": since is not None,  # whether the user requested this history
+            "generation": self.generation or "-",  # "-" means unknown
             "members": self.size,
             "root": self.root,
+            # The epoch changes in the other servers' logs, each as (last zxid of an epoch, first zxid of the next).
             "crossings": sorted(crossing for survey in other_surveys for crossing in survey.crossings),
             "accepts": "shorter" if accepts == "whole" and self.size == 1 else accepts,
         }
-        return preceded_by(f"export NSDB_REQUEST={quote(json.dumps(request))}", command)
+        return with_shell_prefix(f"export NSDB_REQUEST={quote(json.dumps(request))}", command)
 
 
-def preceded_by(line: str, command: Command) -> Command:
+def with_shell_prefix(line: str, command: Command) -> Command:
     """Return a copy of the command that first runs a line of shell code, in its variant for each MidoNet generation."""
     return replace(command, commands={generation: f"{line}\n{text}" for generation, text in command.commands.items()})

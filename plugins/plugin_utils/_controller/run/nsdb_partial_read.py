@@ -12,7 +12,7 @@ from collections.abc import Iterable
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ..trace.partial_read import UserQuery
-from .nsdb_files import preceded_by
+from .nsdb_files import with_shell_prefix
 from .topology_readers import NSDB_COMMAND
 
 # The names must fit into a command line. With more names, a partial read would cover much of the cloud anyway.
@@ -33,7 +33,7 @@ def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], wit
     question = _hex_encode(names)
     if with_copies:
         question += " +copies"
-    return preceded_by(f"nsdb_question='{question}'", command)
+    return with_shell_prefix(f"nsdb_question='{question}'", command)
 
 
 def can_search(names: Iterable[str]) -> bool:
@@ -46,7 +46,7 @@ def _hex_encode(names: Iterable[str]) -> str:
     return " ".join(name.encode("utf-8", "replace").hex() for name in sorted(names))
 
 
-def has_part(outputs: Iterable[Output]) -> bool:
+def is_partial_read(outputs: Iterable[Output]) -> bool:
     """Return whether the outputs hold a partial read of NSDB.
 
     An old release or a replay returns everything even if only a part was requested. This looks at the header alone, because loading a full

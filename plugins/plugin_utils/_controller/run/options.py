@@ -40,7 +40,7 @@ SECRET = "midonet_pseudonym_key"  # its value is never shown
 
 # Our own artifacts, which AWX passes to the next job as extra variables.
 _ARTIFACTS = ("midonet_outcome", "midonet_summary", "midonet_functions", "midonet_causes", "midonet_unexplained", "midonet_report")
-_SECONDS = {"S": 1, "M": 60, "H": 3600, "D": 86400}
+_SECONDS_PER_UNIT = {"S": 1, "M": 60, "H": 3600, "D": 86400}
 _SWITCH_WORDS = {"always": True, "true": True, "yes": True, "never": False, "false": False, "no": False}
 
 Template = Callable[[Any], Any]
@@ -104,13 +104,14 @@ def _parse_since(value: Any) -> Since:
     """
     text = str(value).strip().upper().removesuffix(" UTC").removesuffix("Z")
     if match := re.fullmatch(r"([1-9]\d{0,6}) ?(S|M|MIN|H|D)", text):
-        return Since(ago_s=int(match[1]) * _SECONDS[match[2][0]])
+        amount, unit = match.groups()
+        return Since(ago_s=int(amount) * _SECONDS_PER_UNIT[unit[0]])
     now = datetime.now(timezone.utc)
     is_time_of_day = re.match(r"\d\d:", text)
     moment = datetime.fromisoformat(f"{now.date()}T{text}" if is_time_of_day else text)
     ago_s = (now - moment.replace(tzinfo=moment.tzinfo or timezone.utc)).total_seconds()
     if is_time_of_day:
-        ago_s %= _SECONDS["D"]
+        ago_s %= _SECONDS_PER_UNIT["D"]  # a time that is still to come today means yesterday
     if not 0 <= ago_s < now.timestamp():
         raise ValueError
     return Since(since_s=round(now.timestamp() - ago_s, 3))
@@ -283,17 +284,17 @@ def read(kind: type[SomeOptions], task_vars: Mapping[str, Any], template: Templa
     return kind(**{field: value for field, value in values.items() if value is not None})
 
 
-def read_one(name: str, task_vars: Mapping[str, Any], template: Template, like: str = "") -> Any:
+def read_one(name: str, task_vars: Mapping[str, Any], template: Template, validate_as: str = "") -> Any:
     """Return the templated and validated value of the variable `name`, or None if it is not set.
 
     Args:
-        like: The option whose type to validate against, for a variable that is not itself an option.
+        validate_as: The option whose type to validate against, for a variable that is not itself an option.
 
     Raises:
         UserError: The value is invalid or cannot be templated.
     """
     value = _template_variable(name, task_vars, template) if name in task_vars else None
-    return None if value is None else _convert(name, value, OPTIONS[like or name])
+    return None if value is None else _convert(name, value, OPTIONS[validate_as or name])
 
 
 def service(text: str) -> Service:
@@ -352,8 +353,8 @@ def refuse_unknown(extra_vars: Iterable[str], thresholds: Iterable[str]) -> None
         if name.startswith(PREFIX) and name not in (*OPTIONS, *_ARTIFACTS):
             raise UserError(f"{name} is not an option of this collection{did_you_mean(name, OPTIONS)}")
         role = name.partition("_")[0]
-        if role in ROLES and name not in known_thresholds and name != fail_on_of(role):
-            close_matches = difflib.get_close_matches(name, sorted({*known_thresholds, fail_on_of(role)}), n=1, cutoff=0.85)
+        if role in ROLES and name not in known_thresholds and name != fail_on_variable(role):
+            close_matches = difflib.get_close_matches(name, sorted({*known_thresholds, fail_on_variable(role)}), n=1, cutoff=0.85)
             if close_matches:
                 raise UserError(f"{name} is not a threshold of role {role}{did_you_mean(name, close_matches)}")
 
@@ -363,7 +364,7 @@ def read_variables(task_vars: Mapping[str, Any], template: Template, names: Iter
     return {name: _template_variable(name, task_vars, template) for name in names if name in task_vars}
 
 
-def fail_on_of(role: str) -> str:
+def fail_on_variable(role: str) -> str:
     """Return the name of a role's fail_on variable."""
     return f"{role}_fail_on"
 
@@ -373,8 +374,8 @@ def validate_fail_on(task_vars: Mapping[str, Any], template: Template, roles: It
 
     argument_specs cannot do this: its errors exit with 2, which means that faults were found.
     """
-    for name in map(fail_on_of, roles):
-        read_one(name, task_vars, template, like="midonet_fail_on")
+    for name in map(fail_on_variable, roles):
+        read_one(name, task_vars, template, validate_as="midonet_fail_on")
 
 
 def record_dir(configured: str) -> Path:

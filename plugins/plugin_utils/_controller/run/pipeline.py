@@ -51,7 +51,7 @@ from .host_facts import facts_of
 from .reports import write_reports
 
 _SCREEN_WIDTH = 100
-_INDENTED_HOSTS = 200  # above this, diagnosis.json is not indented, which would double its size
+_MAX_HOSTS_FOR_INDENTED_JSON = 200  # above this, diagnosis.json is not indented, which would double its size
 
 
 class Plan(Struct, frozen=True):
@@ -63,12 +63,12 @@ class Plan(Struct, frozen=True):
     """
 
     params: Mapping[str, Mapping[str, Any]]
-    watch: Mapping[str, Mapping[str, Any]] | None = None  # like params, if the run watches
+    watch: Mapping[str, Mapping[str, Any]] | None = None
 
 
 @without_garbage_collection()
 def plan(record: Record, servers: Record | None = None, say: Callable[[str], None] | None = None) -> Plan:
-    """Plan round 2 from the output of round 1.
+    """Plan collection round 2 (peer probes and a second sample of counters) from the hosts' state that round 1 collected.
 
     Args:
         servers: For a slice of the fleet, the record that holds the servers' output and the topology.
@@ -117,12 +117,12 @@ def plan_connectivity(record: Record, external_address: str) -> tuple[connectivi
         CannotTest: The test cannot run at all.
     """
     left_out = set(filter(CheckConfig.of(record).is_out_of_service, record.hosts()))
-    return connectivity.plan_test(LoadedFacts(record).indexed(), external_address, left_out)
+    return connectivity.plan_test(LoadedFacts(record).build_fleet_index(), external_address, left_out)
 
 
 def absent_agents(record: Record) -> list[str]:
     """Return the names of the agents that NSDB shows as alive, but that match none of the record's hosts."""
-    registered, _source = coverage.build_registered_hosts(LoadedFacts(record).indexed())
+    registered, _source = coverage.build_registered_hosts(LoadedFacts(record).build_fleet_index())
     return [agent.name for agent in registered or () if agent.alive and not agent.in_inventory]
 
 
@@ -163,14 +163,14 @@ def unconfirmed_members(record: Record, left_out: Mapping[str, Sequence[str]]) -
     """
     if not left_out:
         return {}
-    collected = LoadedFacts(record).indexed()
+    collected = LoadedFacts(record).build_fleet_index()
     by_group = {group: redundancy_groups.unconfirmed_members(collected, group, hosts) for group, hosts in left_out.items()}
     return {group: hosts for group, hosts in by_group.items() if hosts}
 
 
 def every_finding(record: Record) -> dict[str, CheckResults]:
     """Return the results of each role, with a finding even for each subject that passed."""
-    return results_by_role(record, roles_of(record), CheckConfig.of(record), every=True)
+    return results_by_role(record, roles_of(record), CheckConfig.of(record), keep_all_subjects=True)
 
 
 @without_garbage_collection()
@@ -181,7 +181,7 @@ def diagnose(record: Record) -> Diagnosis:
     """
     result = _build_diagnosis(record)
     with contextlib.suppress(RecordError):
-        if len(record.hosts()) <= _INDENTED_HOSTS:
+        if len(record.hosts()) <= _MAX_HOSTS_FOR_INDENTED_JSON:
             record.write_json("diagnosis.json", result)
         else:
             record.write_text("diagnosis.json", json.dumps(result, sort_keys=True, separators=(",", ":")) + "\n")
@@ -240,7 +240,9 @@ def render(record: Record, result: Diagnosis, width: int = _SCREEN_WIDTH) -> lis
 def compare(
     before: Record | HistoryWindow, after: Record, threshold: Threshold = "fail", accepts_neutron_changes: bool = False
 ) -> dict[str, Any]:
-    """Compare two records, each evaluated by its own criteria, and save the comparison in the later one if it is writable.
+    """Compare two records, and save the comparison in the later one if it is writable.
+
+    Each record is evaluated with its own checks, thresholds and waivers.
 
     Args:
         before: The earlier record, or a window of the later record's history. With a window, only the topology is compared.

@@ -31,11 +31,12 @@ _KEPT_OPEN_S = 3 * 86400
 # The share of the required watch time that must have samples. A watch takes none between two calls of its command.
 _MIN_SAMPLED_SHARE = 2 / 3
 _MAX_LINES = 5
+_FLEET_WIDE = ""  # the host of a subject that belongs to no host
 # For subjects of these kinds, the key and peer describe the fault, such as a duplicate ID, and change when it is fixed.
-_IDENTIFIED_BY_NAME = ("host", "service", "address")
+_KINDS_IDENTIFIED_BY_NAME = ("host", "service", "address")
 # A check covers all subjects of these kinds, so one that is no longer listed has no problem.
-_ALWAYS_COVERED = ("object", "counter", "address")
-_GONE = ("fixed", "unseen")
+_KINDS_ALWAYS_COVERED = ("object", "counter", "address")
+_OUTCOMES_OF_GONE_CAUSES = ("fixed", "unseen")
 
 
 def open_causes(diagnosis: Diagnosis, hosts: Collection[str]) -> list[EarlierCause]:
@@ -74,13 +75,14 @@ class PreviousCauses:
     """An index of this run's results, for deciding whether the causes of earlier runs are fixed."""
 
     def __init__(self, record: Record, check_config: CheckConfig, results: Collection[CheckResults], diagnosis: Diagnosis) -> None:
+        """Index this run's findings, including passes, for the checks that found the causes of earlier runs."""
         self._record = record
         self._check_config = check_config
         self._diagnosis = diagnosis
-        self._cause_titles = cause_titles(diagnosis)
+        self._keys_in_current_causes = set(cause_titles(diagnosis))
         findings = _followed_findings(results, check_config)
-        self._by_key = group_by(findings, finding_key)
-        self._by_host = group_by(findings, lambda finding: (finding.check, finding.subject.host))
+        self._findings_by_key = group_by(findings, finding_key)
+        self._findings_by_check_and_host = group_by(findings, lambda finding: (finding.check, finding.subject.host))
         self._seconds_sampled = cache(partial(_seconds_sampled, record))
 
     def with_outcomes(self, earlier: Sequence[EarlierCause]) -> Diagnosis:
@@ -91,7 +93,7 @@ class PreviousCauses:
         missing = [cause for cause in earlier if not any(map(self._is_still_reported, cause["findings"]))]
         if not missing:
             return self._diagnosis
-        lossy_hosts = self._hosts_with_new_losses(earlier)
+        lossy_hosts = self._hosts_with_new_intermittent_causes(earlier)
         causes = [self._with_outcome(cause, lossy_hosts) for cause in missing]
         causes.sort(key=lambda cause: get_args(FixOutcome).index(cause["outcome"]))
         lines = _outcome_lines(causes, self._record.run.watch_s)
@@ -99,11 +101,11 @@ class PreviousCauses:
 
     def _is_still_reported(self, root: FindingEntry) -> bool:
         """Return whether a root finding of an earlier cause, or its counterpart in this run, belongs to a current cause."""
-        return entry_key(root) in self._cause_titles or any(
-            finding_key(finding) in self._cause_titles for finding in self._results_for(root)
+        return entry_key(root) in self._keys_in_current_causes or any(
+            finding_key(finding) in self._keys_in_current_causes for finding in self._current_findings_for(root)
         )
 
-    def _hosts_with_new_losses(self, earlier: Iterable[EarlierCause]) -> set[str]:
+    def _hosts_with_new_intermittent_causes(self, earlier: Iterable[EarlierCause]) -> set[str]:
         """Return the hosts involved in intermittent causes that are not among the earlier causes.
 
         Such a cause may be an old fault that a different check has detected this time, for example a check of the watch.
@@ -122,7 +124,7 @@ class PreviousCauses:
             return {**cause, "outcome": "replaced", "reason": ""}
         if reason := next(self._reasons_unchecked(cause), ""):
             return {**cause, "outcome": "unchecked", "reason": reason}
-        if any(finding.status == "warn" for root in cause["findings"] for finding in self._results_for(root)):
+        if any(finding.status == "warn" for root in cause["findings"] for finding in self._current_findings_for(root)):
             return {**cause, "outcome": "improved", "reason": ""}
         return {**cause, "outcome": "unseen" if cause["watch_s"] else "fixed", "reason": ""}
 
@@ -151,9 +153,10 @@ class PreviousCauses:
         """Yield the reasons why the check of an earlier finding was not repeated: it did not run, or a threshold has changed."""
         if root["check"].startswith("connectivity.") and not self._record.run.connectivity:
             yield t("unchecked.no_test")
-        if root["check"] not in self._diagnosis["asserts"]:
+        checks_of_this_run = self._diagnosis["asserts"].keys()
+        if root["check"] not in checks_of_this_run:
             yield t("unchecked.no_check", check=root["check"])
-        for path, value in root["values"].items():
+        for path, value in root["values"].items():  # includes the thresholds that applied then, as "limit.NAME"
             scope, _dot, name = path.partition(".")
             if scope == "limit" and self._check_config.thresholds.get(name, value) != value:
                 yield t("unchecked.threshold", name=name)
@@ -173,7 +176,7 @@ class PreviousCauses:
 
         A result proves nothing if it is missing, waived, undecided, provisional, or a failure that did not become a cause.
         """
-        results = self._results_for(root)
+        results = self._current_findings_for(root)
         if root["subject"]["kind"] == "object":  # a healthy object has no result while other objects have problems
             if not self._has_covered_topology(root["check"]):
                 yield t("unchecked.partial_topology")
@@ -186,7 +189,8 @@ class PreviousCauses:
                 yield finding.reason or finding.status
             elif finding.status == "fail" or finding.is_provisional:
                 yield t("unchecked.unconfirmed")
-            elif finding.status == "info" and self._check_config.details[finding.check].shows:  # no traffic in either direction
+            elif finding.status == "info" and self._check_config.details[finding.check].shows:
+                # This check shows that a network function works, but "info" means that it saw no traffic in either direction.
                 yield finding.message
 
     def _has_covered_topology(self, check: str) -> bool:
@@ -194,27 +198,32 @@ class PreviousCauses:
 
         A pass alone is not enough, because the check also passes if the faulty object was not read or not simulated.
         """
-        kinds = {finding.values.get("kind") for finding in self._by_host.get((check, ""), ())}
-        return bool(kinds) and "not_simulated" not in kinds and self._has_whole_snapshot
+        kinds = {finding.values.get("kind") for finding in self._findings_by_check_and_host.get((check, _FLEET_WIDE), ())}
+        has_run = bool(kinds)
+        return has_run and "not_simulated" not in kinds and self._has_whole_snapshot
 
     @cached_property
     def _has_whole_snapshot(self) -> bool:
         return coverage_of(topology_of(self._record)).complete
 
-    def _results_for(self, root: FindingEntry) -> list[Finding]:
+    def _current_findings_for(self, root: FindingEntry) -> list[Finding]:
         """Return the findings of this run that correspond to a root finding of an earlier run.
 
-        Among the findings of the same check, the first of these that exist are returned: those with the same subject; those whose subject a
-        fix has changed; undecided ones for the host or the fleet; or, if a fixed subject needs no finding of its own, the host's passes.
+        The findings of the same check are searched in this order, and the first matches are returned:
+
+        1. Findings with the same subject.
+        2. Findings whose subject a fix has changed, such as a port that is now bound to another interface.
+        3. Findings that could not be evaluated, on the same host or, if that has no findings, fleet-wide.
+        4. The host's passes, if a subject of this kind may have no finding of its own once it is fixed.
         """
         check, subject = entry_key(root)
-        if (check, subject) in self._by_key:
-            return self._by_key[check, subject]
-        host_findings = self._by_host.get((check, subject.host), [])
+        if (check, subject) in self._findings_by_key:
+            return self._findings_by_key[check, subject]
+        host_findings = self._findings_by_check_and_host.get((check, subject.host), [])
         renamed = _match_changed_subject(subject, host_findings)
         if renamed:
             return renamed
-        host_or_fleet_findings = host_findings or self._by_host.get((check, ""), [])
+        host_or_fleet_findings = host_findings or self._findings_by_check_and_host.get((check, _FLEET_WIDE), [])
         undecided = [finding for finding in host_or_fleet_findings if finding.status not in EVALUATED]
         if undecided or not self._may_vanish_when_fixed(root):
             return undecided
@@ -223,13 +232,13 @@ class PreviousCauses:
     def _may_vanish_when_fixed(self, root: FindingEntry) -> bool:
         """Return whether the subject may have no finding at all once fixed, like a counter that stopped rising or a removed address."""
         details = self._check_config.details[root["check"]]
-        return details.merges_healthy or root["subject"]["kind"] in _ALWAYS_COVERED
+        return details.merges_healthy or root["subject"]["kind"] in _KINDS_ALWAYS_COVERED
 
 
 def _match_changed_subject(subject: Subject, host_findings: Sequence[Finding]) -> list[Finding]:
     """Return the host's findings about the same subject after a fix has changed it, as when a port is bound to another interface."""
     matches = [finding for finding in host_findings if is_same_subject(subject, finding.subject)]
-    if matches or subject.kind not in _IDENTIFIED_BY_NAME:
+    if matches or subject.kind not in _KINDS_IDENTIFIED_BY_NAME:
         return matches
     return [finding for finding in host_findings if finding.subject.name == subject.name]
 
@@ -264,4 +273,4 @@ def _outcome_lines(causes: Sequence[EarlierCause], watched_s: int) -> Iterator[s
     for cause in causes[:_MAX_LINES]:
         yield t(f"earlier.{cause['outcome']}", title=cause["title"], reason=cause["reason"], seconds=watched_s)
     if others := causes[_MAX_LINES:]:
-        yield t("earlier.more", n=len(others), gone=sum(cause["outcome"] in _GONE for cause in others))
+        yield t("earlier.more", n=len(others), gone=sum(cause["outcome"] in _OUTCOMES_OF_GONE_CAUSES for cause in others))

@@ -39,7 +39,10 @@ def has_free_space(directory: Path, host_count: int) -> bool:
 
 
 def last_healthy(directory: Path) -> str:
-    """Return the path of the newest record in `directory` that covers the whole cloud without a fault or a gap, or "" if none does."""
+    """Return the path of the newest record in `directory` that covers the whole cloud without a fault or a gap, or "" if none does.
+
+    Unexplained log messages do not count as a fault. An empty "scope" means that the run was not limited to some hosts or layers.
+    """
     newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_RECORDS_SEARCHED]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
@@ -55,12 +58,12 @@ def last_healthy(directory: Path) -> str:
     return ""
 
 
-def free_path(directory: Path) -> Path:
+def reserve_record_path(directory: Path) -> Path:
     """Reserve a directory for a new record, named after the local time, and return its path."""
-    return unused_path(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
+    return reserve_subdirectory(directory, datetime.now().astimezone().strftime("%Y-%m-%dT%H-%M-%S"))
 
 
-def unused_path(directory: Path, name: str) -> Path:
+def reserve_subdirectory(directory: Path, name: str) -> Path:
     """Reserve the subdirectory `name`, or "name-2" and so on if it is taken, and return its path.
 
     The directory is created immediately, because the jobs of a sliced run start concurrently.

@@ -48,17 +48,17 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     """
     check_config = CheckConfig.of(record)
     results = results_by_role(record, roles_of(record), check_config).values()
-    hosts = HostOverview.of(record, check_config)
+    overview = HostOverview.of(record, check_config)
     quote = _evidence_reader(record)
     to_draw = _findings_to_draw(results, check_config.details)
 
     def render_html() -> str:
-        return html(diagnosis, quote, hosts.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record))
+        return html(diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record))
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),
-        "junit.xml": lambda: _junit_report(diagnosis, results, hosts),
-        "affected.csv": lambda: affected_csv(diagnosis["causes"], latest_vms(record, hosts, next(iter(results)).latest)),
+        "junit.xml": lambda: _junit_report(diagnosis, results, overview),
+        "affected.csv": lambda: affected_csv(diagnosis["causes"], latest_vms(record, overview, next(iter(results)).latest)),
         "report.md": lambda: markdown(diagnosis, quote),
         "report.html": render_html,
     }
@@ -79,11 +79,11 @@ def _draw_affected_projects(diagnosis: Diagnosis, record: Record) -> AffectedPro
     return affected_projects(topology_of(record), with_impact) if with_impact else None
 
 
-def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], hosts: HostOverview) -> str:
+def _junit_report(diagnosis: Diagnosis, results: Collection[CheckResults], overview: HostOverview) -> str:
     """Render junit.xml from the reported findings of all roles and their counts of passed and skipped subjects."""
     findings = chain.from_iterable(role_results.reported() for role_results in results)
     unreported_counts = chain.from_iterable(role_results.quiet_counts for role_results in results)
-    return junit(diagnosis, findings, hosts.roles, unreported_counts)
+    return junit(diagnosis, findings, overview.roles, unreported_counts)
 
 
 def _findings_to_draw(results: Iterable[CheckResults], details: CheckDetails) -> Iterator[Finding]:
@@ -126,15 +126,15 @@ def field_labels(checks: Iterable[Check]) -> dict[str, dict[str, str]]:
 
     Fields without a distinctive description are left out.
     """
-    return {check.id: _describe_paths(check) for check in checks}
+    return {check.id: _field_labels_of_check(check) for check in checks}
 
 
-def _describe_paths(check: Check) -> dict[str, str]:
+def _field_labels_of_check(check: Check) -> dict[str, str]:
     """Return a label for each field that a check reads, by dotted path: the first clause of the field's description in the schema.
 
     A label is left out if it is ambiguous, a single word or too long.
     """
-    clauses = {path: _first_clause(_description([*check.subjects_path, *path.split(".")])) for path in check.paths}
+    clauses = {path: _first_clause(_schema_description([*check.subjects_path, *path.split(".")])) for path in check.paths}
     # Two sources of one type, such as two pings, have the same descriptions.
     uses = Counter(clauses.values())
     return {
@@ -142,7 +142,7 @@ def _describe_paths(check: Check) -> dict[str, str]:
     }
 
 
-def _description(path: list[str]) -> str:
+def _schema_description(path: list[str]) -> str:
     """Return the schema's description of the fact at a path that begins with "facts" or "fleet", or "" if it has none."""
     schema: Mapping[str, Any] = known_schemas()[path[0]]
     for name in path[1:]:

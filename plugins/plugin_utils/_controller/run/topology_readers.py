@@ -25,7 +25,7 @@ from msgspec import Struct, field
 from ....module_utils._host.collector.command import Command, Output
 from ..record.record import Record
 from ..topology.loading import nsdb_failure
-from .nsdb_files import Ensemble, preceded_by
+from .nsdb_files import Ensemble, with_shell_prefix
 
 Source = Literal["part", "root", "whole", "shorter", "nsdb", "api", "unconfirmed"]
 
@@ -42,12 +42,12 @@ API_DETAILS = ("topology.host_bindings", "topology.subnets", "topology.neutron_c
 
 # Readers are taken from each group in turn, because kinds of host fail for different reasons: no Python, no configuration, a firewall.
 _GROUPS_IN_TURN = ("api", "zookeeper", "gateway", "compute")
-_NSDB_READERS = 4
-_API_READERS = 3
-_FILE_READERS = 7
+_MAX_NSDB_CLIENTS = 4
+_MAX_API_READERS = 3
+_MAX_CANDIDATES_PER_GROUP = 7
 # After attempts that took this long, ZooKeeper is slow or the topology is large. Another host would only add to the load.
-_NSDB_TIMEOUT_S = 15
-_FILES_TIMEOUT_S = 60
+_MAX_FAILED_CLIENT_TIME_S = 15
+_MAX_FAILED_FILE_READ_TIME_S = 60
 _ROLES_WITHOUT_TOPOLOGY = frozenset({"zookeeper", "cassandra", "report"})
 _ROLES_WITH_NEUTRON = frozenset({"topology", "vm"})
 _PROGRESS_FILE = "plan/topology.json"
@@ -95,35 +95,37 @@ class Progress(Struct):
 
         The lists are only useful before the topology has been read. The partial read of a confirmation round is not compared with them.
         """
-        is_partial_confirmation = source == "part" and bool(self.part)
-        return self.wants_neutron and not self.source and not is_partial_confirmation
+        is_partial_confirmation = source == "part" and bool(self.part)  # only a confirmation round lists UUIDs in `part`
+        is_topology_read = bool(self.source)
+        return self.wants_neutron and not is_topology_read and not is_partial_confirmation
 
-    def wants(self, host: str, source: Source) -> bool:
-        """Return whether the host should still try this source: no attempt has succeeded, and the failures have not ruled it out.
+    def should_try(self, host: str, source: Source) -> bool:
+        """Return whether the host should try this source of the topology: nothing has succeeded yet, and no failure rules it out.
 
         Hosts stop reading ZooKeeper once failed attempts have taken too long. The fallbacks "shorter" (less history) and "unconfirmed" (no
         quorum) are only tried on the server with the most suitable data files.
         """
-        may_query_zookeeper = self.nsdb_s < _NSDB_TIMEOUT_S and host not in self.failed_clients
+        may_query_zookeeper = self.nsdb_s < _MAX_FAILED_CLIENT_TIME_S and host not in self.failed_clients
         is_useful = {
-            "part": may_query_zookeeper and not self.needs_whole,
-            "root": not self.ensemble.generation,
-            "whole": self.ensemble.wasted_s < _FILES_TIMEOUT_S,
+            "part": may_query_zookeeper and not self.needs_whole,  # a ZooKeeper client reads only the relevant objects
+            "root": not self.ensemble.generation,  # a MidoNet host reports its generation and NSDB's root path
+            "whole": self.ensemble.wasted_s < _MAX_FAILED_FILE_READ_TIME_S,  # a ZooKeeper server reads its data files
             "shorter": self.ensemble.size > 1 and host == self.ensemble.host_with_longest_history(),
-            "nsdb": may_query_zookeeper,
+            "nsdb": may_query_zookeeper,  # a ZooKeeper client reads everything
             "api": True,
             "unconfirmed": host == self.ensemble.host_with_latest_zxid(),
         }
-        return not self.source and is_useful[source]
+        is_topology_read = bool(self.source)
+        return not is_topology_read and is_useful[source]
 
-    def add(self, host: str, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
+    def record_attempt(self, host: str, source: Source, outputs: Collection[Output], succeeded: bool) -> None:
         """Record an attempt's result: the host and duration of a success, or the lost time and the error of a failed NSDB client."""
         seconds = sum(output.duration_ms for output in outputs) / 1000
         if source == "nsdb" and not succeeded:
             self.nsdb_s += seconds
             self.failed_clients.append(host)
-        if source == "nsdb" and outputs and not succeeded:
-            self.nsdb_failure = self.nsdb_failure or f"{host}: {nsdb_failure(next(iter(outputs)))}"
+            if outputs:
+                self.nsdb_failure = self.nsdb_failure or f"{host}: {nsdb_failure(next(iter(outputs)))}"
         if succeeded:
             self.source = source
             self.reader = host
@@ -146,7 +148,7 @@ def plan(record: Record, available: Collection[str], collected_again: Collection
     progress = Progress(wants_neutron=wants_neutron(record), ensemble=Ensemble(len(record.hosts_in("zookeeper"))))
     if collected_again is not None and attempts:
         _forget_snapshot(record, (*SNAPSHOT_COMMANDS, *API_DETAILS) if api_readers else SNAPSHOT_COMMANDS)
-        progress.outdated = [host for host in api_readers if host not in collected_again]
+        progress.outdated = [host for host in api_readers if host not in collected_again]  # these must query the API afresh
     progress.save(record)
     return attempts
 
@@ -163,27 +165,34 @@ def confirmation_attempts(record: Record, available: Collection[str], reads_part
     """
     progress = Progress.of(record)
     sources = ["api"] if progress.source == "api" else ["part", "nsdb", "api"]
-    if progress.of_files:
-        # The root path is already known. But the first attempt also queries Neutron, and only an API host may have credentials for that.
+    successful_file_read = progress.of_files
+    if successful_file_read:
+        # The "root" attempt finds NSDB's root path, which is already known. It is kept because whichever host goes first also queries
+        # Neutron, and an API host may be the only one with credentials for that.
         sources.append("root")
     attempts = _attempts(record, available, reads_part)
-    return [attempt for attempt in attempts if attempt["source"] in sources or attempt == progress.of_files]
+    return [attempt for attempt in attempts if attempt["source"] in sources or attempt == successful_file_read]
 
 
 def wants_neutron(record: Record) -> bool:
     """Return whether the run evaluates a role that compares MidoNet with Neutron, and so needs Neutron's objects."""
-    return not record.run.playbook.reads_only_topology and not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles or ["topology"])
+    runs_all_roles = not record.run.roles
+    compares_with_neutron = runs_all_roles or not _ROLES_WITH_NEUTRON.isdisjoint(record.run.roles)
+    return compares_with_neutron and not record.run.playbook.reads_only_topology
 
 
 def _attempts(record: Record, available: Collection[str], reads_part: bool = False) -> list[Attempt]:
     """Return every attempt that the available hosts can make to read the topology, in order; none if no selected role needs it.
 
-    A partial read comes first if `reads_part` is set or the playbook is about particular VMs. The module's docstring explains the sources.
+    A partial read comes first if `reads_part` is set or the playbook is about particular VMs.
+    Next, a MidoNet host reports NSDB's root path, and the ZooKeeper servers read their data files with the "whole" requested history, or a
+    "shorter" one. The fallbacks are a ZooKeeper client ("nsdb"), MidoNet's API, and data files that no quorum confirms ("unconfirmed").
     """
-    if _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles or ["topology"]):
+    runs_all_roles = not record.run.roles
+    if not runs_all_roles and _ROLES_WITHOUT_TOPOLOGY.issuperset(record.run.roles):
         return []
     candidates = {group: _candidates(record, available, group) for group in _GROUPS_IN_TURN}
-    clients = _interleave_groups(candidates)[:_NSDB_READERS]
+    clients = _interleave_groups(candidates)[:_MAX_NSDB_CLIENTS]
     servers = candidates["zookeeper"]
     midonet_hosts = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
     hosts_by_source: dict[Source, list[str]] = {
@@ -192,7 +201,7 @@ def _attempts(record: Record, available: Collection[str], reads_part: bool = Fal
         "whole": servers,
         "shorter": servers,
         "nsdb": clients,
-        "api": candidates["api"][:_API_READERS],
+        "api": candidates["api"][:_MAX_API_READERS],
         "unconfirmed": servers,
     }
     return [Attempt(host=host, source=source) for source, hosts in hosts_by_source.items() for host in hosts]
@@ -205,7 +214,7 @@ def without_api_details(commands: Iterable[Command]) -> list[Command]:
 
 def _in_brief_mode(listing: Command) -> Command:
     """Return the API listing command in its brief mode, because a large cloud needs many seconds to list its ports and chains."""
-    return preceded_by("brief=yes", listing)
+    return with_shell_prefix("brief=yes", listing)
 
 
 def has_read_nsdb(outputs: Iterable[Output]) -> bool:
@@ -216,13 +225,13 @@ def has_read_nsdb(outputs: Iterable[Output]) -> bool:
 def _candidates(record: Record, available: Collection[str], group: str) -> list[str]:
     """Return the first few available hosts of a group that could read the topology, skipping those that did not respond."""
     members = (host for host in record.hosts_in(group) if host in available)
-    return list(islice((host for host in members if not record.failed_to_respond(host)), _FILE_READERS))
+    return list(islice((host for host in members if not record.failed_to_respond(host)), _MAX_CANDIDATES_PER_GROUP))
 
 
 def _interleave_groups(candidates: Mapping[str, list[str]]) -> list[str]:
     """Return the first host of each group, then the second of each, and so on, without duplicates."""
     hosts = []
-    for position in range(_NSDB_READERS):
+    for position in range(_MAX_NSDB_CLIENTS):
         hosts += [members[position] for members in candidates.values() if position < len(members)]
     return list(dict.fromkeys(hosts))
 

@@ -179,4 +179,4 @@ def test_ten_thousand_broken_hosts_fit_in_five_megabytes(causes: int) -> None:
 
 def test_every_stage_that_is_coloured_on_the_screen_has_a_sign_on_the_page():
     coloured = {status for status, (_mark, style) in path_screen._STAGE_MARKS.items() if style in ("red", "yellow")}
-    assert coloured <= vm_page._SIGN_OF_STATUS.keys()
+    assert coloured <= vm_page._ICON_BY_STATUS.keys()

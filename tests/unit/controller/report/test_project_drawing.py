@@ -40,7 +40,7 @@ def page_of(drawing: Drawing, *chosen: str) -> str:
 
 def test_a_project_is_drawn_with_its_egress_path_and_without_its_neighbours():
     topology = CLOUDS["5.6.0"]()
-    drawing = Drawings(topology, {}).of(topology.ports[WEB1].project)
+    drawing = Drawings(topology, {}).draw_project(topology.ports[WEB1].project)
     [tree] = drawing.trees
     assert outline(tree) == "edge (public (r-alpha (alpha-db (db1), alpha-web (tool1, vpn1, web1, web2, web-vip, balancer))))"
     assert [node.name for node in drawing.nodes() if node.is_foreign] == ["edge", "public"]
@@ -53,7 +53,7 @@ def test_a_project_is_drawn_with_its_egress_path_and_without_its_neighbours():
 def test_each_device_and_running_vm_belongs_to_one_drawing(name):
     topology = CLOUDS[name]()
     cloud = Drawings(topology, {})
-    drawn = [node.id for project in cloud.projects() for node in cloud.of(project).nodes() if not node.is_foreign]
+    drawn = [node.id for project in cloud.projects() for node in cloud.draw_project(project).nodes() if not node.is_foreign]
     assert len(drawn) == len(set(drawn))
     assert {*topology.routers, *topology.bridges, *RunningVms(topology).by_port} <= set(drawn)
 
@@ -61,7 +61,7 @@ def test_each_device_and_running_vm_belongs_to_one_drawing(name):
 def test_an_inactive_port_is_marked_but_not_as_broken():
     topology = CLOUDS["5.6.0"]()
     topology.ports[uuid("port:db1")].active = False
-    drawing = Drawings(topology, {topology.ports[WEB1].server: "crashed"}).of(topology.ports[WEB1].project)
+    drawing = Drawings(topology, {topology.ports[WEB1].server: "crashed"}).draw_project(topology.ports[WEB1].project)
     marks = {node.name: node.marks for node in drawing.nodes() if node.marks}
     assert marks == {"web1": [Mark("fail", "crashed")], "db1": [Mark("off", "port inactive")]}
 
@@ -71,7 +71,7 @@ def test_a_long_list_is_folded_but_not_what_is_chosen_or_broken():
     topology.bridges.fill([Bridge("net")])
     topology.ports.fill(Port(f"p{number}", "bridge", "net", host_id="host", interface=f"tap{number}") for number in range(80))
     topology.link()
-    shown, folded = page_of(Drawings(topology, {"p70": "lost"}).of(None), "p60").split("<summary>and 60 more</summary>")
+    shown, folded = page_of(Drawings(topology, {"p70": "lost"}).draw_project(None), "p60").split("<summary>and 60 more</summary>")
     assert "tap60" in shown and "tap70" in shown
     assert folded.count("<li>") == 60
     assert "Only a part of the topology was read" in shown
@@ -84,7 +84,7 @@ def test_a_long_ring_of_routers_is_drawn_in_pieces():
     links = [ends for pair in pairwise([*routers, "r0"]) for ends in (pair, pair[::-1])]
     topology.ports.fill(Port(f"{near}-{far}", "router", near, peer_id=f"{far}-{near}") for near, far in links)
     topology.link()
-    drawing = Drawings(topology, {}).of(None)
+    drawing = Drawings(topology, {}).draw_project(None)
     assert len(drawing.trees) > 1
     assert page_of(drawing).count("link to r") == len(links)
 

@@ -104,7 +104,7 @@ class ConfirmationRound:
         earlier_vms: dict[str, Vm],
     ) -> None:
         self.facts = facts
-        self.fleet = facts.indexed()
+        self.fleet = facts.build_fleet_index()
         self.topology = facts.topology
         self.has_partial_snapshot = bool(self.topology.searched_hosts)
         self.findings = findings
@@ -144,7 +144,7 @@ class ConfirmationRound:
         has_lost_port = any(map(self.topology.ports.lacks, finding.values.get(AFFECTED_PORTS, ())))
         if has_lost_port or self._has_expired_in_time(finding):
             return True
-        entries = self.facts.of_fleet["revalidated_flows"] or ()
+        entries = self.facts.fleet_facts["revalidated_flows"] or ()
         return any(entry.host == finding.subject.host and finding.values.get("traffic") in entry.agreeing for entry in entries)
 
     def now_agrees_with_flow(self, flow: Finding) -> bool:
@@ -156,7 +156,7 @@ class ConfirmationRound:
     @cached_property
     def _earlier_replays(self) -> list[FlowReplay]:
         """The results of simulating the previously sampled flows against this round's topology."""
-        return build_replays(index_hosts(self.facts.replaced, self.topology))
+        return build_replays(index_hosts(self.facts.hosts_before_refresh, self.topology))
 
     def _has_expired_in_time(self, flow: Finding) -> bool:
         """Return whether an outdated flow was still correct when sampled, or this round came within a minute of the topology change.
@@ -203,7 +203,7 @@ class ConfirmationRound:
         A possibly hung agent is checked by watching its host, which needs no topology.
         """
         lacks_topology = not self.topology.origin.host and not problem.needs_watch
-        return lacks_topology or not problem.hosts <= self.facts.renewed
+        return lacks_topology or not problem.hosts <= self.facts.refreshed_hosts
 
     def covers_its_hosts(self, earlier: Mapping[str, PortState]) -> bool:
         """Return whether this round's partial snapshot has all the ports of the hosts that it collected from.
@@ -212,7 +212,7 @@ class ConfirmationRound:
         """
         ports = self.topology.ports
         were_bound = {port for port, state in earlier.items() if state.host_id in self.topology.searched_hosts}
-        taps = {tap for host in self.facts.renewed for tap in self.fleet.by_name[host].taps if tap.startswith("tap")}
+        taps = {tap for host in self.facts.refreshed_hosts for tap in self.fleet.by_name[host].taps if tap.startswith("tap")}
         known_taps = {name for port in ports.values() for name in (port.interface, tap_name(port.id))}
         return were_bound.issubset(ports) and taps <= known_taps and not ports.malformed
 
@@ -471,7 +471,7 @@ class Confirmation(Struct):
 
     def _clear_resampled(self, this_round: ConfirmationRound) -> None:
         """Mark as refuted the inconclusive findings of packet loss that passed with this round's new traffic samples."""
-        for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.renewed):
+        for finding in self.resampling.cleared_by(this_round.passed, this_round.facts.refreshed_hosts):
             self.revised_findings[finding_key(finding)] = _downgrade_to_info(finding, "refuted")
 
     def _open_new_problems(self, by_problem_key: dict[str, list[Finding]], this_round: ConfirmationRound, had_gap: bool) -> None:
@@ -509,7 +509,7 @@ class Confirmation(Struct):
         }
         for vm in this_round.vms.values():
             port = this_round.topology.ports.get(vm.port)
-            if port is None or vm.host not in this_round.facts.renewed or vm.port in decided_ports:
+            if port is None or vm.host not in this_round.facts.refreshed_hosts or vm.port in decided_ports:
                 continue
             is_in_doubt = vm.attachment == "unproven" and not is_newly_bound(this_round.topology, port)
             if is_in_doubt or (vm.port in self.latest_state.vms and vm.attachment == "plugged"):
@@ -529,7 +529,7 @@ class Confirmation(Struct):
         """
         new_failures = self._new_failures(this_round)
         if this_round.has_partial_snapshot:
-            self.revised_findings |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.renewed}
+            self.revised_findings |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.refreshed_hosts}
         elif new_failures:
             self.revised_findings |= new_failures
             self.latest_state.groups = list(redundancy_groups(this_round.fleet))

@@ -39,7 +39,7 @@ from .. import options as run_options
 from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
 from ..options import Options
-from ..record_dir import free_path, has_free_space, last_healthy, short_path, unused_path
+from ..record_dir import reserve_record_path, has_free_space, last_healthy, short_path, reserve_subdirectory
 from ..state import Invocation, RunState
 from . import slices, watch
 
@@ -137,7 +137,7 @@ def reopen(run: RunState) -> None:
         run.open(_anonymise(run, record, settings, parent_of_copy))
         return
     if not can_write_in_place:
-        record = merging.copied(record, free_path(writable_directory))
+        record = merging.copied(record, reserve_record_path(writable_directory))
     _save_analysis_settings(record, settings)
     run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
 
@@ -233,7 +233,7 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
 
     The mapping between real names and aliases is saved next to the copy.
     """
-    target = unused_path(directory, f"{record.path.name}-anonymised")
+    target = reserve_subdirectory(directory, f"{record.path.name}-anonymised")
     copy, aliases = merging.anonymised(record, target)
     aliases_file = f"{target.name}.aliases.json"
     with contextlib.suppress(OSError):
@@ -253,7 +253,7 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
 
 def _new_path(run: RunState, host_count: int) -> Path:
     """Reserve the directory for a new record of that many hosts."""
-    return free_path(_usable_directory(run, run_options.record_dir(run.options.record_dir), host_count))
+    return reserve_record_path(_usable_directory(run, run_options.record_dir(run.options.record_dir), host_count))
 
 
 def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:

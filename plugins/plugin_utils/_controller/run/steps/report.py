@@ -36,7 +36,7 @@ def diagnose(run: RunState) -> None:
     local_report = "" if is_record_temporary else short_path(record.path / "report.html")
     text = screen(diagnosis, invocation.width, invocation.is_coloured, shared_report or local_report)
     run.say("\n" + text.rstrip("\n") + "\n")
-    EarlyCauses(record, run.say).account_for(diagnosis)
+    EarlyCauses(record, run.say).print_corrections(diagnosis)
 
     # Write files after printing, so that a full or slow disk does not delay the result.
     run.outcome.tool_errors += diagnosis["tool_errors"]

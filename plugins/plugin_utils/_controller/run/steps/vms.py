@@ -314,7 +314,7 @@ def _port_evidence(record: Record, ports: Sequence[tuple[ResolvedEndpoint, str |
     Args:
         ports: Each port with the inventory name of its host, or None if that is unknown.
     """
-    fleet = LoadedFacts(record).indexed()
+    fleet = LoadedFacts(record).build_fleet_index()
     vm_lookup = VmLookup(fleet)
     bindings = {binding.port: binding for binding in fleet.bindings if binding.host in fleet.by_name}
     gateways = record.hosts_in("gateway")
