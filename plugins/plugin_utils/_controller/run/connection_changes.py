@@ -65,7 +65,7 @@ def connection_changes(before: Record | HistoryWindow, after: Record, accepts_ne
         states.update(record.run.lookup.states)
     context = _Context(CheckConfig.of(after), accepts_neutron_changes, window, after.path, states)
     if isinstance(before, HistoryWindow):
-        return {**_compare_topologies(before.then, before.now, context), "from_log": t("past.compared", reach=before.reach)}
+        return {**_compare_topologies(before.at_start, before.now, context), "from_log": t("past.compared", reach=before.coverage_note)}
     earlier, later = topology_of(before), topology_of(after)
     has_earlier, has_later = _is_comparable(earlier), _is_comparable(later)
     if has_earlier and has_later:
@@ -96,8 +96,8 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
         not_compared="",
         gaps=gaps,
         changes=changes,
-        came=difference.came,
-        went=difference.went,
+        came=difference.added_vms,
+        went=difference.removed_vms,
         not_simulated=difference.not_simulated,
         unaddressed=difference.unaddressed,
         counts=any(change["kind"] in WAIVABLE and not (change["waiver"] or change["accepted"]) for change in changes),
@@ -140,14 +140,14 @@ def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[Co
     VMs that Nova has shelved are skipped. If a VM's state in Nova is unknown, the text mentions shelving as a possibility. Comparing two
     records does not need this, because a lost binding then shows up as a cause on the VM's host.
     """
-    for vm in window.unbound():
+    for vm in window.unbound_vms():
         vm_id = window.now.owner(vm.port_id).server
         state = context.nova_states.get(vm_id or "")
         if state and state.status.startswith("SHELVED"):
             continue
         may_be_shelved = bool(vm_id) and not state
         reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound")
-        change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.then)
+        change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.at_start)
         yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}
 
 

@@ -9,7 +9,7 @@ from contextlib import suppress
 
 from ..network.service import Service
 from ..texts import t
-from ..topology.diff.edits import Edit, Versions, find_edit
+from ..topology.diff.edits import Edit, TopologyVersions, find_edit
 from ..topology.diff.history_window import HistoryWindow
 from ..topology.explain import names
 from ..topology.model import group_by
@@ -32,7 +32,7 @@ def describe_connection_history(window: HistoryWindow, endpoints: Sequence[Resol
     source, destination = (_resolve_in_earlier_topology(window, endpoint) for endpoint in endpoints)
     if absent := _describe_new_ports(window, (source, destination)):
         return absent
-    earlier = ask(window.then, build_question(window.then, source, destination, traffic))
+    earlier = ask(window.at_start, build_question(window.at_start, source, destination, traffic))
     if earlier.verdict is not Reachability.REACHES:
         return [earlier.summary]
     return _describe_lost_traffic(window, [earlier]) or [t("past.still", traffic=_describe_connection(earlier))]
@@ -48,9 +48,9 @@ def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint]
     Returns:
         Clauses for the screen.
     """
-    old_ports = [_resolve_in_earlier_topology(window, port) for port in ports if port["kind"] == "vm" and port["port"] in window.then.ports]
-    explainer = DropExplainer(window.then)
-    answers = [answer for port in old_ports for answer in simulate_prerequisites(window.then, port, service, explainer).answers]
+    old_ports = [_resolve_in_earlier_topology(window, port) for port in ports if port["kind"] == "vm" and port["port"] in window.at_start.ports]
+    explainer = DropExplainer(window.at_start)
+    answers = [answer for port in old_ports for answer in simulate_prerequisites(window.at_start, port, service, explainer).answers]
     passed = [answer for answer in answers if answer.verdict is Reachability.REACHES]
     blocked = [_describe_connection(answer) for answer in answers if answer.verdict is Reachability.BLOCKED]
     clauses = _describe_new_ports(window, ports)
@@ -63,7 +63,7 @@ def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint]
 def _describe_new_ports(window: HistoryWindow, endpoints: Iterable[ResolvedEndpoint]) -> list[str]:
     """Return a clause for each VM port among the endpoints that did not exist in the earlier topology."""
     vm_ports = (endpoint["port"] for endpoint in endpoints if endpoint["kind"] == "vm")
-    new_ports = (port for port in vm_ports if port and port not in window.then.ports)
+    new_ports = (port for port in vm_ports if port and port not in window.at_start.ports)
     return [t("past.absent", port=names.port(window.now, port)) for port in new_ports]
 
 
@@ -74,7 +74,7 @@ def _resolve_in_earlier_topology(window: HistoryWindow, endpoint: ResolvedEndpoi
     """
     is_by_name = endpoint["kind"] == "vm" and endpoint["asked"].partition("@")[0] not in (*endpoint["floating"], *endpoint["addresses"])
     with suppress(EndpointNotFound):
-        return resolve_endpoint(window.then, endpoint["port"] if is_by_name else endpoint["asked"])
+        return resolve_endpoint(window.at_start, endpoint["port"] if is_by_name else endpoint["asked"])
     return endpoint
 
 
@@ -98,11 +98,11 @@ def _describe_breaking_change(window: HistoryWindow, earlier: Answer, later: Ans
     summary of the current simulation.
     """
     for port_id in (earlier.question.source.port, earlier.question.destination.port):
-        if port_id and port_id in window.then.ports and port_id not in window.now.ports:
+        if port_id and port_id in window.at_start.ports and port_id not in window.now.ports:
             return window.last_event(port_id).text
     if later.verdict is Reachability.UNKNOWN:
         return later.summary
-    found = find_edit(Versions(window.then, window.now, own_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)
+    found = find_edit(TopologyVersions(window.at_start, window.now, examined_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)
     unidentified_edit = Edit("", "")
     events = window.events_behind(found.edit if found else unidentified_edit, earlier.question)
     return "; ".join(event.text for event in events) or later.summary

@@ -75,7 +75,7 @@ def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(win
 @pytest.mark.parametrize(("status", "words"), [("SHELVED_OFFLOADED", []), ("ACTIVE", ["host"]), (None, ["shelved"])])
 def test_an_unbound_vm_is_a_loss_unless_nova_has_shelved_it(record, status, words):
     window = HistoryWindow(cloud(), at("16:28:50"))
-    [vm] = window.unbound()
+    [vm] = window.unbound_vms()
     window.now.ports[vm.port_id].server = "a-vm"
     record.assume({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
     changes = pipeline.compare(window, record)["connections"]["changes"]

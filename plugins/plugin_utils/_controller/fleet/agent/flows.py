@@ -305,7 +305,7 @@ def _missed_change(window: HistoryWindow, replay: FlowReplay, path: Sequence[str
 
     A change from before the agent started is a coincidence, because the agent cannot have missed it.
     """
-    event = window.last_ending(partial(replay.revalidator.agrees_with, replay.flow), path)
+    event = window.last_event_invalidating(partial(replay.revalidator.agrees_with, replay.flow), path)
     uptime_s = replay.host.agent["uptime_s"]
     if event and uptime_s and event.age_s > uptime_s:
         return None

@@ -429,7 +429,7 @@ def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], HistoryW
 def _describe_former_endpoints(window: HistoryWindow, names: Sequence[str], service: Service) -> list[str]:
     """Describe what happened to a VM or floating IP that is no longer found; return no lines if it was missing at midonet_since too."""
     try:
-        ends, _choices = _resolve_endpoints(window.then, names)
+        ends, _choices = _resolve_endpoints(window.at_start, names)
     except UserError:
         return []
     is_trace = len(names) == 2  # locate takes a single name
@@ -442,8 +442,8 @@ def _describe_former_endpoints(window: HistoryWindow, names: Sequence[str], serv
 
 def _history_notes(window: HistoryWindow, clauses: Iterable[str]) -> list[tuple[str, str]]:
     """Label statements about the past with the time of midonet_since, and add a note on how far back ZooKeeper's log reaches."""
-    notes = [(t("past.at", when=window.when), clause) for clause in clauses]
-    return [*notes, (t("word.log"), window.reach)]
+    notes = [(t("past.at", when=window.start_text), clause) for clause in clauses]
+    return [*notes, (t("word.log"), window.coverage_note)]
 
 
 def _has_host_evidence(record: Record, host: str) -> bool:

@@ -96,7 +96,7 @@ class Attribution:
         """
         space = self._space
         space.collect_garbage()
-        located = self._simulator.examine(sender, witness) or LocatedEdit(CONTRADICTED)
+        located = self._simulator.locate_edit(sender, witness) or LocatedEdit(CONTRADICTED)
         cause = self._simulator.cause(located.edit, sender.passing, witness)
         if sender.passing is None:  # the outside
             receivers = self._receivers_behind(located, witness, sender_devices=()) or space.everything
@@ -182,7 +182,7 @@ def headers_in_scope(space: Space, located: LocatedEdit, witness: Connections, a
         witness: The example connection that led to the edit, as a set.
         addresses: The address fields in which to try the edit's prefixes.
     """
-    conditions = [condition for rule in located.applied for condition in _service_conditions(space, rule)]
+    conditions = [condition for rule in located.matched_rules for condition in _service_conditions(space, rule)]
     with suppress(MalformedAddress):
         conditions += [variable.within(Prefix(prefix)) for prefix in located.edit.prefixes for variable in addresses]
     scope = space.everything

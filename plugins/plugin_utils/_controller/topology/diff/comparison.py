@@ -24,7 +24,7 @@ from ..symbolic.neighbours import UNKNOWN_ARP_ANSWER
 from ..symbolic.sets import AddressVariable
 from .attribution import CONTRADICTED, Attribution
 from .change import Change, Describer, Kind, NamedEndpoint
-from .ipv6 import filter_changes
+from .ipv6 import ipv6_filter_changes
 from .witness import Sender, WitnessSimulator, explain_unknown
 
 
@@ -34,8 +34,8 @@ class Changes(Struct, frozen=True):
     Attributes:
         changes: The changed connections, with losses first.
         contradicted: Example connections that differ in the symbolic sets but not in the simulator, which is a bug in this collection.
-        came: The names of the VMs that run only in the later topology.
-        went: The names of the VMs that run only in the earlier topology, except stranded VMs.
+        added_vms: The names of the VMs that run only in the later topology.
+        removed_vms: The names of the VMs that run only in the earlier topology, except stranded VMs.
         stranded: The VMs that are no longer active and whose host's agent has died, by host name.
         not_simulated: The number of senders with connections that could not be computed in one topology or both.
         unaddressed: The number of running VMs without a known IPv4 address.
@@ -43,8 +43,8 @@ class Changes(Struct, frozen=True):
 
     changes: list[Change]
     contradicted: list[str]
-    came: list[str]
-    went: list[str]
+    added_vms: list[str]
+    removed_vms: list[str]
     stranded: dict[str, list[NamedEndpoint]]
     not_simulated: int
     unaddressed: int
@@ -61,14 +61,14 @@ def changes(earlier: Topology, later: Topology) -> Changes:
     with header_space(earlier, later) as space:
         before, after = SymbolicCloud(earlier, space), SymbolicCloud(later, space)
         comparison = _Comparison(before, after)
-        all_changes = sorted([*comparison.changes(), *filter_changes(before, after)], key=_display_order)
-    gone_by_host = _by_failed_host(later, _vms_only_in(before, after))
+        all_changes = sorted([*comparison.changes(), *ipv6_filter_changes(before, after)], key=_display_order)
+    stranded, removed = _split_by_dead_agent(later, _vms_only_in(before, after))
     return Changes(
         changes=[change for change in all_changes if change.cause.edit is not CONTRADICTED],
         contradicted=[change.cause.example for change in all_changes if change.cause.edit is CONTRADICTED],
-        came=sorted({vm.name for vm in _vms_only_in(after, before)}),
-        went=sorted({vm.name for vm in gone_by_host.pop("", ())}),
-        stranded=gone_by_host,
+        added_vms=sorted({vm.name for vm in _vms_only_in(after, before)}),
+        removed_vms=sorted({vm.name for vm in removed}),
+        stranded=stranded,
         not_simulated=comparison.not_simulated,
         unaddressed=len({*before.vms.unaddressed, *after.vms.unaddressed}),
     )
@@ -90,15 +90,15 @@ class _Differences:
         self._simulator = WitnessSimulator(passing, failing, passing_is_later=kind == "gained")
         self._describer = describer
         receiver = self._space.receiver
-        # `_absent` holds the connections to receivers that `failing` lacks. As a rule, these do not count as a change.
+        # `_to_absent_receivers` holds the connections to receivers that `failing` lacks. As a rule, these do not count as a change.
         new_or_gone = {*passing.topology.ports, *passing.topology.routers} - {*failing.topology.ports, *failing.topology.routers}
         vms = passing.vms.by_port.keys() - failing.vms.by_port.keys()
-        self._absent = self._space.union(map(receiver.equal_to, sorted(new_or_gone | vms)))
+        self._to_absent_receivers = self._space.union(map(receiver.equal_to, sorted(new_or_gone | vms)))
         for port in passing.topology.router_ports:
             if port.address and port.id in new_or_gone:
-                self._absent |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
+                self._to_absent_receivers |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
         # A new VM that the outside can reach does count.
-        self._absent_for_outside = self._absent - receiver.within(frozenset(vms)) if kind == "gained" else self._absent
+        self._ignored_from_outside = self._to_absent_receivers - receiver.within(frozenset(vms)) if kind == "gained" else self._to_absent_receivers
         moved = _moved_floating_ips(passing.topology, failing.topology) if kind == "lost" else frozenset()
         self._to_moved_floating_ips = self._space.server.within(moved)
         # Senders are grouped by their failing connections, so that equal sets are explained together.
@@ -115,12 +115,13 @@ class _Differences:
             worse: The same for the failing snapshot.
         """
         space = self._space
-        absent = self._absent if sender.passing else self._absent_for_outside
+        is_from_outside = sender.passing is None
+        ignored = self._ignored_from_outside if is_from_outside else self._to_absent_receivers
         worse_to_any_receiver = space.receiver.forget(worse)
         # A floating IP outlives its VM, so a service that its new VM does not answer does count as lost.
-        absent -= self._to_moved_floating_ips - space.possibly(worse_to_any_receiver)
+        ignored -= self._to_moved_floating_ips - space.possibly(worse_to_any_receiver)
         # `better` keeps its random choices, so that an example can name the port that SNAT must pick.
-        always_failing = better - space.possibly(worse) - absent
+        always_failing = better - space.possibly(worse) - ignored
         better_on_all_paths = space.certainly(space.receiver.forget(better))
         sometimes_failing = (
             (better - worse_to_any_receiver) & better_on_all_paths & space.possibly(worse_to_any_receiver)
@@ -153,7 +154,8 @@ class _Comparison:
 
     def changes(self) -> list[Change]:
         """Return the lost, gained and newly unknown connections of the outside and of each VM that runs in both snapshots."""
-        for old, new in tracked([(None, None), *_common_vms(self._before, self._after)], "comparing the connections of VMs"):
+        outside_sender = (None, None)
+        for old, new in tracked([outside_sender, *_common_vms(self._before, self._after)], "comparing the connections of VMs"):
             self._compare(old, new)
         return [*self._lost.changes(), *self._gained.changes(), *self._unknown_changes()]
 
@@ -174,8 +176,8 @@ class _Comparison:
         differing = (space.possibly(space.receiver.forget(before ^ after)) - unknown) & space.valid
         before = self._without_own_networks(old, before & differing)
         after = self._without_own_networks(old, after & differing)
-        self._lost.add(Sender(old, new), before, after)
-        self._gained.add(Sender(new, old), after, before)
+        self._lost.add(Sender(passing=old, failing=new), before, after)
+        self._gained.add(Sender(passing=new, failing=old), after, before)
 
     def _without_own_networks(self, sender: RunningVm | None, labelled: Connections) -> Connections:
         """Remove connections to or from outside addresses that overlap the tenant's own subnets in either snapshot.
@@ -188,14 +190,14 @@ class _Comparison:
         """
         space = self._space
         if sender:
-            return labelled & (self._outside_for(sender.port_id, space.server) | ~space.receiver.equal_to(OUTSIDE))
+            return labelled & (self._external_in_both(sender.port_id, space.server) | ~space.receiver.equal_to(OUTSIDE))
         receivers_by_clients = defaultdict(list)
         for receiver in space.receiver.names:
             if receiver != OUTSIDE:
-                receivers_by_clients[self._outside_for(receiver, space.client)].append(receiver)
+                receivers_by_clients[self._external_in_both(receiver, space.client)].append(receiver)
         return labelled & space.union(clients & space.receiver.within(frozenset(uuids)) for clients, uuids in receivers_by_clients.items())
 
-    def _outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
+    def _external_in_both(self, receiver: str, variable: AddressVariable) -> Connections:
         """Return the connections whose client or server address (`variable`) is external in both snapshots.
 
         Args:
@@ -265,15 +267,18 @@ def _vms_only_in(cloud: SymbolicCloud, other: SymbolicCloud) -> list[RunningVm]:
     return [vm for vm in cloud.vms.running if vm.port_id not in ports_in_other]
 
 
-def _by_failed_host(topology: Topology, vms: list[RunningVm]) -> dict[str, list[NamedEndpoint]]:
-    """Group VMs by the name of the host that they are still bound to, if its agent is dead. All other VMs are under the key ""."""
-    dead = {host.id for host in topology.hosts.values() if host.alive is False}
+def _split_by_dead_agent(topology: Topology, vms: list[RunningVm]) -> tuple[dict[str, list[NamedEndpoint]], list[NamedEndpoint]]:
+    """Split VMs into ({host name: the VMs still bound to that host, whose agent is dead}, all other VMs)."""
+    dead_host_ids = {host.id for host in topology.hosts.values() if host.alive is False}
     by_host = defaultdict(list)
+    others = []
     for vm in vms:
         port = topology.ports.get(vm.port_id)
-        host = names.host(topology, port.host_id) if port and port.host_id in dead else ""
-        by_host[host].append(NamedEndpoint.of_vm(vm))
-    return dict(sorted(by_host.items()))
+        if port and port.host_id in dead_host_ids:
+            by_host[names.host(topology, port.host_id)].append(NamedEndpoint.of_vm(vm))
+        else:
+            others.append(NamedEndpoint.of_vm(vm))
+    return dict(sorted(by_host.items())), others
 
 
 def _display_order(change: Change) -> tuple[object, ...]:

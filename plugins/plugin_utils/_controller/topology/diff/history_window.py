@@ -21,8 +21,8 @@ from .edits import Edit
 
 # Each past topology is rebuilt from scratch, which takes about a second for 100,000 nodes.
 _MAX_NODES_BUILT = 6_000_000
-_MAX_TRIED = 24  # transactions to simulate for one connection
-_MAX_NAMED = 3  # candidate transactions to show for one edit
+_MAX_SIMULATED_TRANSACTIONS = 24  # transactions to simulate for one connection
+_MAX_SHOWN_CANDIDATES = 3  # candidate transactions to show for one edit
 
 
 class HistoryUnavailable(ValueError):
@@ -55,34 +55,35 @@ class HistoryWindow:
         if not history.since_ms <= self.time_ms <= history.until_ms:
             key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
             oldest = history.clock(history.since_ms + 999)  # rounded up to a whole second
-            raise HistoryUnavailable(t(key, when=self.when, oldest=oldest, newest=history.clock(history.until_ms), reach=self.reach))
+            raise HistoryUnavailable(t(key, when=self.start_text, oldest=oldest, newest=history.clock(history.until_ms), reach=self.coverage_note))
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
         self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
         self._topology_before = lru_cache(2)(history.before)
         self._describer = TransactionDescriber(now, history)
 
     @cached_property
-    def then(self) -> Topology:
+    def at_start(self) -> Topology:
         """The topology at the start of the window."""
         return self.history.before(self.transactions[0].zxid) if self.transactions else self.now
 
     @property
-    def when(self) -> str:
+    def start_text(self) -> str:
         """The start of the window, formatted for display."""
         return self.history.clock(self.time_ms)
 
     @property
-    def reach(self) -> str:
+    def coverage_note(self) -> str:
         """A message that states how far back ZooKeeper's files go."""
         key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
-        return t(key, oldest=self.history.clock(self.history.reach_ms + 999), host=self.now.origin.host)
+        oldest = self.history.clock(self.history.reach_ms + 999)  # rounded up to a whole second
+        return t(key, oldest=oldest, host=self.now.origin.host)
 
-    def unbound(self) -> list[RunningVm]:
+    def unbound_vms(self) -> list[RunningVm]:
         """Return the VMs that ran at the start of the window, and whose port still exists but has lost its binding.
 
         A VM that is merely shut off keeps its binding, and is not included.
         """
-        by_port = {vm.port_id: vm for vm in RunningVms(self.then).running}
+        by_port = {vm.port_id: vm for vm in RunningVms(self.at_start).running}
         return [vm for port, vm in by_port.items() if port in self.now.ports and not self.now.ports[port].host_id]
 
     def unbinding_of(self, port: str) -> list[Event]:
@@ -94,7 +95,8 @@ class HistoryWindow:
         for transaction in self.history.by_object.get(port, ()):
             for write in transaction.writes:
                 writes_port = write.kind == "Port" and write.node["at"] == [port]
-                if writes_port and {"host_id", "hostId"}.intersection(write.old or ()):
+                was_bound = bool({"host_id", "hostId"}.intersection(write.old or ()))
+                if writes_port and was_bound:
                     while_bound.append(transaction)
         return [self._describer.event(while_bound[-1])] if while_bound else []
 
@@ -103,7 +105,7 @@ class HistoryWindow:
         newest_first = (
             transaction
             for transaction in reversed(self.history.by_object[uuid])
-            if any(write.node["at"] == [uuid] for write in transaction.writes)
+            if any(write.node["at"] == [uuid] for write in transaction.writes)  # "at" lists the IDs in the node's path
         )
         return self._describer.event(next(newest_first))
 
@@ -121,32 +123,35 @@ class HistoryWindow:
         if question and len(candidates) != 1:
             decisive = self._last_decisive_transaction(candidates, question) if candidates else self._bisect_transactions(question)
             candidates = decisive or candidates
-        events = list(map(self._describer.event, candidates[-_MAX_NAMED:]))
+        events = list(map(self._describer.event, candidates[-_MAX_SHOWN_CANDIDATES:]))
         if len(events) <= 1:
             return events
         return [replace(event, text=t("past.perhaps", change=event.text, n=len(candidates))) for event in events]
 
-    def last_ending(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
+    def last_event_invalidating(self, holds: Callable[[Topology], bool], uuids: Sequence[str]) -> Event | None:
         """Find the last transaction on the objects in `uuids` that turned the predicate `holds` from true to false.
 
         Returns:
             The transaction's event. None if the predicate still held afterwards, or never held within the limits of the search.
         """
-        for transaction in reversed(self._transactions_writing(*uuids)[-_MAX_TRIED:]):
+        for transaction in reversed(self._transactions_writing(*uuids)[-_MAX_SIMULATED_TRANSACTIONS:]):
             if self._has_rebuild_budget() and holds(self._topology_before(transaction.zxid)):
                 return None if holds(self._topology_before(transaction.zxid + 1)) else self._describer.event(transaction)
         return None
 
     def _transactions_writing(self, *uuids: str) -> list[Transaction]:
-        """Return the relevant transactions in the window that wrote these objects or their parts, oldest first."""
-        indexes = (self._by_owner, self.history.by_object)
+        """Return the transactions in the window that wrote these objects or their parts and may affect traffic, oldest first."""
+        indexes = (self._transactions_by_owner, self.history.by_object)
         by_zxid = {transaction.zxid: transaction for index in indexes for uuid in uuids for transaction in index.get(uuid, ())}
         return [by_zxid[zxid] for zxid in sorted(by_zxid) if zxid >= self._first_zxid and may_matter(by_zxid[zxid])]
 
     def _candidates_for(self, edit: Edit) -> list[Transaction]:
-        """Return the transactions that wrote an edited object or its parts, narrowed to any that mention the edit's addresses."""
-        if edit.object_id in self.now.hosts:  # the host's agent has died, which is its last transaction
-            return self._by_owner.get(edit.object_id, [])[-1:]
+        """Return the transactions that wrote an edited object or its parts, narrowed to any that mention the edit's addresses.
+
+        An edit of a host means that its agent has died, so only the host's last transaction is returned.
+        """
+        if edit.object_id in self.now.hosts:
+            return self._transactions_by_owner.get(edit.object_id, [])[-1:]
         candidates = self._transactions_writing(edit.object_id)
         with_address = []
         for transaction in candidates:
@@ -156,7 +161,7 @@ class HistoryWindow:
         return with_address or candidates
 
     @cached_property
-    def _by_owner(self) -> dict[str, list[Transaction]]:
+    def _transactions_by_owner(self) -> dict[str, list[Transaction]]:
         """The relevant transactions in the window, by the UUID of the object that owns the written nodes, such as a route's router."""
         return group_by(filter(may_matter, self.transactions), lambda transaction: self._describer.event(transaction).owner.id)
 
@@ -169,7 +174,7 @@ class HistoryWindow:
             A list of one transaction, or [] if none qualifies or the budget for rebuilding topologies is used up.
         """
         path_changes = []
-        for transaction in reversed(candidates[-_MAX_TRIED:]):
+        for transaction in reversed(candidates[-_MAX_SIMULATED_TRANSACTIONS:]):
             if not self._has_rebuild_budget():
                 return []
             before, after = self._topology_before(transaction.zxid), self._topology_before(transaction.zxid + 1)
@@ -188,7 +193,7 @@ class HistoryWindow:
             A list of one transaction, or [] if the result was the same at the start or the budget for rebuilding topologies is used up.
         """
         current_results = _connection_results(self.now, question)
-        if not self._has_rebuild_budget() or _connection_results(self.then, question) == current_results:
+        if not self._has_rebuild_budget() or _connection_results(self.at_start, question) == current_results:
             return []
         position = bisect_left(
             self.transactions,

@@ -24,7 +24,7 @@ from ..symbolic import Connections
 from ..symbolic.set_formatter import Addresses, SetFormatter
 from .attribution import CONTRADICTED, headers_in_scope
 from .change import Change, Kind, NamedEndpoint
-from .edits import Edit, LocatedEdit, Versions, find_edit
+from .edits import Edit, LocatedEdit, TopologyVersions, find_edit
 from .witness import Cause
 
 _GLOBAL_UNICAST = Prefix("2000::/3")
@@ -53,7 +53,7 @@ class _Difference(Struct, frozen=True):
     connections: Connections
 
 
-def filter_changes(before: SymbolicCloud, after: SymbolicCloud) -> list[Change]:
+def ipv6_filter_changes(before: SymbolicCloud, after: SymbolicCloud) -> list[Change]:
     """Return the changes in the IPv6 traffic that port filters allow, for the addresses that running VMs have in both snapshots."""
     return _FilterComparison(before, after).changes()
 
@@ -68,23 +68,23 @@ class _FilterComparison:
         self._formatter = SetFormatter(space)
         old, new = set(_ipv6_filters(before)), set(_ipv6_filters(after))
         self._filters = sorted(old & new)
-        self._by_network = group_by((vm_filter for vm_filter in self._filters if vm_filter.is_inbound), self._network_of)
+        self._filters_by_network = group_by((vm_filter for vm_filter in self._filters if vm_filter.is_inbound), self._network_of)
         # Connections with an address that exists in only one snapshot do not count as a change.
         came_or_went = frozenset(_ipv6_addresses(before) ^ _ipv6_addresses(after))
-        self._remotes = ~space.remote_ipv6.within(came_or_went)
+        self._with_stable_remote = ~space.remote_ipv6.within(came_or_went)
         subnets = (subnet.prefix for subnet in after.topology.neutron.subnets.values())
         inside = frozenset(filter(ip.is_ipv6, subnets)) | _ipv6_addresses(after)
-        self._outside = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
+        self._with_external_remote = space.remote_ipv6.within(_GLOBAL_UNICAST) - space.remote_ipv6.within(inside)
 
     def changes(self) -> list[Change]:
         """Compare all filters, and return one Change for each group of filters with the same direction, difference and cause."""
-        classes: dict[tuple[object, ...], list[tuple[_Filter, _Difference]]] = defaultdict(list)
+        groups: dict[tuple[object, ...], list[tuple[_Filter, _Difference]]] = defaultdict(list)
         for vm_filter in tracked(self._filters, "comparing the filters for IPv6"):
             for difference in self._differences(vm_filter):
                 key = (vm_filter.is_inbound, difference.kind, difference.cause.edit.text, difference.connections)
-                classes[key].append((vm_filter, difference))
+                groups[key].append((vm_filter, difference))
         changes = []
-        for members in classes.values():
+        for members in groups.values():
             _first_filter, shared_difference = members[0]
             changes.append(self._describe([vm_filter for vm_filter, _difference in members], shared_difference))
         return changes
@@ -95,12 +95,12 @@ class _FilterComparison:
         space.collect_garbage()
         old_passing, old_unknown = self._evaluate_filter(self._before, vm_filter)
         new_passing, new_unknown = self._evaluate_filter(self._after, vm_filter)
-        comparable = (space.valid & self._remotes) - space.union(old_unknown.values())
+        comparable = (space.valid & self._with_stable_remote) - space.union(old_unknown.values())
         for reason, connections in new_unknown.items():
             if connections & comparable:
-                yield _Difference("unknown", Cause(Edit("", reason), ""), connections & comparable)
+                yield _Difference("unknown", Cause(Edit(object_id="", text=reason), example=""), connections & comparable)
             comparable -= connections
-        versions = Versions(self._before.topology, self._after.topology, own_is_later=False)
+        versions = TopologyVersions(self._before.topology, self._after.topology, examined_is_later=False)
         yield from self._split_by_cause("lost", versions, vm_filter, (old_passing - new_passing) & comparable)
         yield from self._split_by_cause("gained", versions.swapped(), vm_filter, (new_passing - old_passing) & comparable)
 
@@ -109,18 +109,18 @@ class _FilterComparison:
         result = cloud.engine.port_filter(cloud.topology.ports[vm_filter.port_id], vm_filter.is_inbound, vm_filter.address, vm_filter.mac)
         return self._space.union(flow.connections for flow in result.passed), result.unknown
 
-    def _split_by_cause(self, kind: Kind, versions: Versions, vm_filter: _Filter, remaining: Connections) -> Iterator[_Difference]:
+    def _split_by_cause(self, kind: Kind, versions: TopologyVersions, vm_filter: _Filter, remaining: Connections) -> Iterator[_Difference]:
         """Split a filter's changed connections by cause.
 
         Each iteration simulates one example to find its edit, and attributes to that edit all remaining connections that it can affect.
         """
-        space, variable = self._space, self._space.remote_ipv6
+        space, remote_field = self._space, self._space.remote_ipv6
         while remaining:
             service = space.example(remaining).service
-            remote = variable.text(variable.lowest(remaining & space.of_service(service)))
+            remote = remote_field.text(remote_field.lowest(remaining & space.of_service(service)))
             packet = vm_filter.packet(remote, service)
             located = _find_filter_edit(versions, vm_filter, packet)
-            part = remaining & headers_in_scope(space, located, variable.equal_to(remote) & space.of_service(service), [variable])
+            part = remaining & headers_in_scope(space, located, remote_field.equal_to(remote) & space.of_service(service), [remote_field])
             yield _Difference(kind, Cause(located.edit, f"{service} from {packet.source} to {packet.destination}"), part)
             remaining -= part
 
@@ -134,17 +134,17 @@ class _FilterComparison:
         connections = (difference.connections & space.unfragmented) or difference.connections
         services = self._formatter.plain_services(space.remote_ipv6.forget(connections))
         local = [self._endpoint(vm_filter.port_id, vm_filter.address) for vm_filter in filters]
-        classes = space.remote_ipv6.partition(connections)
-        networks = (addresses for ranges in classes.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges))
+        ranges_by_services = space.remote_ipv6.partition(connections)
+        networks = (addresses for ranges in ranges_by_services.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges))
         neighbours = self._neighbours(filters, connections)
-        named = {endpoint.addresses for endpoint in (*neighbours, *local)}
-        others = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in named]
-        remote = [*others, *neighbours] or local
+        vm_addresses = {endpoint.addresses for endpoint in (*neighbours, *local)}
+        non_vm_endpoints = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in vm_addresses]
+        remote = [*non_vm_endpoints, *neighbours] or local
         sources, destinations = (local, remote) if filters[0].is_inbound else (remote, local)
         destinations = [replace(endpoint, services=services) for endpoint in destinations]
-        is_opened = difference.kind == "gained" and not filters[0].is_inbound and bool(connections & self._outside)
+        is_opened = difference.kind == "gained" and not filters[0].is_inbound and bool(connections & self._with_external_remote)
         kind: Kind = "opened" if is_opened else difference.kind
-        return Change(kind, sources, destinations, services, difference.cause, is_uniform=len(classes) == 1)
+        return Change(kind, sources, destinations, services, difference.cause, is_uniform=len(ranges_by_services) == 1)
 
     def _neighbours(self, filters: list[_Filter], connections: Connections) -> list[NamedEndpoint]:
         """Return the VMs on the filters' networks that are at the remote end of `connections`.
@@ -154,7 +154,7 @@ class _FilterComparison:
         ports = {vm_filter.port_id for vm_filter in filters}
         neighbours = []
         for network in dict.fromkeys(map(self._network_of, filters)):
-            for candidate in self._by_network[network]:
+            for candidate in self._filters_by_network[network]:
                 is_remote_end = bool(connections & self._space.remote_ipv6.equal_to(candidate.address))
                 if is_remote_end and ports != {candidate.port_id}:
                     neighbours.append(self._endpoint(candidate.port_id, candidate.address))
@@ -168,12 +168,12 @@ class _FilterComparison:
         return NamedEndpoint(name, port_id, Addresses((address,)), f"{name} at {address}")
 
 
-def _find_filter_edit(versions: Versions, vm_filter: _Filter, packet: Packet) -> LocatedEdit:
-    """Find the edit that makes a packet pass a port filter in `versions.own` and be dropped in `versions.other`.
+def _find_filter_edit(versions: TopologyVersions, vm_filter: _Filter, packet: Packet) -> LocatedEdit:
+    """Find the edit that makes a packet pass a port filter in `versions.examined` and be dropped in `versions.other`.
 
     The edit is CONTRADICTED if the simulator does not confirm the difference, and a generic one if no changed object is found.
     """
-    passing = filter_outcome(versions.own, versions.own.ports[vm_filter.port_id], packet, vm_filter.is_inbound)
+    passing = filter_outcome(versions.examined, versions.examined.ports[vm_filter.port_id], packet, vm_filter.is_inbound)
     failing = filter_outcome(versions.other, versions.other.ports[vm_filter.port_id], packet, vm_filter.is_inbound)
     if (passing.disposition, failing.disposition) != (Disposition.DELIVERED, Disposition.DROPPED):
         return LocatedEdit(CONTRADICTED)

@@ -20,7 +20,7 @@ from ..running_vms import RunningVm
 from ..simulation import Assumptions
 from ..symbolic import OUTSIDE, Connections, Example, Space
 from ..traceroute import DropExplainer, Question, Reachability, RoundTrip, ask, round_trips, trace_command, vm, worst
-from .edits import Edit, LocatedEdit, PathSegment, Versions, find_edit, presence_edits
+from .edits import Edit, LocatedEdit, PathSegment, TopologyVersions, find_edit, presence_edits
 from .edits.neutron import floating_ip_updates
 
 
@@ -59,7 +59,7 @@ class Cause(Struct, frozen=True):
     question: Question | None = None
 
     @classmethod
-    def shown_by(cls, edit: Edit, question: Question, example: Example) -> Cause:
+    def with_example(cls, edit: Edit, question: Question, example: Example) -> Cause:
         """Build the Cause for an edit, with the description and trace command of a connection that demonstrates it."""
         connection = f"{question.service} from {question.source.address} to {example.server}"
         return cls(edit, connection, trace_command(question, example.snat_port), question)
@@ -87,9 +87,9 @@ def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: Running
     """
     question = Question(_source(sender, example), address(example.server), example.service)
     old, new = (worst(round_trips(cloud.topology, question, cloud.undecided, _assumptions(example))) for cloud in (before, after))
-    located = find_edit(Versions(before.topology, after.topology, own_is_later=False), old.outcomes, new.outcomes)
-    edit = Edit(located.edit.object_id, f"{located.edit.text}, and {reason}") if located else Edit("", reason)
-    return Cause.shown_by(edit, question, example)
+    located = find_edit(TopologyVersions(before.topology, after.topology, examined_is_later=False), old.outcomes, new.outcomes)
+    edit = Edit(located.edit.object_id, f"{located.edit.text}, and {reason}") if located else Edit(object_id="", text=reason)
+    return Cause.with_example(edit, question, example)
 
 
 def _assumptions(example: Example) -> Assumptions:
@@ -103,7 +103,7 @@ class WitnessSimulator:
     def __init__(self, passing: SymbolicCloud, failing: SymbolicCloud, passing_is_later: bool) -> None:
         self.passing = passing
         self.failing = failing
-        self.versions = Versions(passing.topology, failing.topology, passing_is_later)
+        self.versions = TopologyVersions(passing.topology, failing.topology, passing_is_later)
         self._explainer = DropExplainer(failing.topology)
 
     def cause(self, edit: Edit, running_vm: RunningVm | None, witness: Witness) -> Cause:
@@ -117,7 +117,7 @@ class WitnessSimulator:
         question = _question(self.passing, running_vm, witness)
         if witness.example.server in self._vip_addresses:
             question = replace(question, destination=address(witness.example.server))
-        return Cause.shown_by(edit, question, witness.example)
+        return Cause.with_example(edit, question, witness.example)
 
     @cached_property
     def _vip_addresses(self) -> set[str | None]:
@@ -126,7 +126,7 @@ class WitnessSimulator:
         fixed = {vip.address for vip in topology.vips.values()}
         return fixed | {floating.address for floating in topology.neutron.floating_ips.values() if floating.fixed_address in fixed}
 
-    def examine(self, sender: Sender, witness: Witness) -> LocatedEdit | None:
+    def locate_edit(self, sender: Sender, witness: Witness) -> LocatedEdit | None:
         """Simulate an example connection in both snapshots, and find the edit that makes it fail in one.
 
         An edit of the receiver itself is preferred to an edit on the path. If neither exists, the result only describes what blocks the
@@ -137,17 +137,18 @@ class WitnessSimulator:
         """
         passed = [trip for trip in _simulate(self.passing, sender.passing, witness) if _reaches(trip, witness.receiver)]
         failed = [trip for trip in _simulate(self.failing, sender.failing, witness) if not _reaches(trip, witness.receiver)]
-        if passed and sender.passing is None and not self.failing.topology.uplinks:
+        is_from_outside = sender.passing is None
+        if passed and is_from_outside and not self.failing.topology.uplinks:
             # Without an uplink, a packet from outside has nowhere to start, so there is no failing path to compare.
             return self._uplink_edit(passed[0])
         if not passed or not failed:
             return None
         # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
         # But if both snapshots lack the same state, an edit on the path must have made the reply depend on that state.
-        groups_differ = self.passing.undecided.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
-        failed_on_path = [trip for trip in failed if not (trip.lacks_state and groups_differ)]
+        state_sharing_differs = self.passing.undecided.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
+        failed_on_path = [trip for trip in failed if not (trip.lacks_state and state_sharing_differs)]
         located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
-        return located or LocatedEdit(self._blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+        return located or LocatedEdit(self._describe_blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
 
     def _uplink_edit(self, trip: RoundTrip) -> LocatedEdit | None:
         """Return an edit if the uplink by which a request entered the cloud exists or is active in only one snapshot, otherwise None."""
@@ -165,7 +166,7 @@ class WitnessSimulator:
             return None
         segment = PathSegment(port.device_id, port.id, is_reply=False)
         edit = next(presence_edits(self.versions, port.id), None)
-        if edit and not self.versions.own_is_later:
+        if edit and not self.versions.examined_is_later:
             edit = next(floating_ip_updates(self.versions, witness.example.server), edit)
         return LocatedEdit(edit, segment) if edit else None
 
@@ -181,11 +182,11 @@ class WitnessSimulator:
                 return located
         return None
 
-    def _blocker(self, question: Question, assumptions: Assumptions) -> Edit:
+    def _describe_blocker(self, question: Question, assumptions: Assumptions) -> Edit:
         """Build a fallback Edit that only describes what blocks a connection, for when no object on its path has changed."""
         explanation = ask(self.failing.topology, question, assumptions, self._explainer).round_trip.explanation
         text = explanation.text if explanation else "somebody else answers"
-        return Edit("", f"until now, {text}" if self.versions.own_is_later else text)
+        return Edit(object_id="", text=f"until now, {text}" if self.versions.examined_is_later else text)
 
 
 def _question(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> Question:

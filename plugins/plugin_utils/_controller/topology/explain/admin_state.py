@@ -32,8 +32,8 @@ def enable(topology: Topology, noun: Noun, uuid: str) -> str:
         # The client sends nothing for --enable if Neutron already has it enabled.
         return resend(noun, [uuid])
     midonet_command = _set_in_midonet(noun, uuid, "up")
-    is_owner_unknown = up_in_neutron is None and (not topology.ports.was_read or topology.neutron_copy_failed)
-    if is_owner_unknown:
+    is_neutron_state_unknown = up_in_neutron is None and (not topology.ports.was_read or topology.neutron_copy_failed)
+    if is_neutron_state_unknown:
         return remedy(
             "Unless it was disabled on purpose, enable it. If Neutron has it disabled, run `{}`, otherwise `{}` on an API host.",
             enable_in_neutron(noun, uuid),
@@ -54,16 +54,16 @@ def reconcile(topology: Topology, noun: Noun, uuid: str) -> str:
     return keep_or_cut(enable_in_neutron(noun, uuid), f"all traffic through the {noun}", disable)
 
 
-def keep_or_cut(keep: Command, traffic: str, cut: str) -> str:
+def keep_or_cut(keep_command: Command, traffic: str, cut_advice: str) -> str:
     """Write a fix that offers two ways to make Neutron and MidoNet agree, the harmless way first.
 
     Args:
-        keep: The command that keeps traffic flowing.
+        keep_command: The command that keeps traffic flowing.
         traffic: The traffic that the alternative stops, such as "all traffic through the port".
-        cut: The alternative, in whole sentences.
+        cut_advice: The alternative, in whole sentences.
     """
-    first = remedy("To keep traffic flowing, run `{}`.", keep)
-    return f"{first} Only if you want to cut {traffic}, {cut[0].lower()}{cut[1:]}"
+    keep_advice = remedy("To keep traffic flowing, run `{}`.", keep_command)
+    return f"{keep_advice} Only if you want to cut {traffic}, {cut_advice[0].lower()}{cut_advice[1:]}"
 
 
 def enable_in_neutron(noun: str, uuid: str) -> Command:

@@ -100,7 +100,8 @@ def repair(name: Name, ids: Sequence[str], purpose: str, requests: Iterable[Requ
     requests = list(requests)
     command = Command.of(_PLAYBOOK, "-e", f"midonet_repair={name}", "-e", f"midonet_object={_safe_extra_var(ids[0])}")
     _OFFERS.get([]).append(RepairOffer(name, ids, command, requests))
-    if any(request.path.startswith("hosts/") for request in requests):
+    binds_port = any(request.path.startswith("hosts/") for request in requests)
+    if binds_port:
         purpose += " This binds the port, so its VM must not be starting, stopping or migrating."
     return purpose + remedy(" Run `{}`; add --check --diff to see the change first.", command)
 
@@ -114,7 +115,7 @@ def _safe_extra_var(uuid: str) -> str:
 
 
 def rebuild(topology: Topology, uuid: str, purpose: str, requests: Iterable[Request]) -> str:
-    """Write the fix that rebuilds a partly lost object with the repair playbook. See repair() for the arguments.
+    """Write the fix that rebuilds a partly lost object with the repair playbook. `purpose` describes the repair in whole sentences.
 
     Before MidoNet 5.0 the fix only gives advice, because those versions refuse to delete a partly lost rule.
     """
@@ -137,7 +138,7 @@ def resend(kind: str, ids: Sequence[str]) -> str:
 
 def create(resource: Resource, uuid: str) -> Request:
     """Build the request that creates an object in MidoNet from Neutron's current version of it."""
-    return Request("POST", f"neutron/{resource.path}", f"neutron.{resource.media_type}-v1", f"{resource.neutron_path}/{uuid}")
+    return Request("POST", f"neutron/{resource.path}", media_type=f"neutron.{resource.media_type}-v1", source=f"{resource.neutron_path}/{uuid}")
 
 
 def update(resource: Resource, uuid: str) -> Request:
@@ -165,7 +166,7 @@ def recreate(resource: Resource, uuid: str) -> list[Request]:
 
 def create_network(network: str) -> list[Request]:
     """Build the requests that copy a network and all its subnets from Neutron to MidoNet."""
-    return [create(NETWORKS, network), Request("POST", "neutron/subnets", "neutron.Subnets-v1", f"subnets?network_id={network}")]
+    return [create(NETWORKS, network), Request("POST", "neutron/subnets", media_type="neutron.Subnets-v1", source=f"subnets?network_id={network}")]
 
 
 def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:

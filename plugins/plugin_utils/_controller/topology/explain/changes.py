@@ -18,7 +18,7 @@ from .events import Event
 from .names import NamedObject
 
 # Display names for the NSDB classes that are part of another object, and share that object's ID.
-_PARTS = {
+_PART_NAMES_BY_KIND = {
     "Binding": "a binding",
     "ZoneMember": "a member",
     "Lease": "a DHCP entry",
@@ -42,12 +42,15 @@ def last_change(topology: Topology, nodes: Iterable[str | None], problem: str = 
     if not changes:
         return ""
     change = min(changes, key=lambda change: change.age_s)
-    object_name = f"the {change.kind.lower()}" if change.kind in ("Rule", "Route") else _owner_and_name(topology, change)[1]
+    if change.kind in ("Rule", "Route"):
+        object_name = f"the {change.kind.lower()}"
+    else:
+        _owner, object_name = _owner_and_name(topology, change)
     return _describe_write(topology, object_name, change)
 
 
 def nodes_dating_loss(topology: Topology, *nodes: str | None) -> tuple[str | None, ...]:
-    """Return `nodes` if their last write can date the loss of a route or address, otherwise ().
+    """Return the given UUIDs if the last write to these objects can show when a route or address was deleted, otherwise ().
 
     In MidoNet 5.x, a port lists its routes and a group its addresses, so a deletion rewrites that object. Up to 2015.06 there are no such
     lists.
@@ -102,7 +105,7 @@ def recent(topology: Topology, within_s: int) -> list[Event]:
     before the others.
     """
     history = topology.history
-    log_span_s = (history.until_ms - history.since_ms) / 1000 if history else -1
+    log_span_s = (history.until_ms - history.since_ms) / 1000 if history else -1  # -1: even a change of age 0 is not in the log
     older_events: dict[tuple[str, str | None], Event] = {}
     for change in topology.changes:
         if not log_span_s < change.age_s <= within_s:
@@ -164,5 +167,5 @@ def _owner_and_name(topology: Topology, change: Change) -> tuple[NamedObject, st
     if kind == "Port" and uuid in topology.ports and uuid not in topology.neutron.ports:
         device = names.device(topology, topology.ports[uuid].device_id)
         return device, f"{owner} of {device}"
-    name = f"{_PARTS[kind]} of {owner}" if kind in _PARTS else str(owner)
+    name = f"{_PART_NAMES_BY_KIND[kind]} of {owner}" if kind in _PART_NAMES_BY_KIND else str(owner)
     return owner, name

@@ -189,7 +189,7 @@ def disabled_device(topology: Topology, device_id: str) -> DropExplanation:
     if is_fault:
         text += " in MidoNet, but up in Neutron"
     fix = admin_state.enable(topology, noun, device_id)
-    return DropExplanation(device, text, fix, is_fault, [device_id])
+    return DropExplanation(device, text, fix, is_fault=is_fault, nodes=[device_id])
 
 
 def disabled_port(topology: Topology, port_id: str) -> DropExplanation:
@@ -292,7 +292,8 @@ def lost_tracking(topology: Topology, port: Port) -> DropExplanation | None:
         NotSimulated: A required part of the topology was not read.
     """
     chains_without_rule = [chain for chain in port.filters if not any(map(accepts_replies, topology.rules_reached([chain])))]
-    if len(chains_without_rule) != 1 or chains_without_rule == port.filters:
+    is_stateless = chains_without_rule == port.filters
+    if len(chains_without_rule) != 1 or is_stateless:
         return None
     subject = names.port(topology, port.id)
     text = f"{names.chain(topology, chains_without_rule[0])} of {subject} has no rule that accepts replies"

@@ -29,12 +29,12 @@ WRITERS = {
     "health_monitor": "by a health monitor",
 }
 # One API request writes many nodes. The node whose kind comes first in this list describes the request best.
-_LEADING_KINDS = (
+_MAIN_OBJECT_KINDS = (
     *("HostAlive", "FloatingIp", "NeutronRouter", "NeutronPort", "NeutronNetwork", "NeutronSubnet", "SecurityGroup", "SecurityGroupRule"),
     *("Router", "Network", "Port", "Chain", "LoadBalancer", "Pool", "BgpPeer"),
 )
 # For the state nodes that agents write: (wording if the node was deleted, wording if it exists).
-_STATES = {"HostAlive": ("left NSDB", "joined NSDB"), "PortActive": ("became inactive", "became active")}
+_STATE_WORDINGS = {"HostAlive": ("left NSDB", "joined NSDB"), "PortActive": ("became inactive", "became active")}
 _VERBS = {(False, True): "created", (True, True): "changed", (True, False): "deleted"}  # key: (existed before, exists after)
 _OWNER_FIELDS = ("chainId", "router_id", "routerId", "network_id", "security_group_id", "next_hop_port_id")
 _LABEL_FIELDS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", "address", "port_address", "ip_address")
@@ -76,7 +76,7 @@ def timeline(topology: Topology) -> list[Event]:
     by_ending = group_by(filter(is_notable, topology.history.transactions), _agent_session_ending)
     events = list(map(describer.event, by_ending.pop("", ())))  # the transactions that end no agent's session
     for endings in by_ending.values():
-        events += map(describer.sessions, _group_into_bursts(endings))
+        events += map(describer.session_end_event, _group_into_bursts(endings))
     return sorted(events, key=lambda event: event.time_ms or 0)[::-1]
 
 
@@ -87,15 +87,19 @@ def likeliest_change(topology: Topology, uuids: Sequence[str | None], problem: s
     change wins a tie. Renames and the state that agents report are ignored.
 
     Returns:
-        The change, or None if the log has none. Also None if a confirmation round saw a write to one of the objects after the log ends.
+        The change, or None if the log has none. Also None if one of the objects is known to have been written after the log ends.
     """
     history = topology.history
-    if history is None or any(topology.versions.get(uuid or "", 0) * 1000 > history.until_ms for uuid in uuids):
+    if history is None:
+        return None
+    last_writes_ms = (topology.versions.get(uuid or "", 0) * 1000 for uuid in uuids)
+    if any(written_ms > history.until_ms for written_ms in last_writes_ms):
         return None
     describer = TransactionDescriber(topology, history)
     problem_tokens = set(_UUID_OR_NUMBER.findall(problem))
 
     def rank(transaction: Transaction) -> tuple[int, int]:
+        """Return (how many of the values that the transaction removed occur in the problem's text, its position in the log)."""
         deleted_uuids = " ".join(uuid_of(write.node) for write in transaction.writes if write.new is None)
         event = describer.event(transaction)
         former = event.former.removeprefix(f"{event.owner} ")  # a port's name contains its address, which would always match
@@ -117,7 +121,7 @@ def may_matter(transaction: Transaction) -> bool:
 
 def _is_agent_state_change(transaction: Transaction) -> bool:
     """Return whether a transaction only ends a ZooKeeper session or updates the runtime state that agents report."""
-    return bool(transaction.ending) or all(write.kind in (*_STATES, "LearnedRoute", "MemberStatus") for write in transaction.writes)
+    return bool(transaction.ending) or all(write.kind in (*_STATE_WORDINGS, "LearnedRoute", "MemberStatus") for write in transaction.writes)
 
 
 def _is_cosmetic(write: Write) -> bool:
@@ -132,6 +136,7 @@ def is_notable(transaction: Transaction) -> bool:
     Addresses that a bridge has learned are not, nor are the temporary objects of this collection's connectivity test. The end of a session
     is shown even if it also deletes nodes of that test.
     """
+    # A table entry that a bridge has learned has a version number other than PERSISTENT.
     is_configured = any(write.node.get("version", PERSISTENT) == PERSISTENT for write in transaction.writes)
     if not is_configured:
         return False
@@ -166,7 +171,7 @@ def _main_write_first(write: Write) -> tuple[bool, int, str, str]:
     A write that only updates back-references, such as a router's port_ids, is a side effect and sorts last.
     """
     is_only_reference = all(map(_BACK_REFERENCE.fullmatch, _changed_fields(write)))
-    position = _LEADING_KINDS.index(write.kind) if write.kind in _LEADING_KINDS else len(_LEADING_KINDS)
+    position = _MAIN_OBJECT_KINDS.index(write.kind) if write.kind in _MAIN_OBJECT_KINDS else len(_MAIN_OBJECT_KINDS)
     return is_only_reference, position, write.kind, str(write.node["at"])
 
 
@@ -179,18 +184,20 @@ class TransactionDescriber(Struct, frozen=True):
     def event(self, transaction: Transaction) -> Event:
         """Describe a transaction by its main write, as in "router r1 was changed at 03:12:40 UTC (before: …; after: …)"."""
         if _agent_session_ending(transaction):
-            return self.sessions([transaction])
+            return self.session_end_event([transaction])
         write = min(transaction.writes, key=_main_write_first)
         at_time = f"at {self.history.clock(transaction.time_ms)}"
-        if write.kind in _STATES:
+        if write.kind in _STATE_WORDINGS:
             owner = self._owner_of_state(write)
-            return self._build_event(transaction, owner, f"{owner} {_STATES[write.kind][bool(write.new)]} {at_time}")
+            if_deleted, if_exists = _STATE_WORDINGS[write.kind]
+            return self._build_event(transaction, owner, f"{owner} {if_exists if write.new else if_deleted} {at_time}")
         owner, subject = self._owner_and_subject(write, transaction)
         by_writer = self._writer_suffix(transaction)
-        if write.old is None and write.kind in _LEADING_KINDS:
+        if write.old is None and write.kind in _MAIN_OBJECT_KINDS:
             return self._build_event(transaction, owner, f"{subject} was created {at_time}{by_writer}")
         old_values, new_values = self._format_difference(write)
-        verb = _VERBS[bool(write.old), bool(write.new)]
+        existed_before, exists_after = bool(write.old), bool(write.new)
+        verb = _VERBS[existed_before, exists_after]
         text = f"{subject} was {verb} {at_time}{by_writer}"
         details = [f"{label}: {values}" for label, values in (("before", old_values), ("after", new_values)) if values]
         if details:
@@ -200,7 +207,7 @@ class TransactionDescriber(Struct, frozen=True):
             former = f"{subject} was: {old_values}" if write.kind == "Rule" else f"{subject} had {old_values}"
         return self._build_event(transaction, owner, text, former)
 
-    def sessions(self, endings: Sequence[Transaction]) -> Event:
+    def session_end_event(self, endings: Sequence[Transaction]) -> Event:
         """Describe the end of one or more agent sessions as a single event.
 
         Args:
@@ -222,7 +229,8 @@ class TransactionDescriber(Struct, frozen=True):
     def _writer_suffix(self, transaction: Transaction) -> str:
         """Return a suffix that says who made a change, such as " by Neutron", or "".
 
-        A direct edit of MidoNet is only remarkable in a cloud that Neutron manages.
+        A change through MidoNet's API or without a recorded writer is flagged as bypassing Neutron, but only if Neutron manages the cloud
+        and the change is not an agent's own state.
         """
         if transaction.writer not in (None, "api"):
             return f" {WRITERS[str(transaction.writer)]}"
@@ -269,11 +277,11 @@ class TransactionDescriber(Struct, frozen=True):
 
     def _chain_owner_or_self(self, named: NamedObject) -> NamedObject:
         """Return the port, router or security group that a chain was created for. Any other object is returned unchanged."""
-        return names.describe_chain(self.topology, named.id)[0] if named.kind == "chain" else named
+        return names.describe_chain(self.topology, named.id).owner if named.kind == "chain" else named
 
     def _display_name(self, named: NamedObject) -> str:
         """Return a phrase that names an object. A chain is named by its purpose, as in "the egress filter of port web1"."""
-        return names.describe_chain(self.topology, named.id)[1] if named.kind == "chain" else str(named)
+        return names.describe_chain(self.topology, named.id).phrase if named.kind == "chain" else str(named)
 
     def _first_known_object(self, uuids: Iterable[object]) -> NamedObject | None:
         """Look up each candidate UUID in the topology, and return the first object found, or None."""
@@ -314,7 +322,7 @@ class TransactionDescriber(Struct, frozen=True):
         rule = self.history.rule_of(node) if node else None
         if rule is None:
             return ""
-        target = f" to {names.describe_chain(self.topology, rule.jump_chain)[1]}" if rule.jump_chain else ""
+        target = f" to {names.describe_chain(self.topology, rule.jump_chain).phrase}" if rule.jump_chain else ""
         return names.effect(self.topology, rule) + target
 
     def _format_value(self, value: object) -> str:
@@ -337,7 +345,7 @@ class TransactionDescriber(Struct, frozen=True):
 def _label(node: Node) -> str:
     """Return a name or address for an NSDB node, taken from its fields, its fixed IPs or its path, or "" if there is none."""
     in_fields = (get_str(part, name) for part in (node, *get_objects(node, "fixed_ips")) for name in _LABEL_FIELDS)
-    in_path = (step for step in map(str, node["at"]) if "." in step)
+    in_path = (step for step in map(str, node["at"]) if "." in step)  # IPv4 addresses in the ZooKeeper path
     return next(filter(None, (*in_fields, *in_path)), "")
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -176,17 +176,24 @@ def chain(topology: Topology, chain_id: str | None) -> NamedObject:
     return from_list("chain", str(chain_id), topology.chains)
 
 
-def describe_chain(topology: Topology, chain_id: str) -> tuple[NamedObject, str]:
+class ChainDescription(NamedTuple):
+    """The object that a rule chain was created for, and a phrase that names the chain."""
+
+    owner: NamedObject
+    phrase: str
+
+
+def describe_chain(topology: Topology, chain_id: str) -> ChainDescription:
     """Return the object that a chain was created for, and a phrase such as "the egress filter of port web1".
 
-    A chain without one of Neutron's standard roles is named as by chain().
+    A chain without one of Neutron's standard roles is named after its firewall or security group, or else by its own name.
     """
     role, owner_id = topology.chain_owner(chain_id)
     if role not in _CHAIN_NAMES_BY_ROLE:
         named = chain(topology, chain_id)
-        return named, str(named)
+        return ChainDescription(named, str(named))
     holder = group(topology, owner_id) if role.startswith("OS_SG_") else of_kind(topology, owner_id, "object")
-    return holder, f"{_CHAIN_NAMES_BY_ROLE[role]} of {holder}"
+    return ChainDescription(holder, f"{_CHAIN_NAMES_BY_ROLE[role]} of {holder}")
 
 
 def of_kind(topology: Topology, object_id: str, kind: str) -> NamedObject:

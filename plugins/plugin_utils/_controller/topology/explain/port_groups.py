@@ -33,7 +33,7 @@ def unshared_state(topology: Topology, edge_id: str) -> DropExplanation:
         return DropExplanation(named_uplinks[0], text, fix, is_fault=True, nodes=[group.id])
     # Create a group even if a stateless one exists, because 2015.06 cannot change the flag. That release also requires a tenant.
     create = ("port-group", "create", "name", "uplinks", "stateful", "true", "tenant", uplinks[0].device.project or "admin")
-    script = str(_add_members_command(Command("$0"), non_members))
+    script = str(_add_members_command(Command("$0"), non_members))  # xargs passes the new group's UUID as $0
     fix = remedy("Create one: `{} | xargs -r sh -c {}` on an API host.", midonet_cli(create), script)
     return DropExplanation(named_uplinks[0], f"{router} has no stateful port group for {names.listing(named_uplinks)}", fix, is_fault=True)
 
@@ -42,7 +42,7 @@ def _stateful_group(topology: Topology, edge_id: str) -> PortGroup | None:
     """Return the stateful port group that has most of a router's uplinks, or else the one that Neutron created for them, or None."""
     uplinks = {port.id for port in topology.uplinks[edge_id]}
     neutron_group_id = None
-    with suppress(ValueError):
+    with suppress(ValueError):  # the group's UUID is derived from the router's, which may be malformed
         neutron_group_id = str(UUID(int=UUID(edge_id).int ^ _NEUTRON_MASK))
     stateful = (group for group in topology.port_groups.values() if group.shares_state)
     candidates = (group for group in stateful if group.id == neutron_group_id or uplinks & group.member_set)

@@ -37,7 +37,7 @@ def remedy(template: str, *values: object) -> str:
 def add_route(router: str, destination: str, port: str, next_hop: str | None = None) -> str:
     """Return advice on adding a route with midonet-cli, which leaves the router's other traffic undisturbed.
 
-    The arguments are those of route_addition().
+    `router` and `port` are UUIDs, and `destination` is a prefix. `next_hop` is None for a directly connected network.
     """
     return remedy("Add the route: `{}` on an API host.", midonet_cli(route_addition(router, destination, port, next_hop)))
 

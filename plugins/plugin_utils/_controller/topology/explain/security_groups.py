@@ -45,8 +45,9 @@ def covers(rule: GroupRule, service: Service) -> bool:
     If the service names no port, a rule for any port of its protocol matches.
     """
     if service.has_ports and service.port is None:
-        return protocol_number(rule) in (None, 0, service.protocol)
-    return _matches_protocol_and_port(rule, first_packet("", "", "", "", service))
+        return protocol_number(rule) in (None, 0, service.protocol)  # None and 0 match any protocol
+    packet_without_addresses = first_packet("", "", "", "", service)
+    return _matches_protocol_and_port(rule, packet_without_addresses)
 
 
 def admits_remote(topology: Topology, rule: GroupRule, remote: str) -> bool:

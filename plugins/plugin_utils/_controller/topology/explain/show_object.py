@@ -112,7 +112,11 @@ def _rules_using_group(topology: Topology, group: str) -> list[str]:
 
 def _chains(topology: Topology, uuid: str) -> dict[str, list[str]]:
     """Return {chain name: formatted rules} for the chains that have this UUID, are named after it, or filter that port or device."""
-    chains = [chain for chain in topology.chains if uuid in (chain, topology.chain_owner(chain)[1])]
+    chains = []
+    for chain in topology.chains:
+        _role, owner_id = topology.chain_owner(chain)
+        if uuid in (chain, owner_id):
+            chains.append(chain)
     chains += (topology.ports.get(uuid) or topology.device(uuid)).filters
     return {_chain_name(topology, chain): [_format_rule(topology, rule) for rule in topology.rules_of(chain).known] for chain in chains}
 

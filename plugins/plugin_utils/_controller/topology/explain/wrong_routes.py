@@ -19,7 +19,7 @@ from .drops import DropExplanation
 from .remedies import add_route, midonet_cli, remedy, route_addition
 
 _DISTANCE_CACHE_SIZE = 16
-_DEAD_HOPS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
+_DEAD_NEXT_HOP_REASONS = (DropReason.NO_ARP_ANSWER, DropReason.NEXT_HOP_OFF_LINK)
 
 
 class WrongRoutes:
@@ -55,7 +55,8 @@ class WrongRoutes:
         destination = outcomes[-1].terminations[0].packet.destination
         snat_steps = (step for step in outcomes[0].steps if step.rule and step.rule.type == "snat")
         snat_routers = tuple(step.device for step in snat_steps if step.packet.source == destination)
-        if len(outcomes) > 1 and snat_routers:
+        is_reply = len(outcomes) > 1
+        if is_reply and snat_routers:
             return snat_routers
         if goal.kind == "outside":
             return tuple(self._topology.uplinks)
@@ -79,7 +80,7 @@ class _Leg:
         self._is_reply = len(outcomes) > 1
         self._steps = outcomes[-1].steps
         self._termination = outcomes[-1].terminations[0]
-        self._destination = self._termination.packet.destination
+        self._destination_ip = self._termination.packet.destination
 
     def wrong_route(self) -> DropExplanation | None:
         """Explain the first route that leads the packet astray, or else a dead next hop or a missing route. Otherwise return None."""
@@ -87,22 +88,23 @@ class _Leg:
         for route, remaining_steps in routed:
             if self._leads_astray(route, remaining_steps):
                 return self._explain_stray_route(route, remaining_steps)
-        if self._termination.reason in _DEAD_HOPS and routed:
-            return self._explain_dead_next_hop(routed[-1][0])
+        if self._termination.reason in _DEAD_NEXT_HOP_REASONS and routed:
+            last_route, _last_steps = routed[-1]
+            return self._explain_dead_next_hop(last_route)
         if self._termination.reason is DropReason.NO_ROUTE:
             return self._explain_missing_route(self._termination.device)
         return None
 
     # The expected path
 
-    def _distance(self, device: str) -> float:
+    def _distance_to_target(self, device: str) -> float:
         """Return the number of links from a device to the packet's target device, or infinity if they are not connected."""
         return self._distances.get(device, inf)
 
     def _port_towards_goal(self, device: str) -> Port | None:
         """Return the device's first port that is linked to a device closer to the packet's target, or None."""
         for port in self._topology.device(device).ports.all():
-            if port.peer and self._distance(port.peer.device_id) < self._distance(device):
+            if port.peer and self._distance_to_target(port.peer.device_id) < self._distance_to_target(device):
                 return port
         return None
 
@@ -119,7 +121,7 @@ class _Leg:
 
     def _is_on_link(self, port: Port) -> bool:
         """Return whether the packet's destination is in the subnet of this router port."""
-        return port.network is not None and contains(port.network, self._destination)
+        return port.network is not None and contains(port.network, self._destination_ip)
 
     def _should_have_route(self, router: str) -> bool:
         """Return whether the router is expected to have a route to the packet's destination.
@@ -127,11 +129,12 @@ class _Leg:
         Tenants reuse private addresses, so a VM's fixed address only has to be routed by the routers on its network and, for a reply, by
         those that carried the request. An edge router is not expected to route replies to private addresses.
         """
-        if self._goal.kind == "outside" or self._distance(router) == 1:
+        is_adjacent_to_target = self._distance_to_target(router) == 1
+        if self._goal.kind == "outside" or is_adjacent_to_target:
             return True
-        if self._destination != self._goal.address:  # a translated address, such as a floating IP
+        if self._destination_ip != self._goal.address:  # a translated address, such as a floating IP
             return True
-        is_private_at_edge = router in self._topology.uplinks and is_private(self._destination)
+        is_private_at_edge = router in self._topology.uplinks and is_private(self._destination_ip)
         return self._is_reply and not is_private_at_edge
 
     def _leads_astray(self, route: Route, remaining_steps: Sequence[Step]) -> bool:
@@ -143,13 +146,13 @@ class _Leg:
         Args:
             remaining_steps: The simulation steps from this route onwards.
         """
-        if route.type != "normal" or remaining_steps[0].packet.destination != self._destination:
+        if route.type != "normal" or remaining_steps[0].packet.destination != self._destination_ip:
             return False
-        current_distance = self._distance(route.router_id)
+        current_distance = self._distance_to_target(route.router_id)
         right_port = self._port_towards_goal(route.router_id)
         entered_devices = [step.device for step in remaining_steps if step.kind is StepKind.INTO_PORT]
         next_routers = [device for device in entered_devices if device in self._topology.routers]
-        closest_distance = min(map(self._distance, next_routers), default=inf)
+        closest_distance = min(map(self._distance_to_target, next_routers), default=inf)
         if right_port is None or closest_distance < current_distance:
             return False
         if route.router_id in entered_devices:  # a loop
@@ -157,7 +160,7 @@ class _Leg:
         if route.port_id == right_port.id:  # only the next hop can be wrong
             return route.gateway not in (None, self._next_hop_behind(right_port)) and bool(entered_devices)
         # A packet for a VM's fixed address has also gone astray if it ends at an edge router.
-        is_private_at_edge = self._destination == self._goal.address and self._termination.device in self._topology.uplinks
+        is_private_at_edge = self._destination_ip == self._goal.address and self._termination.device in self._topology.uplinks
         return closest_distance > current_distance or (self._goal.kind == "vm" and is_private_at_edge)
 
     # Explanations
@@ -175,10 +178,11 @@ class _Leg:
         if not self._should_have_route(route.router_id):
             return None
         later_routes = [step.route for step in remaining_steps[1:] if step.route]
-        if route in later_routes[1:]:
+        is_loop = route in later_routes[1:]  # the packet takes this route again, after at least one other
+        if is_loop:
             other = names.device(self._topology, later_routes[0].router_id)
             return self._blame_route(route, f"which makes a loop with the route of {other} for {names.route(later_routes[0])}")
-        if self._termination.reason in _DEAD_HOPS and not later_routes:
+        if self._termination.reason in _DEAD_NEXT_HOP_REASONS and not later_routes:
             return self._explain_dead_next_hop(route)
         return self._blame_route(route, f"which leads away from {self._goal.label}")
 
@@ -199,9 +203,9 @@ class _Leg:
         router = names.device(self._topology, route.router_id)
         subject = names.of_route(route)
         text = f"{router} routes {subject.name}, {complaint}"
-        return DropExplanation(subject, text, self._correction(route), nodes=[route.id])
+        return DropExplanation(subject, text, self._route_fix(route), nodes=[route.id])
 
-    def _correction(self, route: Route) -> str:
+    def _route_fix(self, route: Route) -> str:
         """Return advice on correcting a wrong route, with a placeholder for the next hop if the right one cannot be determined."""
         if route.learned:
             return "BGP has learned this route, so correct the next hop that the upstream router announces."
@@ -229,7 +233,7 @@ class _Leg:
         The fix for that is to set an external gateway in Neutron, not to add a route by hand.
         """
         is_tenant_router = router_id in self._topology.neutron.routers and router_id not in self._topology.uplinks
-        return is_tenant_router and self._termination.reason is DropReason.NO_ROUTE and self._distance(router_id) > 1
+        return is_tenant_router and self._termination.reason is DropReason.NO_ROUTE and self._distance_to_target(router_id) > 1
 
     def _missing_prefix(self, port: Port) -> str:
         """Return the prefix for a new route through `port`: 0.0.0.0/0 for the outside, or else the destination's subnet or its /32."""
@@ -239,4 +243,4 @@ class _Leg:
         for candidate in (port, *(bridge.router_ports.all() if bridge else ())):
             if self._is_on_link(candidate):
                 return str(parse_network(str(candidate.network)))
-        return f"{self._destination}/32"
+        return f"{self._destination_ip}/32"

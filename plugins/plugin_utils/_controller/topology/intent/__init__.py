@@ -32,7 +32,7 @@ from .allowed_traffic import SecurityGroupPolicy
 from .deleted_ports import DeletedPorts
 from .filters import Filters
 from .paths import Paths
-from .violations import Violation, join, not_computed
+from .violations import Violation, merge_with_differences, not_computed
 
 __all__ = ["differences", "problems"]
 
@@ -51,7 +51,7 @@ def problems(topology: Topology) -> list[Problem]:
         violations, verified_ports = [not_computed(str(error))], set()
     violations += map(Violation, dead_ends.problems(Cloud(topology), vms, explainer))
     violations += map(Violation, deleted_ports.warnings())
-    return join(violations, explainer.problems, verified_ports)
+    return merge_with_differences(violations, explainer.problems, verified_ports)
 
 
 def differences(topology: Topology) -> list[Problem]:
@@ -67,7 +67,7 @@ def differences(topology: Topology) -> list[Problem]:
             violations, _verified = Filters(Engine(topology, space), SecurityGroupPolicy(topology, space, vms), vms).verify()
     except NotComputed:
         return audit_problems
-    return join(violations, audit_problems, vms.by_port.keys())
+    return merge_with_differences(violations, audit_problems, verified_ports=vms.by_port.keys())
 
 
 def _verify(topology: Topology, vms: RunningVms, explainer: DropExplainer, deleted_ports: DeletedPorts) -> tuple[list[Violation], set[str]]:

@@ -44,12 +44,12 @@ class SecurityGroupPolicy:
     def __init__(self, topology: Topology, space: Space, vms: RunningVms) -> None:
         self.space = space
         self._neutron = topology.neutron
-        self._leftovers = topology.leftover_addresses
+        self._deleted_port_addresses = topology.leftover_addresses
         self._vms = vms
-        self._everything = AllowedTraffic(space.everything, space.everything)
-        self._not_understood = AllowedTraffic(space.nothing, space.everything)
-        self._of_groups = cache(self._unite_groups)
-        self._members = cache(self._unite_members)
+        self._all_traffic = AllowedTraffic(space.everything, space.everything)
+        self._may_pass_or_drop = AllowedTraffic(space.nothing, space.everything)
+        self._allowed_by_groups = cache(self._compute_allowed_by_groups)
+        self._member_traffic = cache(self._compute_member_traffic)
 
     def is_known(self, port_id: str) -> bool:
         """Return whether Neutron's data determines what a port may send and receive.
@@ -70,7 +70,7 @@ class SecurityGroupPolicy:
 
     def of_port(self, port_id: str, direction: Direction) -> AllowedTraffic:
         """Return the traffic that a port's security groups allow in one direction, or all traffic if they are unknown or do not apply."""
-        return self._of_groups(self._groups_of(port_id), direction) if self.is_filtered(port_id) else self._everything
+        return self._allowed_by_groups(self._groups_of(port_id), direction) if self.is_filtered(port_id) else self._all_traffic
 
     def rules(self, port_id: str, direction: Direction) -> list[GroupRule]:
         """Return a port's IPv4 security group rules for one direction, or [] if its groups are unknown or do not apply."""
@@ -78,7 +78,7 @@ class SecurityGroupPolicy:
 
     def of_rule(self, rule: GroupRule) -> AllowedTraffic:
         """Return the traffic that one security group rule allows."""
-        services = self._services(rule)
+        services = self._service_traffic(rule)
         remotes = self.remotes(rule)
         return AllowedTraffic(services.required & remotes.required, services.permitted & remotes.permitted)
 
@@ -86,9 +86,9 @@ class SecurityGroupPolicy:
         """Return the traffic that matches a rule's remote group or prefix, for any protocol and port."""
         remote_address = self.space.client if rule.direction == "ingress" else self.space.server
         if rule.remote_group:
-            return self._members(rule.remote_group, remote_address)
+            return self._member_traffic(rule.remote_group, remote_address)
         prefix = rule.remote or "0.0.0.0/0"
-        return _exactly(remote_address.within(Prefix(prefix))) if is_ipv4(prefix) else self._not_understood
+        return _exactly(remote_address.within(Prefix(prefix))) if is_ipv4(prefix) else self._may_pass_or_drop
 
     def _groups_of(self, port_id: str) -> tuple[str, ...]:
         return tuple(self._neutron.ports[port_id].security_groups or ())
@@ -98,18 +98,18 @@ class SecurityGroupPolicy:
         rules = (rule for group in groups for rule in self._neutron.rules_by_group.get(group, ()))
         return [rule for rule in rules if rule.direction == direction and rule.ether_type != "ipv6"]
 
-    def _unite_groups(self, groups: tuple[str, ...], direction: Direction) -> AllowedTraffic:
+    def _compute_allowed_by_groups(self, groups: tuple[str, ...], direction: Direction) -> AllowedTraffic:
         """Compute the traffic that at least one of these security groups allows.
 
-        self._of_groups is the cached version of this method. Recursing through it means that each group is computed only once.
+        self._allowed_by_groups is the cached version of this method, so recursing through it computes each group only once.
         """
         if len(groups) == 1:
             parts = list(map(self.of_rule, self._rules_of(groups, direction)))
         else:
-            parts = [self._of_groups((group,), direction) for group in groups]
+            parts = [self._allowed_by_groups((group,), direction) for group in groups]
         return AllowedTraffic(self.space.union(part.required for part in parts), self.space.union(part.permitted for part in parts))
 
-    def _unite_members(self, group: str, remote_address: AddressVariable) -> AllowedTraffic:
+    def _compute_member_traffic(self, group: str, remote_address: AddressVariable) -> AllowedTraffic:
         """Compute the traffic whose remote address belongs to a member of a security group.
 
         Only running members are required to pass. Other members and addresses left by deleted ports are permitted. If Neutron's port list
@@ -119,19 +119,19 @@ class SecurityGroupPolicy:
         running = remote_address.within(frozenset(vm.address for port in ports for vm in self._vms.by_port.get(port.id, ())))
         if not self._neutron.ports.is_intact:
             return AllowedTraffic(running, self.space.everything)
-        addresses = self._neutron.addresses_by_group.get(group, set()) | self._leftovers.get(group, set())
+        addresses = self._neutron.addresses_by_group.get(group, set()) | self._deleted_port_addresses.get(group, set())
         return AllowedTraffic(running, remote_address.within(frozenset(address for address in addresses if is_ipv4(address))))
 
-    def _services(self, rule: GroupRule) -> AllowedTraffic:
+    def _service_traffic(self, rule: GroupRule) -> AllowedTraffic:
         """Return the traffic that matches a rule's protocol and ports, or ICMP type and code, for any address.
 
         Fragments after the first carry no ports, so they match on the protocol alone.
         """
         space = self.space
         if rule.protocol in (None, "0"):
-            return self._everything
+            return self._all_traffic
         if not security_groups.is_understood(rule):
-            return self._not_understood
+            return self._may_pass_or_drop
         protocol = security_groups.protocol_number(rule)
         bounds = security_groups.bounds_of(rule)
         headers = space.everything

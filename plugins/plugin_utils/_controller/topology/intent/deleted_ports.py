@@ -25,7 +25,7 @@ from ..running_vms import RunningVms
 from ..symbolic import Disposition, Engine
 
 _SUBJECT = names.NamedObject("address lists", "address-lists", "of security groups")
-_PUBLIC = "public"  # the address realm of the external networks
+_PUBLIC_REALM = "public"  # the address realm of the external networks
 
 
 class _AddressReuse(Struct, frozen=True, order=True):
@@ -43,16 +43,16 @@ class DeletedPorts:
         self._topology = topology
         self._neutron = topology.neutron
         unused = {group: addresses - self._used_by_members(group) for group, addresses in topology.leftover_addresses.items()}
-        self._stale_by_group = {group: addresses for group, addresses in unused.items() if addresses}
+        self._leftovers_by_group = {group: addresses for group, addresses in unused.items() if addresses}
 
     def warnings(self) -> Iterator[Problem]:
         """Yield a single warning that lists the leftover addresses and the ports that reuse them, or nothing if there are no leftovers."""
         topology = self._topology
-        if not self._stale_by_group:
+        if not self._leftovers_by_group:
             return
         entries = (
             f"{address} in {names.group(topology, group).name}"
-            for group, stale in self._stale_by_group.items()
+            for group, stale in self._leftovers_by_group.items()
             for address in sorted(stale)
         )
         text = f"MidoNet keeps the addresses of deleted ports in their security groups ({names.listing(entries)})"
@@ -60,7 +60,7 @@ class DeletedPorts:
             dict.fromkeys(f"{names.port(topology, reuse.port)} now has {reuse.address}" for reuse in self._address_reuses)
         )
         effect = f"{reuses}, without being a member" if reuses else "a port that gets one will count as a member"
-        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up_advice, [])
+        yield Problem(Kind.LEFTOVER, _SUBJECT, f"{text}: {effect}", self._clean_up_advice, vms=[])
 
     def faults(self, engine: Engine, vms: RunningVms) -> Iterator[Problem]:
         """Yield a TOO_OPEN problem for each VM that gains improper access by reusing a deleted port's address.
@@ -79,7 +79,7 @@ class DeletedPorts:
                 extra_access = engine.reach(vm).labelled(Disposition.ANSWERED) - cleaned_engine.reach(vm).labelled(Disposition.ANSWERED)
                 exposed = sorted(
                     port_id
-                    for port_id in self._ports_admitting[reuse.group]
+                    for port_id in self._ports_by_remote_group[reuse.group]
                     if extra_access & space.receiver.equal_to(port_id) & space.valid
                 )
                 if exposed:
@@ -95,7 +95,7 @@ class DeletedPorts:
 
         It is a fault if the access crosses projects, or if the group's address list was last edited directly through MidoNet's API.
         """
-        projects = {self._neutron.ports[port].project for port in self._ports_admitting[reuse.group]}
+        projects = {self._neutron.ports[port].project for port in self._ports_by_remote_group[reuse.group]}
         if projects - {self._neutron.ports[reuse.port].project}:
             return "it belongs to another project"
         change = self._topology.last_changes.get(reuse.group)
@@ -105,12 +105,13 @@ class DeletedPorts:
     def _address_reuses(self) -> list[_AddressReuse]:
         """The ports that use a security group's leftover address without being members of that group.
 
-        Tenants reuse private addresses, so a private address counts only in the address realm of a port that admits the group.
+        Tenants reuse private addresses, so a private address counts only if it is in the same realm (networks connected without NAT) as a
+        port whose ingress rules admit the group.
         """
         ports = self._neutron.ports
         reuses = []
-        for group, addresses in self._stale_by_group.items():
-            realms = {_PUBLIC, *(self._realms.get(ports[vm].network_id, "") for vm in self._ports_admitting[group])}
+        for group, addresses in self._leftovers_by_group.items():
+            realms = {_PUBLIC_REALM, *(self._realm_by_device.get(ports[vm].network_id, "") for vm in self._ports_by_remote_group[group])}
             members = {port.id for port in self._neutron.ports_by_group.get(group, ())}
             for realm, address in product(realms, addresses):
                 reuses += [_AddressReuse(group, address, port) for port in self._ports_by_address[realm, address] - members]
@@ -120,33 +121,34 @@ class DeletedPorts:
     def _ports_by_address(self) -> dict[tuple[str, str], set[str]]:
         """The UUIDs of the VM ports that send from each address, keyed by (address realm, address).
 
-        A port has its fixed IPs in its network's realm. In the public realm it has its floating IPs, or else its routers' SNAT addresses.
+        A realm is a set of networks that are connected without NAT. A port has its fixed IPs in its network's realm. In the public realm it
+        has its floating IPs, or else its routers' SNAT addresses.
         """
         gateways = (port for port in self._neutron.ports.values() if port.kind == "network:router_gateway")
-        gateways_by_realm = group_by(gateways, lambda port: self._realms.get(port.device_id))
-        gateways_by_realm.pop(_PUBLIC, None)
+        gateways_by_realm = group_by(gateways, lambda port: self._realm_by_device.get(port.device_id))
+        gateways_by_realm.pop(_PUBLIC_REALM, None)
         holders = defaultdict(set)
         for port in filterfalse(is_neutrons_own, self._neutron.ports.values()):
-            realm = self._realms.get(port.network_id, "")
+            realm = self._realm_by_device.get(port.network_id, "")
             snat_addresses = [address for gateway in gateways_by_realm.get(realm, ()) for address in gateway.addresses or ()]
             for address in port.addresses or ():
                 holders[realm, address].add(port.id)
             for address in self._floating_addresses(port.id) or snat_addresses:
-                holders[_PUBLIC, address].add(port.id)
+                holders[_PUBLIC_REALM, address].add(port.id)
         return holders
 
     @cached_property
-    def _realms(self) -> dict[str | None, str]:
+    def _realm_by_device(self) -> dict[str | None, str]:
         """The address realm (RFC 2663) of each bridge and router, keyed by device UUID.
 
-        Devices that are linked without SNAT share a realm, which a flood fill finds. The external networks are filled first, as _PUBLIC.
-        Every other realm is named after one of its bridges.
+        Devices that are linked without SNAT share a realm, which a flood fill finds. The external networks are filled first, as
+        _PUBLIC_REALM. Every other realm is named after one of its bridges.
         """
         gateways = {router.gateway_port_id for router in self._neutron.routers.values() if router.snat is not False}
         links = (port for port in self._topology.ports.values() if gateways.isdisjoint((port.id, port.peer_id)))
         links_by_device = group_by(links, lambda port: port.device_id)
         pending = [(bridge, bridge) for bridge in self._topology.bridges]
-        pending += [(str(network), _PUBLIC) for network in self._neutron.external_networks]
+        pending += [(str(network), _PUBLIC_REALM) for network in self._neutron.external_networks]
         realms: dict[str | None, str] = {}
         while pending:
             device, realm = pending.pop()
@@ -155,11 +157,11 @@ class DeletedPorts:
         return realms
 
     @cached_property
-    def _ports_admitting(self) -> dict[str | None, set[str]]:
+    def _ports_by_remote_group(self) -> dict[str | None, set[str]]:
         """For each security group with leftover addresses, the UUIDs of the ports that have it as the remote group of an ingress rule."""
         admitting: dict[str | None, set[str]] = defaultdict(set)
         for rule in self._neutron.security_group_rules.values():
-            if rule.direction == "ingress" and rule.remote_group in self._stale_by_group:
+            if rule.direction == "ingress" and rule.remote_group in self._leftovers_by_group:
                 members = self._neutron.ports_by_group.get(str(rule.group), ())
                 admitting[rule.remote_group].update(port.id for port in members if port.id in self._topology.ports)
         return admitting
@@ -182,7 +184,7 @@ class DeletedPorts:
     def _cleaned_topology(self) -> Topology:
         """Return a copy of the topology with the addresses of deleted ports removed from its address groups."""
         groups = copy(self._topology.address_groups)
-        for group, stale in self._stale_by_group.items():
+        for group, stale in self._leftovers_by_group.items():
             remaining = set(groups[group].members.known) - stale
             groups[group] = Group(group)
             groups[group].members.fill(remaining)
@@ -192,7 +194,7 @@ class DeletedPorts:
     def _clean_up_advice(self) -> str:
         """The advice on deleting all leftover addresses from the security groups."""
         deletions = [
-            api_repairs.delete_address(group, address) for group, stale in self._stale_by_group.items() for address in sorted(stale)
+            api_repairs.delete_address(group, address) for group, stale in self._leftovers_by_group.items() for address in sorted(stale)
         ]
         purpose = "Delete the addresses that no member has from the lists of all security groups, including any that were added by hand."
         return api_repairs.repair("addresses", ["all"], purpose, deletions)

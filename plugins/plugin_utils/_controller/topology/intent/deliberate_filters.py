@@ -35,7 +35,7 @@ def _ordinary_traffic(space: Space) -> Connections:
 
 
 def allowed_per_rule(policy: SecurityGroupPolicy, port_id: str, direction: Direction) -> list[Connections]:
-    """Return one set of connections for each of a port's security group rules. Blocking a whole such "essential set" is a fault.
+    """Return one set of connections for each of a port's security group rules. Blocking all of one set is a fault.
 
     A rule for any protocol gives two sets, TCP and UDP, and so does an unfiltered port. The sets hold only unfragmented traffic from
     ephemeral ports.
@@ -63,7 +63,7 @@ class DeliberateFilters:
         self._space = policy.space
         self._policy = policy
         self._vms = vms
-        self._ordinary = _ordinary_traffic(policy.space)
+        self._ordinary_connections = _ordinary_traffic(policy.space)
 
     def grade(self, intent: Intent, reach: SenderReachability, filtered: Connections) -> Iterator[tuple[Rule, Kind, Connections]]:
         """Classify each rule that drops some of an intent's connections. Tenants' firewall rules are skipped.
@@ -76,7 +76,7 @@ class DeliberateFilters:
             (rule, kind, dropped connections), separately for dropped requests and dropped replies. The kind is CHOICE for a deliberate
             filter, and intent.kind for a fault.
         """
-        for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary).items():
+        for rule_id, dropped in reach.by_location(Disposition.FILTERED, filtered & self._ordinary_connections).items():
             rule = self._topology.rules_by_id[rule_id]
             if self._may_be_firewall(rule):
                 continue
@@ -97,21 +97,22 @@ class DeliberateFilters:
         border.
         """
         space = self._space
-        is_at_border = intent.is_with_outside and rule.chain_id in self._edge_chains
-        # An implied intent does not show which services the tenant needs. A VM's own filters are the exception: they must pass the
-        # replies to all requests that they passed.
-        are_needs_unknown = intent.is_with_outside and intent.is_implied and rule.chain_id not in self._vm_chains
+        is_at_border = intent.involves_outside and rule.chain_id in self._edge_chains
+        # An intent inferred from MidoNet's objects does not show which services the tenant needs. A VM's own filters are the
+        # exception: they must pass the replies to all requests that they passed.
+        are_needs_unknown = intent.involves_outside and intent.is_implied and rule.chain_id not in self._vm_chains
         essential_sets = self._all_of_tcp(intent) if is_at_border or are_needs_unknown else self._intended_per_rule(intent, dropped)
         for essential in essential_sets:
             dropped_by_rule = space.possibly(reach.at(Disposition.FILTERED, rule.id) & essential)
             drops_most = dropped_by_rule.fraction > essential.fraction / 2
-            if drops_most and not essential - self._not_passing(reach, essential):
+            if drops_most and self._all_can_fail(reach, essential):
                 return intent.kind, (dropped & essential) or dropped
         return Kind.CHOICE, dropped
 
-    def _not_passing(self, reach: SenderReachability, connections: Connections) -> Connections:
-        """Return the subset of `connections` that goes unanswered on at least one possible path."""
-        return self._space.possibly(connections - reach.connections(Disposition.ANSWERED, connections))
+    def _all_can_fail(self, reach: SenderReachability, connections: Connections) -> bool:
+        """Return whether every one of `connections` goes unanswered on at least one possible path."""
+        unanswered = self._space.possibly(connections - reach.connections(Disposition.ANSWERED, connections))
+        return not connections - unanswered
 
     def _all_of_tcp(self, intent: Intent) -> list[Connections]:
         """Return a list with a single set: all TCP connections to the intent's destinations.
@@ -131,7 +132,7 @@ class DeliberateFilters:
         """
         space = self._space
         source = intent.source
-        if source and not intent.destinations:
+        if source and intent.is_to_outside:
             return [allowed & intent.connections for allowed in allowed_per_rule(self._policy, source.port_id, "egress")]
         server = space.example(dropped).server
         allowed_sets = allowed_per_rule(self._policy, str(intent.destinations[server].port), "ingress")
@@ -145,7 +146,10 @@ class DeliberateFilters:
 
         Only the chain's name shows this, so the answer is also True if the chain was not read.
         """
-        return rule.chain_id not in self._topology.chains or self._topology.chain_owner(rule.chain_id)[0].startswith("OS_FW_")
+        if rule.chain_id not in self._topology.chains:
+            return True
+        role, _owner = self._topology.chain_owner(rule.chain_id)
+        return role.startswith("OS_FW_")
 
     @cached_property
     def _vm_chains(self) -> set[str]:

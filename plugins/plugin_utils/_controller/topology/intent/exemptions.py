@@ -36,13 +36,13 @@ class BlockedRoundTrip:
         self.round_trip = round_trip
         self._request = round_trip.outcomes[0]
         self._failed_leg = round_trip.outcomes[-1]
-        self._goal = question.source if round_trip.reply else question.destination
-        at_goal = (termination for termination in self._failed_leg.terminations if termination.port == self._goal.port)
+        self._intended_receiver = question.source if round_trip.reply else question.destination
+        at_goal = (termination for termination in self._failed_leg.terminations if termination.port == self._intended_receiver.port)
         self.termination = next(at_goal, self._failed_leg.terminations[0])
-        self._routes = [step.route for step in self._failed_leg.steps if step.route]
+        self._routes_taken = [step.route for step in self._failed_leg.steps if step.route]
 
     @property
-    def effect(self) -> str:
+    def symptom(self) -> str:
         """A clause that describes the symptom, such as "web1 gets no reply from db1 on tcp/5432"."""
         if self.round_trip.lacks_state:
             return "some connections to the outside fail: their replies return by a gateway that has no flow state for them"
@@ -52,10 +52,10 @@ class BlockedRoundTrip:
         return f"{self.question.source.label} {verb} {destination.label}{target_address} on {self.question.service}"
 
     @property
-    def detour(self) -> Route | None:
+    def specific_egress_route(self) -> Route | None:
         """The first non-default route that the lost packet took towards the outside. None if it took none or its goal is internal."""
-        specific_routes = (route for route in self._routes if not is_default_route(route))
-        return next(specific_routes, None) if self._goal.kind == "outside" else None
+        specific_routes = (route for route in self._routes_taken if not is_default_route(route))
+        return next(specific_routes, None) if self._intended_receiver.kind == "outside" else None
 
     def is_exempt(self, intent: Intent, policy: SecurityGroupPolicy) -> bool:
         """Return whether this loss should not be reported as a violation, because it may be deliberate or is reported elsewhere.
@@ -74,7 +74,7 @@ class BlockedRoundTrip:
         # An implied intent only infers that external connectivity is wanted, and the tenant may have restricted it.
         if self._routes_only_selected_networks():
             return True
-        return not intent.destinations and self._is_kept_private()
+        return intent.is_to_outside and self._is_kept_private()
 
     def _is_disabled_on_a_host(self) -> bool:
         """Return whether the packet is dropped by a bound port or an edge router that is administratively down.
@@ -93,7 +93,7 @@ class BlockedRoundTrip:
         """
         topology = self._topology
         edge = self.termination.device
-        if self.termination.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or edge not in topology.uplinks:
+        if self.termination.reason is not DropReason.NO_ROUTE or self._intended_receiver.kind != "outside" or edge not in topology.uplinks:
             return False
         uplinks = {uplink.id for uplink in topology.uplinks[edge]}
         uplink_routes = [route for route in topology.routers.resolve(edge).routes.all() if route.port_id in uplinks and route.gateway]
@@ -113,7 +113,7 @@ class BlockedRoundTrip:
     def _takes_tenants_route(self) -> bool:
         """Return whether a router's route or the sender's host route diverts the packet to an appliance VM, which then decides its fate."""
         sender = self.question.destination if self.round_trip.reply else self.question.source
-        return self._is_handed_to_appliance() or (self._goal.kind != "metadata" and self._bypasses_gateway(sender))
+        return self._is_handed_to_appliance() or (self._intended_receiver.kind != "metadata" and self._bypasses_gateway(sender))
 
     def _is_handed_to_appliance(self) -> bool:
         """Return whether the packet's last route deliberately delivers it to a VM other than its destination.
@@ -121,17 +121,17 @@ class BlockedRoundTrip:
         A Neutron extra route counts as deliberate, as does any route of a router that Neutron does not manage. Any other route counts only
         if a packet for the outside took a non-default route, and the VM is allowed to forward traffic.
         """
-        route = self._routes[-1] if self._routes else None
+        route = self._routes_taken[-1] if self._routes_taken else None
         if route is None or route.gateway is None:
             return False
         neutron = self._topology.neutron
         neutron_router = neutron.routers.get(route.router_id)
         is_tenant_route = neutron_router is None or any(extra.gateway == route.gateway for extra in neutron_router.routes or ())
         reached_ports = filter(None, (self._topology.ports.get(str(termination.port)) for termination in self._failed_leg.terminations))
-        vms = [port for port in reached_ports if port.kind == "bridge" and port.is_active and port.id != self._goal.port]
+        vms = [port for port in reached_ports if port.kind == "bridge" and port.is_active and port.id != self._intended_receiver.port]
         if is_tenant_route:
             return bool(vms)
-        return self.detour is not None and any(map(self._may_forward, vms))
+        return self.specific_egress_route is not None and any(map(self._may_forward, vms))
 
     def _may_forward(self, port: Port) -> bool:
         """Return whether anti-spoofing may let a VM forward traffic: Neutron does not secure its port, or it has allowed address pairs."""
@@ -143,7 +143,7 @@ class BlockedRoundTrip:
 
         This suggests that egress is limited on purpose, for example to a tenant's office.
         """
-        if self.termination.reason is not DropReason.NO_ROUTE or self._goal.kind != "outside" or self._routes:
+        if self.termination.reason is not DropReason.NO_ROUTE or self._intended_receiver.kind != "outside" or self._routes_taken:
             return False
         routes = self._topology.routers.resolve(self.termination.device).routes.all()
         sender_routes = (route for route in routes if route.gateway and contains(route.source, self.termination.packet.source))
@@ -155,12 +155,12 @@ class BlockedRoundTrip:
         if subnet is None:
             return False
         destination = (
-            self._failed_leg.steps[0].packet.destination if self.round_trip.reply else str(self._goal.target_address or self._goal.address)
+            self._failed_leg.steps[0].packet.destination if self.round_trip.reply else str(self._intended_receiver.target_address or self._intended_receiver.address)
         )
         return next_hop(self._topology, sender, destination) not in (destination, subnet.gateway)
 
     def _is_denied_by_unknown_groups(self, policy: SecurityGroupPolicy) -> bool:
-        """Return whether the packet hits the default deny rule of a VM whose security groups are unknown, and may deny it too."""
+        """Return whether the packet hits the default deny rule of a VM whose security groups are unknown, so the drop may be right."""
         rule = self.termination.rule
         if rule is None or not drops.is_default_deny(self._topology, rule):
             return False
@@ -174,6 +174,6 @@ class BlockedRoundTrip:
         """
         if self.round_trip.reply:
             is_untranslated = self._failed_leg.steps[0].packet.destination == self.question.source.address
-            return is_untranslated and wrong_nat.find(self._topology, self.round_trip.outcomes, self._goal) is None
-        is_at_first_router = all(route.router_id == self.termination.device for route in self._routes)
+            return is_untranslated and wrong_nat.find(self._topology, self.round_trip.outcomes, self._intended_receiver) is None
+        is_at_first_router = all(route.router_id == self.termination.device for route in self._routes_taken)
         return self.termination.reason in _ROUTE_DROPS and is_at_first_router and self.termination.device not in self._topology.uplinks

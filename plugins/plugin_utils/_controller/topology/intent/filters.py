@@ -49,7 +49,7 @@ class _Mismatch(Struct, frozen=True):
         """The UUID of the port's filter chain for this direction. The VM's egress is inbound from MidoNet's point of view."""
         return self.port.in_filter if self.direction == "egress" else self.port.out_filter
 
-    def only(self, connections: Connections) -> _Mismatch:
+    def restricted_to(self, connections: Connections) -> _Mismatch:
         """Return a copy that is restricted to the given connections."""
         return replace(self, connections=self.connections & connections)
 
@@ -82,10 +82,10 @@ class Filters:
         self._policy = policy
         self._vms = vms
         self._formatter = SetFormatter(space)
-        self._compared = space.valid & space.unfragmented
+        self._unfragmented_traffic = space.valid & space.unfragmented
         # Anti-spoofing exempts DHCP's ports in every protocol, and ICMP's type and code count as ports.
         to_dhcp_port = space.with_ports & space.server_port.equal_to(dhcp.SERVER_PORT)
-        self._spoofable = self._compared & (space.pings | ~(space.icmp | to_dhcp_port))
+        self._subject_to_anti_spoofing = self._unfragmented_traffic & (space.pings | ~(space.icmp | to_dhcp_port))
 
     def verify(self) -> tuple[list[Violation], set[str]]:
         """Check the filters and anti-spoofing of every running VM whose security groups are known.
@@ -120,17 +120,17 @@ class Filters:
             NotSimulated: The filter could not be evaluated for some traffic. The violations in the rest are yielded first.
         """
         allowed = self._policy.of_port(port.id, direction)
-        filter_result = self._engine.port_filter(port, direction == "egress", vm.address, vm.mac)
+        filter_result = self._engine.port_filter(port, is_inbound=direction == "egress", local=vm.address, mac=vm.mac)
         passed = self._space.union(flow.connections for flow in filter_result.passed)
-        differs = ((passed - allowed.permitted) | (allowed.required - passed)) & self._compared
+        differs = ((passed - allowed.permitted) | (allowed.required - passed)) & self._unfragmented_traffic
         if differs:
             for rule, connections in filter_result.by_deciding_rule().items():
                 if rule is None or rule.type == "accept":
-                    wrongly_passed = (connections - allowed.permitted) & self._compared
+                    wrongly_passed = (connections - allowed.permitted) & self._unfragmented_traffic
                     if wrongly_passed:
                         yield from self._explain_too_open(_Mismatch(vm, port, direction, rule, wrongly_passed))
                 else:
-                    wrongly_dropped = connections & allowed.required & self._compared
+                    wrongly_dropped = connections & allowed.required & self._unfragmented_traffic
                     if wrongly_dropped:
                         yield from self._explain_too_closed(_Mismatch(vm, port, direction, rule, wrongly_dropped))
         if filter_result.unknown:
@@ -161,11 +161,11 @@ class Filters:
 
     def _sender(self, receiver: Port, client: str) -> Endpoint:
         """Return the endpoint for the source address `client`: a VM in the receiver's project if one has it, or else an external host."""
-        vm = self._by_project_and_address.get((receiver.project, client))
+        vm = self._vm_by_project_and_address.get((receiver.project, client))
         return vm.endpoint() if vm else outside(client)
 
     @cached_property
-    def _by_project_and_address(self) -> dict[tuple[str | None, str], RunningVm]:
+    def _vm_by_project_and_address(self) -> dict[tuple[str | None, str], RunningVm]:
         return {(self._topology.ports[vm.port_id].project, vm.address): vm for vm in self._vms.running}
 
     # Filters that block too much
@@ -187,11 +187,11 @@ class Filters:
             explanation = DropExplanation(subject, text, resend("port", [port_id]), nodes=[mismatch.chain])
             yield _violation(explanation, Kind.NOT_MADE, mismatch, self._confirmed_witness(mismatch))
         for rule in self._policy.rules(port_id, mismatch.direction):
-            lost = mismatch.only(self._policy.of_rule(rule).required)
+            lost = mismatch.restricted_to(self._policy.of_rule(rule).required)
             if lost.connections:
                 witness = self._confirmed_witness(lost)
                 explanation = self._explain_rule_difference(rule, f"narrower in MidoNet than in Neutron: it does not let {witness.traffic}")
-                yield _violation(explanation, Kind.NOT_MADE, mismatch, witness, [rule.remote_group, port_id])
+                yield _violation(explanation, Kind.NOT_MADE, mismatch, witness, suspects=[rule.remote_group, port_id])
 
     def _explain_rule_difference(self, rule: GroupRule, difference: str) -> DropExplanation:
         """Explain that MidoNet's version of a security group rule differs from Neutron's. `difference` completes "rule … is"."""
@@ -209,7 +209,7 @@ class Filters:
         """
         witness = self._confirmed_witness(mismatch)
         termination = Termination(Disposition.DROPPED, witness.packet, mismatch.port.device_id, mismatch.port.id, rule=mismatch.rule)
-        explanation = drops.explain(self._topology, termination, ())
+        explanation = drops.explain(self._topology, termination, steps=())
         neutron_rule = self._topology.neutron.security_group_rules.get(explanation.subject.id)
         if neutron_rule:
             return _violation(self._explain_rule_difference(neutron_rule, "a drop in MidoNet"), Kind.NOT_MADE, mismatch, witness)
@@ -255,11 +255,8 @@ class Filters:
             fix = delete_rule(accept_rule, "Unless it was added on purpose, delete it")
             return DropExplanation(names.NamedObject("rule", accept_rule.id, accept_rule.id), text, fix, nodes=[accept_rule.id])
         address_group = accept_rule.condition.source_group if mismatch.direction == "ingress" else accept_rule.condition.destination_group
-        if (
-            address_group
-            and address_group == neutron_rule.remote_group
-            and not security_groups.admits_remote(topology, neutron_rule, remote)
-        ):
+        is_same_group = address_group == neutron_rule.remote_group
+        if address_group and is_same_group and not security_groups.admits_remote(topology, neutron_rule, remote):
             return self._explain_extra_addresses(address_group)
         return self._explain_rule_difference(neutron_rule, "wider in MidoNet than in Neutron")
 
@@ -282,13 +279,13 @@ class Filters:
         occur with every combination in use. The exception allows for older ports that lack the rule, because MidoNet rewrites a port's
         filters only when the port changes.
         """
-        combinations_with_rule = self._groups_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
-        all_combinations = {groups for combinations in self._groups_by_rule.values() for groups in combinations if groups}
+        combinations_with_rule = self._group_combinations_by_rule.get((rule.type, names.conditions(self._topology, rule)), set())
+        all_combinations = {groups for combinations in self._group_combinations_by_rule.values() for groups in combinations if groups}
         is_for_some_addresses = not {rule.condition.source, rule.condition.destination} <= {None, "0.0.0.0/0"}
         return len(combinations_with_rule) > 1 and (is_for_some_addresses or all_combinations <= combinations_with_rule)
 
     @cached_property
-    def _groups_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
+    def _group_combinations_by_rule(self) -> dict[tuple[str, str], set[frozenset[str]]]:
         """For each rule in the VMs' port filters, the combinations of security groups on the ports that have the rule.
 
         The key is (rule type, formatted conditions), so that equivalent rules of different ports share an entry.
@@ -311,7 +308,7 @@ class Filters:
             rule = deciding_rule(topology, port, packet, is_inbound=True)
             if rule and rule.type != "accept":
                 termination = Termination(Disposition.DROPPED, packet, port.device_id, port.id, rule=rule)
-                yield Violation(Problem.of(drops.explain(topology, termination, ()), [port.id], Kind.BROKEN))
+                yield Violation(Problem.of(drops.explain(topology, termination, steps=()), [port.id], Kind.BROKEN))
 
     def _check_spoofing(self, vm: RunningVm, port: Port) -> Iterator[Violation]:
         """Yield a violation if a VM can send from an address that is neither one of its fixed IPs nor in its allowed address pairs.
@@ -326,15 +323,15 @@ class Filters:
             return
         neutron_port = topology.neutron.ports[port.id]
         allowed_sources = within_any(space, space.client, [*(neutron_port.addresses or ()), *(neutron_port.address_pairs or ())])
-        filter_result = self._engine.port_filter(port, True, space.client, vm.mac)
-        passes_spoofed = any((flow.connections - allowed_sources) & self._spoofable for flow in filter_result.passed)
+        filter_result = self._engine.port_filter(port, is_inbound=True, local=space.client, mac=vm.mac)
+        passes_spoofed = any((flow.connections - allowed_sources) & self._subject_to_anti_spoofing for flow in filter_result.passed)
         if not passes_spoofed:
             return
         for rule, connections in filter_result.by_deciding_rule().items():
             is_accepted_by_group = rule is not None and rule.type == "accept" and rule.chain_id != port.in_filter
             if not is_accepted_by_group:
                 continue
-            spoofed = (connections - allowed_sources) & self._spoofable
+            spoofed = (connections - allowed_sources) & self._subject_to_anti_spoofing
             if spoofed:
                 source = space.example(spoofed).client
                 # Called only to have the simulator confirm the example.

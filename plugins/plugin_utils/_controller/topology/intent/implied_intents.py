@@ -34,18 +34,18 @@ class ImpliedIntents:
         self._topology = topology
         self._space = policy.space
         self._policy = policy
-        self._neutron = neutron
-        self._vms = {(topology.ports[vm.port_id].device_id, vm.address): vm for vm in vms.running}
+        self._neutron_intents = neutron
+        self._vm_by_bridge_and_address = {(topology.ports[vm.port_id].device_id, vm.address): vm for vm in vms.running}
         self._floating_addresses = {floating.address for floating in topology.neutron.floating_ips.values()}
-        self._balancers = [router for router in topology.routers.values() if router.balancer_id]
+        self._balancer_routers = [router for router in topology.routers.values() if router.balancer_id]
         dhcp_ports = (port for port in topology.neutron.ports.values() if port.kind == "network:dhcp")
         self._metadata_proxies = {(port.network_id, proxy) for port in dhcp_ports for proxy in port.addresses or ()}
-        self._metadata = self._space.of_service(Service(TCP, dhcp.METADATA_PORT)) & self._space.server.equal_to(METADATA_ADDRESS)
-        self._member_ports = frozenset(member.port for member in topology.pool_members.values())
+        self._to_metadata = self._space.of_service(Service(TCP, dhcp.METADATA_PORT)) & self._space.server.equal_to(METADATA_ADDRESS)
+        self._member_tcp_ports = frozenset(member.port for member in topology.pool_members.values())
         self._listeners = cache(self._find_listeners)
 
     @cached_property
-    def to_edge(self) -> dict[str, int]:
+    def distances_to_edge(self) -> dict[str, int]:
         """The number of links from each device to the nearest edge router, by UUID. Unconnected devices are absent. Raises NotSimulated."""
         return distances_from(self._topology, self._topology.uplinks)
 
@@ -61,21 +61,21 @@ class ImpliedIntents:
         topology = self._topology
         bridge = topology.ports[vm.port_id].device_id
         allowed_egress = self._policy.of_port(vm.port_id, "egress").required & self._space.two_way
-        if not self._neutron.decides_egress(vm) and self._has_egress(vm, bridge):
-            yield Intent(vm, allowed_egress & self._neutron.to_internet, is_implied=True)
+        if not self._neutron_intents.decides_egress(vm) and self._has_egress(vm, bridge):
+            yield Intent(vm, allowed_egress & self._neutron_intents.to_internet, is_implied=True)
         if (bridge, next_hop(topology, vm.endpoint(), METADATA_ADDRESS)) in self._metadata_proxies:
             # Only a warning, because the agents may serve metadata themselves.
-            yield Intent(vm, allowed_egress & self._metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
-        for router in self._balancers:
+            yield Intent(vm, allowed_egress & self._to_metadata, {METADATA_ADDRESS: METADATA}, kind=Kind.DEAD_END)
+        for router in self._balancer_routers:
             # A balancer that is a part of a tenant's router cannot serve the subnet of its members.
             if names.device(topology, router.id).kind == "load balancer" and bridge in neighbours(topology, router.id):
-                yield from self._to_balancer(vm, router, allowed_egress)
+                yield from self._intents_to_balancer(vm, router, allowed_egress)
 
     def _has_egress(self, vm: RunningVm, bridge: str) -> bool:
         """Return whether a VM's gateway on this bridge is a router that is connected, directly or indirectly, to an uplink."""
         hop = next_hop(self._topology, vm.endpoint(), str(outside().address))
         gateway = self._topology.bridges.resolve(bridge).router_port_with(hop)
-        return gateway is not None and gateway.device_id in self.to_edge
+        return gateway is not None and gateway.device_id in self.distances_to_edge
 
     def of_outside(self) -> Iterator[Intent]:
         """Yield the intents that the internet reaches the floating IPs of load balancers, and the VMs behind DNAT rules.
@@ -84,9 +84,9 @@ class ImpliedIntents:
             NotSimulated: A required part of the topology was not read or cannot be simulated.
             MalformedAddress: An address in the topology is invalid.
         """
-        for router in self._balancers:
-            yield from self._to_floating_ips_of(router)
-        connected_to_edge = self.to_edge
+        for router in self._balancer_routers:
+            yield from self._intents_to_floating_vips(router)
+        connected_to_edge = self.distances_to_edge
         for router_id in self._topology.routers:
             if router_id not in connected_to_edge:
                 continue
@@ -104,32 +104,35 @@ class ImpliedIntents:
             for ip, listeners in by_address.items()
         }
 
-    def _admitted_by(self, router: Router) -> Connections:
+    def _allowed_into_balancer(self, router: Router) -> Connections:
         """Return the connections that the security groups of a load balancer's port allow in.
 
         Only some releases apply these groups. If the port has no filter in MidoNet, all connections are allowed.
         """
         filtered_ports = (port.peer.id for port in router.ports.all() if port.peer and port.peer.out_filter)
-        return self._policy.of_port(next(filtered_ports, ""), "ingress").required
+        port_id = next(filtered_ports, None)
+        if port_id is None:
+            return self._space.everything
+        return self._policy.of_port(port_id, "ingress").required
 
-    def _to_balancer(self, vm: RunningVm, router: Router, allowed_egress: Connections) -> Iterator[Intent]:
+    def _intents_to_balancer(self, vm: RunningVm, router: Router, allowed_egress: Connections) -> Iterator[Intent]:
         """Yield an intent from a VM to each on-link VIP of a router's load balancer, limited to what both sides' security groups allow."""
-        admitted = self._space.client.given(self._admitted_by(router), vm.address)
+        admitted = self._space.client.given(self._allowed_into_balancer(router), vm.address)
         # A request from a pool member's listening port would be mistaken for a reply.
-        admitted -= self._space.client_port.within(self._member_ports)
+        admitted -= self._space.client_port.within(self._member_tcp_ports)
         for vip, services in self._listeners(router).items():
             if next_hop(self._topology, vm.endpoint(), vip) == vip:
                 yield Intent(vm, allowed_egress & admitted & services & self._space.server.equal_to(vip), {vip: address(vip)})
 
-    def _to_floating_ips_of(self, router: Router) -> Iterator[Intent]:
+    def _intents_to_floating_vips(self, router: Router) -> Iterator[Intent]:
         """Yield an intent from the internet to each public floating IP that is associated with a VIP of this router's load balancer."""
         neutron = self._topology.neutron
         networks = neighbours(self._topology, router.id)
         for floating in neutron.floating_ips.values():
             services = self._listeners(router).get(str(floating.fixed_address))
             port = neutron.ports.get(str(floating.port_id))
-            if services and port and port.network_id in networks and self._neutron.is_public(floating):
-                yield self._from_internet(services & self._admitted_by(router), floating.address, address(floating.address), router.id)
+            if services and port and port.network_id in networks and self._neutron_intents.is_public(floating):
+                yield self._intent_from_internet(services & self._allowed_into_balancer(router), floating.address, address(floating.address), router.id)
 
     # NAT rules
 
@@ -152,21 +155,21 @@ class ImpliedIntents:
         """Return whether a router port is an uplink, or is linked to a device that is closer to an edge router."""
         if port.peer is None:
             return port.is_uplink
-        return self.to_edge.get(port.peer.device_id, 0) < self.to_edge.get(port.device_id, 0)
+        return self.distances_to_edge.get(port.peer.device_id, 0) < self.distances_to_edge.get(port.device_id, 0)
 
     def _intents_of_dnat_rule(self, router_id: str, rule: Rule) -> Iterator[Intent]:
         """Yield an intent from the internet to each single public address that a DNAT rule forwards to a running VM.
 
         Neutron's floating IPs are skipped, because NeutronIntents covers them.
         """
-        target_vms = (self._vms.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
+        target_vms = (self._vm_by_bridge_and_address.get((bridge, rule.targets[0])) for bridge in neighbours(self._topology, router_id))
         vm = next(filter(None, target_vms), None)
         if vm is None or (nat.is_static(rule) and floating_ips(self._topology, vm.port_id)):
             return
         for prefix in map(parse_network, filter(is_ipv4, translated_prefixes(self._topology, rule))):
             public_ip = str(prefix.network)
             if prefix.size == 1 and not is_private(public_ip) and public_ip not in self._floating_addresses:
-                yield self._from_internet(self._forwarded_services(rule, vm), public_ip, vm.endpoint(public_ip), router_id)
+                yield self._intent_from_internet(self._forwarded_services(rule, vm), public_ip, vm.endpoint(public_ip), router_id)
 
     def _forwarded_services(self, rule: Rule, vm: RunningVm) -> Connections:
         """Return the connections that match a DNAT rule's protocol and ports, and that the target VM's security groups allow in.
@@ -187,7 +190,7 @@ class ImpliedIntents:
         dhcp_ports = space.of_service(Service(UDP)) & space.server_port.within(frozenset([dhcp.SERVER_PORT, dhcp.CLIENT_PORT]))
         return (forwarded & self._space.two_way) - dhcp_ports
 
-    def _from_internet(self, services: Connections, public_ip: str, destination: Endpoint, router_id: str) -> Intent:
+    def _intent_from_internet(self, services: Connections, public_ip: str, destination: Endpoint, router_id: str) -> Intent:
         """Build the intent that internet clients reach `destination` at `public_ip`, entering at the edge router nearest to `router_id`."""
-        connections = services & self._space.server.equal_to(public_ip) & self._neutron.from_internet
-        return Intent(None, connections, {public_ip: destination}, router_id, is_implied=True)
+        connections = services & self._space.server.equal_to(public_ip) & self._neutron_intents.from_internet
+        return Intent(source=None, connections=connections, destinations={public_ip: destination}, device=router_id, is_implied=True)

@@ -49,9 +49,14 @@ class Intent(Struct, frozen=True):
         return next(iter(self.destinations.values())) if len(self.destinations) == 1 else None
 
     @property
-    def is_with_outside(self) -> bool:
+    def is_to_outside(self) -> bool:
+        """Whether the destination is outside the cloud, in which case the intent lists no receivers."""
+        return not self.destinations
+
+    @property
+    def involves_outside(self) -> bool:
         """Whether the source or the destination is outside the cloud."""
-        return self.source is None or not self.destinations
+        return self.source is None or self.is_to_outside
 
 
 def within_any(space: Space, address: AddressVariable, prefixes: Iterable[str | None]) -> Connections:
@@ -74,13 +79,13 @@ class _Destinations:
         self.endpoints = {address: vm.endpoint(address) for address, vm in sorted(vms)}
         self.addresses = space.server.within(frozenset(self.endpoints))
         ingress = {address: policy.of_port(str(endpoint.port), "ingress") for address, endpoint in self.endpoints.items()}
-        self._allowed = ClientUnion(
+        self._allowed_by_client = ClientUnion(
             space, [LazyIntersection(space.server.equal_to(address), allowance.required) for address, allowance in ingress.items()]
         )
 
     def allowed_from(self, *clients: str) -> Connections:
         """Return the connections that the destinations' ingress rules allow from every one of these source addresses."""
-        return reduce(and_, map(self._allowed.for_client, clients))
+        return reduce(and_, map(self._allowed_by_client.for_client, clients))
 
 
 class NeutronIntents:
@@ -99,33 +104,33 @@ class NeutronIntents:
         internal_prefixes = [*PRIVATE_NETWORKS, *(subnet.prefix for subnet in neutron.subnets.values())]
         self.to_internet = ~within_any(space, space.server, internal_prefixes)
         self.from_internet = ~within_any(space, space.client, internal_prefixes)
-        self._covered_traffic = space.unfragmented | space.protocol.equal_to(UDP)  # intents cover fragments only for UDP
-        self._ports = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
+        self._unfragmented_or_udp = space.unfragmented | space.protocol.equal_to(UDP)  # intents cover fragments only for UDP
+        self._port_by_network_and_address = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
         self._edge_devices = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
-        self._subnets = {vm: subnet for vm in vms.running if (subnet := self._subnet_of_vm(vm))}
+        self._subnet_by_vm = {vm: subnet for vm in vms.running if (subnet := self._subnet_of_vm(vm))}
         # Subnet or router UUID -> (address, VM) for the VMs behind it, with their fixed and their public addresses respectively.
-        self._fixed: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
-        self._public: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
-        for vm, subnet in self._subnets.items():
-            self._register(vm, subnet)
-        self._fixed_destinations = cache(lambda uuid: _Destinations(policy, self._fixed[uuid]))
-        self._public_destinations = cache(lambda uuid: _Destinations(policy, self._public[uuid]))
+        self._fixed_addresses_behind: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
+        self._public_addresses_behind: dict[str, list[tuple[str, RunningVm]]] = defaultdict(list)
+        for vm, subnet in self._subnet_by_vm.items():
+            self._index_addresses(vm, subnet)
+        self._fixed_destinations = cache(lambda uuid: _Destinations(policy, self._fixed_addresses_behind[uuid]))
+        self._public_destinations = cache(lambda uuid: _Destinations(policy, self._public_addresses_behind[uuid]))
 
-    def _register(self, vm: RunningVm, subnet: NeutronSubnet) -> None:
+    def _index_addresses(self, vm: RunningVm, subnet: NeutronSubnet) -> None:
         """Index a VM's fixed and public addresses as destinations, under the subnet of each address and under the VM's router.
 
         A public address is a floating IP, or a fixed IP on an external network. The latter is public only under its subnet.
         """
         router = self.router_of(vm)
-        self._fixed[subnet.id].append((vm.address, vm))
+        self._fixed_addresses_behind[subnet.id].append((vm.address, vm))
         if subnet.network_id in self._neutron.external_networks:
-            self._public[subnet.id].append((vm.address, vm))
+            self._public_addresses_behind[subnet.id].append((vm.address, vm))
         if router is None:
             return
-        self._fixed[router.id].append((vm.address, vm))
+        self._fixed_addresses_behind[router.id].append((vm.address, vm))
         for address, external_subnet in self._gateway_floating_ips(vm, router).items():
-            self._public[external_subnet.id].append((address, vm))
-            self._public[router.id].append((address, vm))
+            self._public_addresses_behind[external_subnet.id].append((address, vm))
+            self._public_addresses_behind[router.id].append((address, vm))
 
     # Locating a VM's subnet, router and addresses
 
@@ -150,8 +155,8 @@ class NeutronIntents:
 
     def router_of(self, vm: RunningVm) -> NeutronRouter | None:
         """Return the Neutron router that has the gateway address of a VM's subnet, or None."""
-        subnet = self._subnets.get(vm)
-        port = self._ports.get((subnet.network_id, str(subnet.gateway))) if subnet else None
+        subnet = self._subnet_by_vm.get(vm)
+        port = self._port_by_network_and_address.get((subnet.network_id, str(subnet.gateway))) if subnet else None
         return self._neutron.routers.get(str(port.device_id)) if port else None
 
     def _gateway_port(self, router: NeutronRouter) -> NeutronPort | None:
@@ -184,10 +189,10 @@ class NeutronIntents:
         """
         router = self.router_of(vm)
         is_on_edge = router is not None and router.id in self._edge_devices
-        is_external = self._subnets[vm].network_id in self._neutron.external_networks
-        return bool(self._subnets[vm].gateway) and (is_external or is_on_edge) and not self._associated_floating_ips(vm)
+        is_external = self._subnet_by_vm[vm].network_id in self._neutron.external_networks
+        return bool(self._subnet_by_vm[vm].gateway) and (is_external or is_on_edge) and not self._associated_floating_ips(vm)
 
-    def _diverted(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
+    def _diverted_by_host_routes(self, routes: Sequence[NeutronRoute] | None, address: AddressVariable) -> Connections:
         """Return the connections whose `address` field matches one of a subnet's host routes, ignoring default routes.
 
         Such routes lead to the tenant's own appliances, so these connections are excluded from the intents.
@@ -217,7 +222,7 @@ class NeutronIntents:
         beyond that gateway.
         """
         router = self.router_of(vm)
-        if vm in self._subnets and self._is_routed_without_nat(vm):
+        if vm in self._subnet_by_vm and self._is_routed_without_nat(vm):
             return True
         return router is not None and bool(self._associated_floating_ips(vm) or self._nat_sources(vm, router))
 
@@ -230,16 +235,16 @@ class NeutronIntents:
             NotSimulated: A required part of the topology was not read or cannot be simulated.
             MalformedAddress: An address in the topology is invalid.
         """
-        for vm, subnet in self._subnets.items():
+        for vm, subnet in self._subnet_by_vm.items():
             router = self.router_of(vm)
             public = self._gateway_floating_ips(vm, router) if router else {}
             if self._is_routed_without_nat(vm):
                 public = {vm.address: subnet}
             for address, external_subnet in public.items():
-                allowed = self._policy.of_port(vm.port_id, "ingress").required & self._covered_traffic
-                from_internet = (allowed & self.from_internet) - self._diverted(subnet.routes, self._space.client)
+                allowed = self._policy.of_port(vm.port_id, "ingress").required & self._unfragmented_or_udp
+                from_internet = (allowed & self.from_internet) - self._diverted_by_host_routes(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
-                yield Intent(None, connections, {address: vm.endpoint(address)}, external_subnet.network_id)
+                yield Intent(source=None, connections=connections, destinations={address: vm.endpoint(address)}, device=external_subnet.network_id)
 
     def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
         """Yield the intents for the connections that a VM should be able to open, within the limits of the security groups.
@@ -251,27 +256,27 @@ class NeutronIntents:
             NotSimulated: A required part of the topology was not read or cannot be simulated.
             MalformedAddress: An address in the topology is invalid.
         """
-        subnet = self._subnets.get(vm)
+        subnet = self._subnet_by_vm.get(vm)
         router = self.router_of(vm)
         if subnet is None:
             return
-        allowed_egress = self._policy.of_port(vm.port_id, "egress").required & self._covered_traffic
-        allowed_egress -= self._diverted(subnet.routes, self._space.server)
+        allowed_egress = self._policy.of_port(vm.port_id, "egress").required & self._unfragmented_or_udp
+        allowed_egress -= self._diverted_by_host_routes(subnet.routes, self._space.server)
         if self._is_routed_without_nat(vm):
             yield Intent(vm, allowed_egress & self.to_internet)
         elif router:
-            yield from self._through_gateway(vm, router, allowed_egress)
-        if self._public[subnet.id]:
-            yield self._to_other_vms(vm, self._public_destinations(subnet.id), allowed_egress)
-        yield self._to_other_vms(vm, self._fixed_destinations(router.id if router else subnet.id), allowed_egress)
+            yield from self._intents_through_gateway(vm, router, allowed_egress)
+        if self._public_addresses_behind[subnet.id]:
+            yield self._intent_to_other_vms(vm, self._public_destinations(subnet.id), allowed_egress)
+        yield self._intent_to_other_vms(vm, self._fixed_destinations(router.id if router else subnet.id), allowed_egress)
 
-    def _to_other_vms(self, vm: RunningVm, destinations: _Destinations, allowed_egress: Connections) -> Intent:
+    def _intent_to_other_vms(self, vm: RunningVm, destinations: _Destinations, allowed_egress: Connections) -> Intent:
         """Build the intent that a VM reaches the destinations other than itself, as far as its egress and their ingress rules allow."""
         allowed = destinations.allowed_from(vm.address) & allowed_egress
         to_itself = within_any(self._space, self._space.server, self._neutron.ports[vm.port_id].addresses or ())
         return Intent(vm, allowed - to_itself, destinations.endpoints)
 
-    def _through_gateway(self, vm: RunningVm, router: NeutronRouter, allowed_egress: Connections) -> Iterator[Intent]:
+    def _intents_through_gateway(self, vm: RunningVm, router: NeutronRouter, allowed_egress: Connections) -> Iterator[Intent]:
         """Yield the intents that a VM behind NAT reaches the internet, and the public addresses in its router's external subnet.
 
         Except from a floating IP to the internet, only tracked traffic (Space.two_way: unfragmented TCP, UDP and pings) is expected to
@@ -291,5 +296,5 @@ class NeutronIntents:
         yield Intent(vm, (same_subnet.allowed_from(*nat_sources) & allowed_egress) - same_router.addresses, same_subnet.endpoints)
         if same_router.endpoints:
             # Releases differ in the source that they give a packet for a floating IP of the same router.
-            sources = (*nat_sources, vm.address, str(self._subnets[vm].gateway))
+            sources = (*nat_sources, vm.address, str(self._subnet_by_vm[vm].gateway))
             yield Intent(vm, same_router.allowed_from(*sources) & allowed_egress, same_router.endpoints)

@@ -53,9 +53,9 @@ class Paths:
         self._policy = policy
         self._vms = vms
         self._explainer = explainer
-        self._neutron = NeutronIntents(self._topology.neutron, policy, vms)
-        self._implied = ImpliedIntents(self._topology, policy, vms, self._neutron)
-        self._filters = DeliberateFilters(self._topology, policy, vms)
+        self._neutron_intents = NeutronIntents(self._topology.neutron, policy, vms)
+        self._implied_intents = ImpliedIntents(self._topology, policy, vms, self._neutron_intents)
+        self._deliberate_filters = DeliberateFilters(self._topology, policy, vms)
         self._experiments = Experiments(self._topology)
         excluded_prefixes = list(_not_beyond_uplinks(self._topology))
         self._to_outside = engine.outside(space.server) - within_any(space, space.server, excluded_prefixes)
@@ -63,7 +63,7 @@ class Paths:
         self._violation_by_rule: dict[tuple[str, Kind], Violation] = {}
         self._failure_counts: Counter[tuple[Endpoint, str]] = Counter()  # keyed by (destination, the culprit's UUID)
         # Connections that are assumed to fail for every sender, keyed by id(Intent.destinations).
-        self._broken_for_all: dict[int, Connections] = defaultdict(lambda: space.nothing)
+        self._failing_for_all_senders: dict[int, Connections] = defaultdict(lambda: space.nothing)
 
     def verify(self) -> list[Violation]:
         """Return the violations of all intents: each running VM's, then the outside's. Never raises for a broken topology."""
@@ -75,7 +75,7 @@ class Paths:
     def _verify_vm(self, vm: RunningVm) -> Iterator[Violation]:
         """Yield the violations of the intents that have this VM as their sender, computing its reachability once for all of them."""
         vm_ports = [vm.port_id]
-        intents, errors = self._collect_intents([self._neutron.of_vm(vm), self._implied.of_vm(vm)], vm_ports)
+        intents, errors = self._collect_intents([self._neutron_intents.of_vm(vm), self._implied_intents.of_vm(vm)], vm_ports)
         yield from errors
         reach = self._engine.reach(vm, self._space.union(intent.connections for intent in intents))
         for intent in intents:
@@ -87,12 +87,12 @@ class Paths:
         Reachability is computed once per edge router, and only from public sources to the intents' destinations.
         """
         space = self._space
-        intents, errors = self._collect_intents([self._neutron.of_outside(), self._implied.of_outside()], [])
+        intents, errors = self._collect_intents([self._neutron_intents.of_outside(), self._implied_intents.of_outside()], vm_ports=[])
         yield from errors
         public = space.server.within(frozenset(address for intent in intents for address in intent.destinations))
         reach_from = cache(partial(self._engine.reach_from_outside, among=public - within_any(space, space.client, PRIVATE_NETWORKS)))
         for intent in intents:
-            yield from self._catch_simulation_errors(self._verify_from_outside(intent, reach_from), [])
+            yield from self._catch_simulation_errors(self._verify_from_outside(intent, reach_from), vm_ports=[])
 
     def _verify_from_outside(self, intent: Intent, reach_from: Callable[[str], SenderReachability]) -> Iterator[Violation]:
         """Yield the violations of an inbound intent, whose traffic enters at the nearest edge router.
@@ -103,7 +103,7 @@ class Paths:
             reach_from: A function from an edge router's UUID to the reachability of the traffic that enters there.
         """
         self._space.collect_garbage()
-        is_unlinked = intent.device in self._topology.bridges and intent.device not in self._implied.to_edge
+        is_unlinked = intent.device in self._topology.bridges and intent.device not in self._implied_intents.distances_to_edge
         if self._topology.uplinks and not is_unlinked:
             reach = reach_from(nearest_uplinks(self._topology, intent.device)[0].device_id)
             yield from self._catch_simulation_errors(self._verify_intent(intent, reach), self._affected_vms(intent))
@@ -135,7 +135,7 @@ class Paths:
 
     def _restrict_to_external(self, intent: Intent) -> Intent:
         """Restrict an intent with the outside to the remote addresses that lie beyond the uplinks. Other intents are returned unchanged."""
-        if not intent.is_with_outside:
+        if not intent.involves_outside:
             return intent
         return replace(intent, connections=intent.connections & (self._to_outside if intent.source else self._from_outside))
 
@@ -154,7 +154,8 @@ class Paths:
             yield from self._report_unknown(intent, reach, unknown)
         if filtered:
             yield from self._explain_filtered(intent, reach, filtered)
-        # Count only what fails whichever port SNAT picks. Port forwarding steals the replies to a single port, which nobody notices.
+        # Count only what fails whichever port SNAT picks. A port forwarding rule on the SNAT address captures the replies to its own
+        # port, but that affects too few connections to report.
         failing_on_all_ports = ~self._space.snat_port.forget(~failing)
         # A connection that is filtered even when its reply returns by the same uplink (path 0) has been dealt with above.
         filtered_with_state = self._space.return_path.given(filtered, 0)
@@ -182,9 +183,9 @@ class Paths:
         reasons = reach.by_location(Disposition.UNKNOWN, unknown)
         yield not_simulated(min(reasons), self._affected_vms(intent))
         unmodelled = [reason for reason in reasons if reason not in _UNMANAGED_HOST_REASONS or not self._topology.neutron.ports]
-        essential = intent.connections & self._space.two_way
-        known = essential - unknown
-        is_wholly_unchecked = essential and not known - reach.connections(Disposition.FILTERED, known)
+        two_way = intent.connections & self._space.two_way
+        known = two_way - unknown
+        is_wholly_unchecked = two_way and not known - reach.connections(Disposition.FILTERED, known)
         if is_wholly_unchecked and unmodelled and intent.kind is Kind.BROKEN and self._was_read_completely:
             yield not_computed(f"some intended connections could not be checked at all, because {unmodelled[0]}", _TEST_BY_HAND)
 
@@ -200,8 +201,8 @@ class Paths:
 
         One example is simulated per rule and problem kind. Its explanation is reused for all other VMs that the rule affects.
         """
-        for rule, kind, dropped in self._filters.grade(intent, reach, filtered):
-            question, assumptions = self._example(intent, dropped)
+        for rule, kind, dropped in self._deliberate_filters.grade(intent, reach, filtered):
+            question, assumptions = self._pick_example(intent, dropped)
             if (rule.id, kind) not in self._violation_by_rule:
                 losses = self._simulate_losses(question, assumptions)
                 losses.sort(key=lambda loss: loss.termination.rule is not rule)  # this rule's drops first
@@ -221,11 +222,12 @@ class Paths:
         skip that destination.
         """
         is_shared = len(intent.destinations) > 1
+        destinations_key = id(intent.destinations)  # senders with the same destinations share one mapping object
         if is_shared:
-            lost -= self._broken_for_all[id(intent.destinations)]
+            lost -= self._failing_for_all_senders[destinations_key]
         culprits: set[str] = set()
         while lost:
-            question, assumptions = self._example(intent, lost)
+            question, assumptions = self._pick_example(intent, lost)
             losses = self._simulate_losses(question, assumptions)
             if not losses:
                 return
@@ -240,25 +242,25 @@ class Paths:
             if culprit in culprits:
                 return
             culprits.add(culprit)
-            explained = self._explained_by(intent, loss)
+            explained = self._failing_for_same_reason(intent, loss)
             lost -= explained
             self._failure_counts[question.destination, culprit] += 1
             if is_shared and self._failure_counts[question.destination, culprit] >= _MIN_FAILING_SENDERS:
-                self._broken_for_all[id(intent.destinations)] |= explained
+                self._failing_for_all_senders[destinations_key] |= explained
 
-    def _explained_by(self, intent: Intent, loss: BlockedRoundTrip) -> Connections:
+    def _failing_for_same_reason(self, intent: Intent, loss: BlockedRoundTrip) -> Connections:
         """Return the connections that are assumed to fail for the same reason as one simulated example.
 
         Inside the cloud, these are all connections to the same address. With the outside, they are those that match the non-default route
         that the example took, or all connections if it took none.
         """
-        if not intent.is_with_outside:
+        if not intent.involves_outside:
             endpoint = loss.question.destination
             return self._space.server.equal_to(endpoint.target_address or endpoint.address)
         external_address = self._space.server if intent.source else self._space.client
-        return external_address.within(Prefix(loss.detour.destination)) if loss.detour else self._space.everything
+        return external_address.within(Prefix(loss.specific_egress_route.destination)) if loss.specific_egress_route else self._space.everything
 
-    def _example(self, intent: Intent, connections: Connections) -> tuple[Question, Assumptions]:
+    def _pick_example(self, intent: Intent, connections: Connections) -> tuple[Question, Assumptions]:
         """Pick one of an intent's connections, and return the question and assumptions with which the simulator reproduces it."""
         example = self._space.example(connections)
         source = intent.source.endpoint() if intent.source else _outside_endpoint(example.client)
@@ -287,12 +289,12 @@ class Paths:
     def _violation(self, intent: Intent, loss: BlockedRoundTrip, assumptions: Assumptions, kind: Kind) -> Violation:
         """Build the violation for a blocked round trip, with its cause, its symptom, the affected VMs and a command that traces it."""
         problem = Problem.of(loss.explanation, self._affected_vms(intent, loss.question.destination))
-        text = f"{problem.text}, so {loss.effect}"
-        function: Function = "outside" if intent.is_with_outside else "connections"
+        text = f"{problem.text}, so {loss.symptom}"
+        function: Function = "outside" if intent.involves_outside else "connections"
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
         example = trace_command(loss.question, assumptions.snat_port)
-        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), [port.peer_id] if port else [])
+        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), suspects=[port.peer_id] if port else [])
 
     def _affected_vms(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
         """Return the port UUIDs of the VMs that a violation affects: the receiver, or else the sender, or else a load balancer's VMs.
@@ -316,7 +318,7 @@ def _outside_endpoint(address: str) -> Endpoint:
 
 def _kind_of(intent: Intent, loss: BlockedRoundTrip) -> Kind:
     """Return the kind of problem for a loss: the intent's kind, or a warning (DEAD_END) if only fragments or part of the internet fail."""
-    return Kind.DEAD_END if loss.question.service.fragment or loss.detour else intent.kind
+    return Kind.DEAD_END if loss.question.service.fragment or loss.specific_egress_route else intent.kind
 
 
 def _not_beyond_uplinks(topology: Topology) -> Iterator[str | None]:

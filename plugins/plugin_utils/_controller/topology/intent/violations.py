@@ -17,10 +17,10 @@ from ..model import NotSimulated, group_by
 from ..traceroute import Question, trace_command
 
 _SIMULATION = NamedObject("simulation", "simulation", "of the topology")
-# All other kinds rank as _FAULT. That includes DISABLED: an object may be disabled on purpose, so the resulting violations must not
-# outrank it.
+# All other kinds rank as _FAULT_SEVERITY. That includes DISABLED: an object may be disabled on purpose, so the resulting violations
+# must not outrank it.
 _SEVERITY = {Kind.NOT_SIMULATED: 0, Kind.CHOICE: 1, Kind.DRIFT: 2, Kind.DEAD_END: 2}
-_FAULT = 3
+_FAULT_SEVERITY = 3
 
 
 class Violation(Struct, frozen=True):
@@ -37,13 +37,13 @@ class Violation(Struct, frozen=True):
 
 def not_computed(why: str, fix: str = "") -> Violation:
     """Build an entry that says why intents could not be verified. Reporting it marks the run as incomplete."""
-    return Violation(Problem(Kind.NOT_COMPUTED, _SIMULATION, why, fix, []))
+    return Violation(Problem(Kind.NOT_COMPUTED, _SIMULATION, why, fix, vms=[]))
 
 
 def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]) -> Violation:
-    """Build a note that some paths of the VMs with these port UUIDs were not simulated. join() merges all such notes into one."""
+    """Build a note that some paths of the VMs with these port UUIDs were not simulated. All such notes are later merged into one."""
     reason = f"{str(why)[:60]!r} is not an address" if isinstance(why, MalformedAddress) else why
-    return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", "", vms))
+    return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", fix="", vms=vms))
 
 
 class SimulatorMismatch(Exception):
@@ -58,7 +58,7 @@ class SimulatorMismatch(Exception):
         self.violation = not_computed(str(self), "Please report this as a bug, with the record.")
 
 
-def join(violations: Iterable[Violation], differences: Sequence[Problem], verified_ports: Set[str]) -> list[Problem]:
+def merge_with_differences(violations: Iterable[Violation], differences: Sequence[Problem], verified_ports: Set[str]) -> list[Problem]:
     """Merge intent violations with the audit's differences from Neutron, into one problem for each object and fix.
 
     A violation is dropped if an equally or more severe difference in a related object explains it, and that difference inherits its
@@ -68,16 +68,17 @@ def join(violations: Iterable[Violation], differences: Sequence[Problem], verifi
         verified_ports: The UUIDs of the ports whose filters were compared with their security groups. A difference that was only suspected
             of affecting these filters, and explains no violation, is downgraded to DRIFT.
     """
-    by_object = defaultdict(list)
+    indexes_by_object = defaultdict(list)
     for index, difference in enumerate(differences):
-        by_object[difference.subject.id].append(index)
-        by_object[difference.suspect or ""].append(index)
+        indexes_by_object[difference.subject.id].append(index)
+        if difference.suspect:
+            indexes_by_object[difference.suspect].append(index)
     examples: dict[int, str] = {}  # by index of a difference, the example of the first violation that it explains
     superseded: set[int] = set()  # indexes of the differences that an unexplained violation with the same fix replaces
     unexplained = []
     for violation in violations:
         object_ids = filter(None, (violation.problem.subject.id, *violation.suspects))
-        related = [index for uuid in object_ids for index in by_object.get(uuid, ())]
+        related = [index for uuid in object_ids for index in indexes_by_object.get(uuid, ())]
         explaining = [index for index in related if _explains(differences[index], violation.problem)]
         for index in explaining:
             examples.setdefault(index, violation.problem.example)
@@ -107,7 +108,7 @@ def _one_per_lost_object(problems: Sequence[Problem]) -> list[Problem]:
 
 
 def _severity(problem: Problem) -> int:
-    return _SEVERITY.get(problem.kind, _FAULT)
+    return _SEVERITY.get(problem.kind, _FAULT_SEVERITY)
 
 
 def _explains(difference: Problem, violation: Problem) -> bool:

@@ -49,7 +49,7 @@ class Experiments:
         self._topology = topology
         self._nat_rules = cache(partial(nat_rules, topology))
         self._failed_searches: set[tuple[str, str]] = set()
-        self._wrong_routes: dict[str | None, DropExplanation] = {}
+        self._explanation_by_blamed_route: dict[str | None, DropExplanation] = {}
 
     def culprit_of(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
         """Return the most precise explanation of a lost connection: a route or rule found by experiment, or else loss.explanation.
@@ -60,10 +60,10 @@ class Experiments:
         """
         route_ids = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
         # One wrong route loses packets in many places, so first check whether this packet took a route that was already blamed.
-        earlier_explanations = (self._wrong_routes[route_id] for route_id in route_ids if route_id in self._wrong_routes)
+        earlier_explanations = (self._explanation_by_blamed_route[route_id] for route_id in route_ids if route_id in self._explanation_by_blamed_route)
         explanation = next(earlier_explanations, None) or self._search(loss, assumptions)
         if explanation.subject.kind == "route":
-            self._wrong_routes[explanation.subject.id] = explanation
+            self._explanation_by_blamed_route[explanation.subject.id] = explanation
         return explanation
 
     def _search(self, loss: BlockedRoundTrip, assumptions: Assumptions) -> DropExplanation:
@@ -91,13 +91,13 @@ class Experiments:
         steps = [step for outcome in loss.round_trip.outcomes for step in outcome.steps if step.device in self._topology.routers]
         addresses = {address for step in steps for address in (step.packet.source, step.packet.destination)}
         for step in steps:
-            yield from self._removals(step, assumptions)
+            yield from self._removal_experiments(step, assumptions)
         for router in dict.fromkeys(step.device for step in steps):
             for rule in self._nat_rules(router):
-                if self._concerns(rule, addresses):
-                    yield from self._relaxations(router, rule, assumptions)
+                if self._is_relevant_nat_rule(rule, addresses):
+                    yield from self._relaxation_experiments(router, rule, assumptions)
 
-    def _removals(self, step: Step, assumptions: Assumptions) -> Iterator[_Experiment]:
+    def _removal_experiments(self, step: Step, assumptions: Assumptions) -> Iterator[_Experiment]:
         """Yield an experiment that ignores the route or rule used at this simulation step, if it is a plausible culprit.
 
         The candidates are static routes with a next hop, DNAT rules, and the drop rules that Neutron adds with SNAT.
@@ -110,7 +110,7 @@ class Experiments:
         if rule and drops.guards_snat(self._topology, rule):
             yield _Experiment(replace(assumptions, ignored=rule), self._explain_early_drop(step.device, rule))
 
-    def _concerns(self, rule: Rule, addresses: set[str]) -> bool:
+    def _is_relevant_nat_rule(self, rule: Rule, addresses: set[str]) -> bool:
         """Return whether a NAT rule is relevant to a connection: it has no target, or translates from or to one of these addresses.
 
         This skips the rules of unrelated floating IPs.
@@ -118,7 +118,7 @@ class Experiments:
         prefixes = [*translated_prefixes(self._topology, rule), *(target.first_address for target in rule.nat_targets)]
         return not rule.nat_targets or any(contains(prefix, address) for prefix in prefixes for address in addresses)
 
-    def _relaxations(self, router: str, rule: Rule, assumptions: Assumptions) -> Iterator[_Experiment]:
+    def _relaxation_experiments(self, router: str, rule: Rule, assumptions: Assumptions) -> Iterator[_Experiment]:
         """Yield one experiment for each match field that may make a NAT rule too narrow, with that field removed.
 
         Fields that define the rule's purpose are kept. So are its addresses, if a rule for the opposite direction confirms them.

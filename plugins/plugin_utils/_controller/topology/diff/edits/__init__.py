@@ -15,6 +15,6 @@ from __future__ import annotations
 
 from .devices import presence_edits
 from .path import LocatedEdit, PathSegment, find_edit
-from .versions import Edit, Versions
+from .versions import Edit, TopologyVersions
 
-__all__ = ["Edit", "LocatedEdit", "PathSegment", "Versions", "find_edit", "presence_edits"]
+__all__ = ["Edit", "LocatedEdit", "PathSegment", "TopologyVersions", "find_edit", "presence_edits"]

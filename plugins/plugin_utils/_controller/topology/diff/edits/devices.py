@@ -15,34 +15,34 @@ from ...explain import names
 from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
 from ...relations import subnet_of
 from . import neutron
-from .versions import Edit, Versions
+from .versions import Edit, TopologyVersions
 
 _BalancerPart = LoadBalancer | Pool | PoolMember | Vip
 
 
-def presence_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
-    """Yield an edit if a port of `versions.own` is missing in the other snapshot, lacks its link there, or is active in only one.
+def presence_edits(versions: TopologyVersions, port_id: str) -> Iterator[Edit]:
+    """Yield an edit if a port of `versions.examined` is missing in the other snapshot, lacks its link there, or is active in only one.
 
     The edit is attributed to Neutron if Neutron has the port or its peer in only one snapshot, or if a Neutron port became active.
     """
-    port = versions.own.ports[port_id]
+    port = versions.examined.ports[port_id]
     other_port = versions.other.ports.get(port_id)
-    name = _port_name(versions.own, port)
+    name = _port_name(versions.examined, port)
     by_neutron = versions.differ(lambda topology: topology.neutron.ports.keys().isdisjoint((port_id, port.peer_id)))
     if other_port is None:
-        yield Edit(port_id, f"{name} {versions.only_in_own}", by_neutron)
+        yield Edit(port_id, f"{name} {versions.new_or_gone_phrase}", by_neutron)
     elif port.peer_id and port.peer_id != other_port.peer_id:
-        yield Edit(port_id, f"the link of {name} {versions.only_in_own}", by_neutron)
+        yield Edit(port_id, f"the link of {name} {versions.new_or_gone_phrase}", by_neutron)
     elif port.is_active != other_port.is_active:
         is_active = versions.later.ports[port_id].is_active
         was_started = is_active and port_id in versions.later.neutron.ports
         yield Edit(port_id, f"{name} is {'now' if is_active else 'no longer'} active", by_neutron=was_started)
 
 
-def port_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+def port_edits(versions: TopologyVersions, port_id: str) -> Iterator[Edit]:
     """Yield the changes to a port between two snapshots: its presence, port security, administrative state, filters and addresses."""
     yield from presence_edits(versions, port_id)
-    old, new = versions.read(lambda topology: topology.ports.get(port_id))
+    old, new = versions.earlier_and_later(lambda topology: topology.ports.get(port_id))
     if old is None or new is None:
         return
     name = _port_name(versions.later, new)
@@ -53,36 +53,36 @@ def port_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
         yield Edit(port_id, f"{name} has other addresses")
 
 
-def device_edits(versions: Versions, device_id: str) -> Iterator[Edit]:
+def device_edits(versions: TopologyVersions, device_id: str) -> Iterator[Edit]:
     """Yield the changes to a bridge or router between two snapshots: its existence, administrative state and filters."""
-    name = names.device(versions.own, device_id)
-    old, new = versions.read(lambda topology: topology.routers.get(device_id) or topology.bridges.get(device_id))
+    name = names.device(versions.examined, device_id)
+    old, new = versions.earlier_and_later(lambda topology: topology.routers.get(device_id) or topology.bridges.get(device_id))
     if old and new:
         yield from _setting_edits(versions, str(name), old, new)
     elif old or new:
         by_neutron = versions.differ(lambda topology: neutron.is_enabled(topology, device_id))
-        yield Edit(device_id, f"{name} {versions.only_in_own}", by_neutron)
+        yield Edit(device_id, f"{name} {versions.new_or_gone_phrase}", by_neutron)
 
 
-def route_edits(versions: Versions, route: Route) -> Iterator[Edit]:
-    """Yield the edits that explain why a route of `versions.own` is not used in the other snapshot.
+def route_edits(versions: TopologyVersions, route: Route) -> Iterator[Edit]:
+    """Yield the edits that explain why a route of `versions.examined` is not used in the other snapshot.
 
     Changes to the route's port come first, because even an unchanged route is out of use while its port is down. The route itself counts as
     unchanged if only its UUID or its `learned` flag differs.
     """
     others = [other for other in versions.other.routers.resolve(route.router_id).routes.known if other.destination == route.destination]
-    if route.port_id and route.port_id in versions.own.ports:
+    if route.port_id and route.port_id in versions.examined.ports:
         yield from _port_state_edits(versions, route.port_id)
     if any(replace(other, id=route.id, learned=route.learned) == route for other in others):
         return
     is_altered = route.id is not None and route.id in versions.other.routes_by_id
     noun = "route" if route.type == "normal" else f"{route.type} route"
-    name = f"the {noun} to {names.route(route)} of {names.device(versions.own, route.router_id)}"
-    text = f"{name} {'was altered' if is_altered else versions.only_in_own}"
-    yield Edit(route.id or route.router_id, text, neutron.accounts_for_route(versions, route), (route.destination, route.source))
+    name = f"the {noun} to {names.route(route)} of {names.device(versions.examined, route.router_id)}"
+    text = f"{name} {'was altered' if is_altered else versions.new_or_gone_phrase}"
+    yield Edit(route.id or route.router_id, text, by_neutron=neutron.accounts_for_route(versions, route), prefixes=(route.destination, route.source))
 
 
-def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
+def table_edits(versions: TopologyVersions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
     """Yield the changes to the ARP and MAC table entries that a bridge uses to deliver a packet.
 
     Args:
@@ -91,22 +91,24 @@ def table_edits(versions: Versions, bridge_id: str, packet: Packet, next_hop: st
     Raises:
         NotRead: A table was not read.
     """
-    network = names.device(versions.own, bridge_id)
-    macs = versions.read(lambda topology: topology.bridges.resolve(bridge_id).mac_of_address(next_hop))
-    if macs[0] != macs[1]:
+    network = names.device(versions.examined, bridge_id)
+    macs = versions.earlier_and_later(lambda topology: topology.bridges.resolve(bridge_id).mac_of_address(next_hop))
+    old_mac, new_mac = macs
+    if old_mac != new_mac:
         yield from neutron.floating_ip_updates(versions, next_hop)
-        by_neutron = macs == versions.read(lambda topology: _mac_in_neutron(topology, bridge_id, next_hop))
-        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_describe_entry_change(*macs)}", by_neutron, (next_hop,))
-    old, new = versions.read(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
-    router_port = versions.own.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # router ports need no MAC entry
-    if old != new and not router_port:
+        by_neutron = macs == versions.earlier_and_later(lambda topology: _mac_in_neutron(topology, bridge_id, next_hop))
+        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_describe_entry_change(old_mac, new_mac)}", by_neutron, prefixes=(next_hop,))
+    old_port_id, new_port_id = versions.earlier_and_later(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
+    router_port = versions.examined.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # router ports need no MAC entry
+    if old_port_id != new_port_id and not router_port:
+        # If the MAC address is the next hop's, only traffic to that hop is affected.
         prefixes = (next_hop,) if packet.destination_mac in macs else ()
-        new_port_name = str(names.port(versions.later, new)) if new else new
-        change = _describe_entry_change(old, new_port_name)
+        new_port_name = str(names.port(versions.later, new_port_id)) if new_port_id else new_port_id
+        change = _describe_entry_change(old_port_id, new_port_name)
         yield Edit(bridge_id, f"the MAC entry for {packet.destination_mac} of {network} {change}", prefixes=prefixes)
 
 
-def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edit]:
+def dhcp_edits(versions: TopologyVersions, bridge_id: str, address: str) -> Iterator[Edit]:
     """Yield an edit if the gateway or routes that DHCP gives to the VM with this address differ between two snapshots.
 
     Raises:
@@ -120,26 +122,26 @@ def dhcp_edits(versions: Versions, bridge_id: str, address: str) -> Iterator[Edi
 
     if versions.differ(dhcp_settings):
         by_neutron = versions.differ(lambda topology: subnet_of(topology, bridge_id, address))
-        yield Edit(bridge_id, f"DHCP of {names.device(versions.own, bridge_id)} gives another gateway or other routes", by_neutron)
+        yield Edit(bridge_id, f"DHCP of {names.device(versions.examined, bridge_id)} gives another gateway or other routes", by_neutron)
 
 
-def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterator[Edit]:
-    """Yield the changes to the load balancer, pool, VIPs and pool member that served a packet in `versions.own`.
+def balancer_edits(versions: TopologyVersions, router_id: str, packet: Packet) -> Iterator[Edit]:
+    """Yield the changes to the load balancer, pool, VIPs and pool member that served a packet in `versions.examined`.
 
     Args:
         packet: The packet after load balancing, whose destination identifies the member.
     """
-    own, other = versions.own, versions.other
-    for member in own.pool_members.values():
+    examined, other = versions.examined, versions.other
+    for member in examined.pool_members.values():
         is_picked = (member.address, member.port) == (packet.destination, packet.destination_port)
-        if not is_picked or own.pool_routers.get(member.pool_id) != router_id:
+        if not is_picked or examined.pool_routers.get(member.pool_id) != router_id:
             continue
-        pool = own.pools[str(member.pool_id)]
+        pool = examined.pools[str(member.pool_id)]
         yield from _balancer_part_edits(
-            versions, pool, f"load balancer {pool.balancer_id}", own.balancers[str(pool.balancer_id)], other.balancers
+            versions, pool, f"load balancer {pool.balancer_id}", examined.balancers[str(pool.balancer_id)], other.balancers
         )
         yield from _balancer_part_edits(versions, pool, f"pool {pool.id}", pool, other.pools)
-        for vip in own.vips.values():
+        for vip in examined.vips.values():
             if vip.pool_id == pool.id:
                 yield from _balancer_part_edits(versions, pool, f"VIP {vip.address}:{vip.port}", vip, other.vips)
         yield from _balancer_part_edits(
@@ -147,30 +149,30 @@ def balancer_edits(versions: Versions, router_id: str, packet: Packet) -> Iterat
         )
 
 
-def announcement_edits(versions: Versions, edge_id: str, address: str) -> Iterator[Edit]:
-    """Yield an edit for each prefix containing `address` that an edge router announces by BGP only in `versions.own`.
+def announcement_edits(versions: TopologyVersions, edge_id: str, address: str) -> Iterator[Edit]:
+    """Yield an edit for each prefix containing `address` that an edge router announces by BGP only in `versions.examined`.
 
     Raises:
         MalformedAddress: An address or prefix cannot be parsed.
     """
     if not Announcements(versions.other).is_missing(edge_id, address):
         return
-    edge = names.device(versions.own, edge_id)
-    for prefix in Announcements(versions.own).networks.get(edge_id, ()):
+    edge = names.device(versions.examined, edge_id)
+    for prefix in Announcements(versions.examined).networks.get(edge_id, ()):
         if contains(prefix, address):
-            yield Edit(edge_id, f"{edge} {'now' if versions.own_is_later else 'no longer'} announces {prefix}", prefixes=(prefix,))
+            yield Edit(edge_id, f"{edge} {'now' if versions.examined_is_later else 'no longer'} announces {prefix}", prefixes=(prefix,))
 
 
-def _port_state_edits(versions: Versions, port_id: str) -> Iterator[Edit]:
+def _port_state_edits(versions: TopologyVersions, port_id: str) -> Iterator[Edit]:
     """Return all edits of a port if its administrative state differs, otherwise only changes to its existence, link or activity."""
     admin_state_differs = versions.differ(lambda topology: port_id in topology.ports and topology.ports[port_id].admin_up)
     return port_edits(versions, port_id) if admin_state_differs else presence_edits(versions, port_id)
 
 
-def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port | Device) -> Iterator[Edit]:
+def _setting_edits(versions: TopologyVersions, name: str, old: Port | Device, new: Port | Device) -> Iterator[Edit]:
     """Yield an edit if a port or device was enabled or disabled, and one for each filter chain that was attached or detached."""
     if old.admin_up != new.admin_up:
-        by_neutron = versions.read(lambda topology: neutron.is_enabled(topology, new.id)) == (old.admin_up, new.admin_up)
+        by_neutron = versions.earlier_and_later(lambda topology: neutron.is_enabled(topology, new.id)) == (old.admin_up, new.admin_up)
         yield Edit(new.id, f"{name} was {'enabled' if new.admin_up else 'disabled'}", by_neutron)
     for chain in sorted(set(new.filters) - set(old.filters)):
         yield Edit(new.id, f"{name} is now filtered by {names.chain(versions.later, chain)}")
@@ -179,7 +181,7 @@ def _setting_edits(versions: Versions, name: str, old: Port | Device, new: Port 
 
 
 def _balancer_part_edits(
-    versions: Versions, pool: Pool, name: str, part: _BalancerPart, others: Mapping[str, _BalancerPart]
+    versions: TopologyVersions, pool: Pool, name: str, part: _BalancerPart, others: Mapping[str, _BalancerPart]
 ) -> Iterator[Edit]:
     """Yield an edit if a load balancer, pool, VIP or member is missing or different in the other snapshot.
 
@@ -188,7 +190,7 @@ def _balancer_part_edits(
     Args:
         pool: The related pool. A deleted object has no last writer, so the pool's writer is used instead.
         name: The object's display name.
-        part: The object in `versions.own`.
+        part: The object in `versions.examined`.
         others: The objects of the same type in `versions.other`, by UUID.
     """
     other = others.get(part.id)
@@ -196,9 +198,9 @@ def _balancer_part_edits(
         return
     by_neutron = versions.was_written_by_neutron(part.id if other else pool.id)
     if other is None:
-        yield Edit(part.id, f"{name} {versions.only_in_own}", by_neutron)
+        yield Edit(part.id, f"{name} {versions.new_or_gone_phrase}", by_neutron)
         return
-    old, new = map(asdict, (other, part) if versions.own_is_later else (part, other))
+    old, new = map(asdict, (other, part) if versions.examined_is_later else (part, other))
     changed = [field for field in new if new[field] != old[field]]
     settings = ", ".join(f"{field} {new[field]} instead of {old[field]}".lower() for field in changed)
     yield Edit(part.id, f"{name} now has {settings}", by_neutron and "status" not in changed)

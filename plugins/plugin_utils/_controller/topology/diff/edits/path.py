@@ -20,7 +20,7 @@ from ....network.packet import ARP, Packet
 from ...model import NotRead, Rule
 from ...simulation import Outcome, Step, StepKind
 from . import devices, rules
-from .versions import Edit, Versions
+from .versions import Edit, TopologyVersions
 
 
 class PathSegment(Struct, frozen=True):
@@ -55,22 +55,22 @@ class LocatedEdit(Struct, frozen=True):
 
     Attributes:
         segment: Where the edit takes effect, or None if that is unknown.
-        applied: The rules that matched the packet in that segment, in either snapshot.
+        matched_rules: The rules that matched the packet in that segment, in either snapshot.
     """
 
     edit: Edit
     segment: PathSegment | None = None
-    applied: Sequence[Rule] = ()
+    matched_rules: Sequence[Rule] = ()
 
 
 _Path = dict[PathSegment, _Hop]
 
 
-def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> LocatedEdit | None:
+def find_edit(versions: TopologyVersions, passing: Sequence[Outcome], failing: Sequence[Outcome]) -> LocatedEdit | None:
     """Return the edit that most likely makes a connection pass in one snapshot and fail in the other, or None if none is found.
 
     Args:
-        passing: The simulated request and reply in `versions.own`.
+        passing: The simulated request and reply in `versions.examined`.
         failing: The request in `versions.other`, and the reply if one was sent.
     """
     passing_path, failing_path = _round_trip_path(passing), _round_trip_path(failing)
@@ -83,16 +83,16 @@ def find_edit(versions: Versions, passing: Sequence[Outcome], failing: Sequence[
     return next(map(LocatedEdit, unmatched), None)
 
 
-def _unmatched_rule_edits(versions: Versions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
+def _unmatched_rule_edits(versions: TopologyVersions, outcomes: Sequence[Outcome]) -> Iterator[Edit]:
     """Yield the changes to rules in the traversed chains that can affect a packet without matching it.
 
     Such a rule turns on connection tracking, filters ARP, or cannot be loaded because it refers to a missing group.
     """
     for chain_id in sorted({chain_id for outcome in outcomes for chain_id in outcome.chains}):
-        for rule in versions.own.rules_of(chain_id).known:
+        for rule in versions.examined.rules_of(chain_id).known:
             condition = rule.condition
             is_tracking = condition.forward_flow or condition.return_flow
-            if is_tracking or condition.ether_type == ARP or any(map(versions.own.is_missing_group, condition.groups)):
+            if is_tracking or condition.ether_type == ARP or any(map(versions.examined.is_missing_group, condition.groups)):
                 yield from rules.rule_edits(versions, rule)
 
 
@@ -109,18 +109,18 @@ def _one_way_path(outcome: Outcome, is_reply: bool) -> _Path:
     path: _Path = {}
     gateway = None
     is_inbound = True
-    for previous, step in pairwise((*outcome.steps[:1], *outcome.steps)):
+    for previous, step in pairwise((*outcome.steps[:1], *outcome.steps)):  # the first step is its own predecessor
         if step.route:
             gateway = step.route.gateway
         next_hop = gateway or step.packet.destination
         if step.kind in (StepKind.INTO_PORT, StepKind.OUT_OF_PORT):
             is_inbound = step.kind is StepKind.INTO_PORT
-        segment = PathSegment(step.device, step.port, is_reply, is_inbound and step.port is not None)
+        segment = PathSegment(step.device, step.port, is_reply, is_inbound=is_inbound and step.port is not None)
         # A rule's step holds the packet after NAT, but the rule matched the headers of the previous step.
         matched = replace(step, packet=previous.packet) if step.rule else step
         path.setdefault(segment, _Hop(step.packet, next_hop)).steps.append(matched)
         if step.kind is StepKind.INTO_PORT:  # a bridge without rules records no step of its own
-            path.setdefault(PathSegment(step.device, None, is_reply), _Hop(step.packet, next_hop))
+            path.setdefault(PathSegment(step.device, port=None, is_reply=is_reply), _Hop(step.packet, next_hop))
     return path
 
 
@@ -160,17 +160,21 @@ def _rules_at(path: _Path, segment: PathSegment) -> list[Rule]:
     return path[segment].rules if segment in path else []
 
 
-def _edits_at(versions: Versions, segment: PathSegment, passing_path: _Path, failing_path: _Path) -> Iterator[Edit]:
+def _edits_at(versions: TopologyVersions, segment: PathSegment, passing_path: _Path, failing_path: _Path) -> Iterator[Edit]:
     """Yield the edits in one segment of a connection's path, the most likely cause first.
 
     The port or device itself comes first. Next is the failing packet's last step, because a new rule that drops the packet outranks the
     rule that the packet no longer reaches. The other steps and table look-ups follow, and finally the order of rules.
 
     Args:
-        passing_path: The path in `versions.own`.
+        passing_path: The path in `versions.examined`.
         failing_path: The path in `versions.other`.
     """
-    sides = [(side, path[segment]) for side, path in ((versions.swapped(), failing_path), (versions, passing_path)) if segment in path]
+    sides = []
+    if segment in failing_path:
+        sides.append((versions.swapped(), failing_path[segment]))
+    if segment in passing_path:
+        sides.append((versions, passing_path[segment]))
     for side, _hop in sides:
         if segment.port:
             yield from devices.port_edits(side, segment.port)
@@ -187,11 +191,11 @@ def _edits_at(versions: Versions, segment: PathSegment, passing_path: _Path, fai
 
 def _effective_steps(steps: Sequence[Step]) -> list[Step]:
     """Return the steps without the jumps to chains in which no rule matched."""
-    matched_chains = {None, *(step.rule.chain_id for step in steps if step.rule)}  # None keeps the rules that are not jumps
-    return [step for step in steps if step.rule is None or step.rule.jump_chain in matched_chains]
+    matched_chains = {step.rule.chain_id for step in steps if step.rule}
+    return [step for step in steps if step.rule is None or step.rule.jump_chain is None or step.rule.jump_chain in matched_chains]
 
 
-def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
+def _step_edits(versions: TopologyVersions, steps: Sequence[Step]) -> Iterator[Edit]:
     """Yield the changes to the rules, group members, routes and load balancers that these simulation steps used."""
     for step in steps:
         if step.rule:
@@ -203,17 +207,17 @@ def _step_edits(versions: Versions, steps: Sequence[Step]) -> Iterator[Edit]:
             yield from devices.balancer_edits(versions, step.device, step.packet)
 
 
-def _look_up_edits(versions: Versions, segment: PathSegment, hop: _Hop) -> Iterator[Edit]:
+def _look_up_edits(versions: TopologyVersions, segment: PathSegment, hop: _Hop) -> Iterator[Edit]:
     """Yield the changes to data that steers a packet in a segment without leaving a simulation step.
 
     Inside a bridge, that is the ARP and MAC tables. Where the packet enters by an uplink, it is the BGP announcements, and where it enters
     from a VM, the routes from DHCP.
     """
-    if segment.port is None and segment.device in versions.own.bridges:
+    if segment.port is None and segment.device in versions.examined.bridges:
         yield from devices.table_edits(versions, segment.device, hop.packet, hop.next_hop)
     if not segment.is_inbound:
         return
-    port = versions.own.port(segment.port)
+    port = versions.examined.port(segment.port)
     if port.is_uplink:
         yield from devices.announcement_edits(versions, segment.device, hop.packet.destination)
     elif port.is_bound:

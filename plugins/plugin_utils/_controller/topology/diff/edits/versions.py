@@ -33,44 +33,44 @@ class Edit(Struct, frozen=True):
     rule: Rule | None = None
 
 
-class Versions(Struct, frozen=True):
+class TopologyVersions(Struct, frozen=True):
     """Two snapshots of a topology, from the point of view of one of them.
 
     Attributes:
-        own: The snapshot in which a packet used the object that is being examined.
+        examined: The snapshot in which a packet used the object that is being examined.
         other: The snapshot to compare it with.
     """
 
-    own: Topology
+    examined: Topology
     other: Topology
-    own_is_later: bool
+    examined_is_later: bool
 
     @property
     def earlier(self) -> Topology:
         """The older snapshot."""
-        return self.other if self.own_is_later else self.own
+        return self.other if self.examined_is_later else self.examined
 
     @property
     def later(self) -> Topology:
         """The newer snapshot."""
-        return self.own if self.own_is_later else self.other
+        return self.examined if self.examined_is_later else self.other
 
     @property
-    def only_in_own(self) -> str:
-        """The phrase for an object that exists in the snapshot `own` but not in `other`."""
-        return "is new" if self.own_is_later else "is gone"
+    def new_or_gone_phrase(self) -> str:
+        """The phrase for an object that exists in the snapshot `examined` but not in `other`."""
+        return "is new" if self.examined_is_later else "is gone"
 
-    def swapped(self) -> Versions:
+    def swapped(self) -> TopologyVersions:
         """Return the same pair of snapshots from the other snapshot's point of view."""
-        return Versions(self.other, self.own, not self.own_is_later)
+        return TopologyVersions(self.other, self.examined, not self.examined_is_later)
 
-    def read(self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
+    def earlier_and_later(self, look_up: Callable[[Topology], T]) -> tuple[T, T]:
         """Apply `look_up` to both snapshots, and return (earlier value, later value)."""
         return look_up(self.earlier), look_up(self.later)
 
     def differ(self, look_up: Callable[[Topology], object]) -> bool:
         """Return whether `look_up` gives different values for the two snapshots."""
-        return look_up(self.own) != look_up(self.other)
+        return look_up(self.examined) != look_up(self.other)
 
     def was_written_by_neutron(self, object_id: str | None) -> bool:
         """Return whether Neutron was the last to write an object in the later snapshot. Only MidoNet 5.x records the writer.
