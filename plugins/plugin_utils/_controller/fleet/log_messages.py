@@ -67,7 +67,6 @@ _SOURCES = {
     "datapath": _LogSource("the kernel", ("compute", "gateway")),
     "kernel": _LogSource("the kernel", ("compute", "gateway", "api", "cassandra", "zookeeper")),
 }
-_KERNEL_SOURCES = _SOURCES.keys() - PROGRAMS.keys()
 _EVIDENCE = (*(f"{service}.log" for service in PROGRAMS), "underlay.kernel_log")
 _MIN_COVERED_S = 300  # a shorter log may not cover the period being checked
 _FRESH_S = 60
@@ -145,7 +144,7 @@ def _read_log(host: Host, service: str) -> tuple[list[MessageGroup], str]:
 
     The sources "datapath" and "kernel" are not programs. Both come from the kernel log.
     """
-    if service in _KERNEL_SOURCES:
+    if service not in PROGRAMS:  # the source is the kernel log
         kernel_log = host.facts["kernel_log"]
         if kernel_log is None:
             return [], host.why_missing("kernel_log")
@@ -187,7 +186,7 @@ def _may_be_from_running_process(host: Host, service: str, group: MessageGroup) 
 
     last_errors.py handles the messages of processes that have ended.
     """
-    if service in _KERNEL_SOURCES:
+    if service not in PROGRAMS:  # the source is the kernel log
         return True
     if cast(Facts, host.facts)[service].get("running") is False:
         return False
