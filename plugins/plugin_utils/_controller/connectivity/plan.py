@@ -17,7 +17,7 @@ from msgspec import Struct
 from ....module_utils._host.collector.command import is_word
 from ..fleet.hosts import Host
 from ..fleet.index import Fleet
-from ..fleet.overlay.pings import FULL_MESH, sample
+from ..fleet.overlay.pings import FULL_MESH, ring_peers
 from ..model import UUID
 from ..network import ip
 from ..record.record import COLLECTED
@@ -281,7 +281,7 @@ def _pairs_in_zone(members: Sequence[Member]) -> Iterator[tuple[str, str]]:
     for member in members:
         racks[member.rack].append(member.host)
     # Racks are sampled too if there are many: where each host has a routed subnet of its own, there are as many racks as hosts.
-    for rack, other_racks in sample(sorted(racks)).items():
+    for rack, other_racks in ring_peers(sorted(racks)).items():
         hosts = racks[rack]
         yield from zip(hosts, [*hosts[1:], hosts[0]], strict=True)
         for other_rack in other_racks:

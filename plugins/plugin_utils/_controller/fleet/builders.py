@@ -75,7 +75,7 @@ class FleetFacts(dict[str, Any]):
     """The fleet facts by name, each built on first access. The key "about" holds the source of each fact built so far.
 
     The facts do not depend on the order of the hosts. Their size and build time grow linearly with the number of hosts, because host pairs
-    are sampled (pings.offsets).
+    are sampled (pings.ring_offsets).
 
     Args:
         errors: If given, a builder's crash is appended to this list and its fact becomes unknown. Otherwise the exception propagates.

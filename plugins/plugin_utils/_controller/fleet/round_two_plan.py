@@ -36,7 +36,7 @@ def parameters_by_host(fleet: Fleet, endpoints: Mapping[str, Endpoint], sliced: 
         sliced: The run covers only a slice of the fleet. Each host then pings its share of the fleet-wide plan, which includes hosts
             outside this run.
     """
-    peers = pings.plan_fleet_probes(fleet) if sliced else _peer_addresses(endpoints)
+    peers = pings.plan_sliced_probes(fleet) if sliced else _peer_addresses(endpoints)
     round_two: dict[str, RoundTwo] = {}
     for host in fleet.hosts:
         parameters = _tunnel_probes(endpoints.get(host.name), peers.get(host.name, []))
@@ -81,7 +81,7 @@ def _tunnel_probes(endpoint: Endpoint | None, peers: list[str]) -> RoundTwo:
     if endpoint is None or endpoint.address_on_host is False or not peers:
         return {}
     parameters = RoundTwo(tunnel_address=str(endpoint.address), tunnel_peers=peers)
-    payload = pings.payload(endpoint)
+    payload = pings.full_size_payload(endpoint)
     if payload:
         parameters["tunnel_payload"] = str(payload)
     return parameters

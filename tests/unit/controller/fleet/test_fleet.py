@@ -127,12 +127,12 @@ def test_any_value_may_be_missing(every: list[dict[str, Any]], name: str) -> Non
 @pytest.mark.parametrize("count", [1, 2, 3, 30])
 def test_a_small_fleet_is_probed_in_full(count: int) -> None:
     names = [f"h{number:04d}" for number in range(count)]
-    assert all(sorted([*peers, name]) == names for name, peers in pings.sample(names).items())
+    assert all(sorted([*peers, name]) == names for name, peers in pings.ring_peers(names).items())
 
 
 @pytest.mark.parametrize("count", [31, 100, 1000])
 def test_a_large_fleet_is_sampled(count: int) -> None:
-    plan = pings.sample([f"h{number:04d}" for number in range(count)])
+    plan = pings.ring_peers([f"h{number:04d}" for number in range(count)])
     each = math.ceil(math.log2(count))
     targets = Counter(peer for peers in plan.values() for peer in peers)
     assert {len(set(peers)) for peers in plan.values()} == {each}

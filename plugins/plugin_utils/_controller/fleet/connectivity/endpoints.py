@@ -83,10 +83,12 @@ def _probed_agent(host: Host) -> ProbedAgent:
     if test is None:
         return ProbedAgent(host=host.name, reason=host.why_missing("connectivity"))
     first, second = test["endpoints"][:2]
+    # The probe between the host's own two ports is the one that is addressed to the first port.
     local_probe = next((probe for probe in test["probes"] or () if probe["address"] == first["address"]), None)
     forward_ms = local_probe["times"]["routed_udp_ms"] if local_probe else None
-    # A missing reply proves nothing if the other endpoint may already have exited.
-    was_tried = local_probe is not None and test["batches"] is not None
+    # An endpoint that did not report its received datagrams may have exited early, and then a missing reply proves nothing.
+    has_final_report = test["batches"] is not None
+    was_tried = local_probe is not None and has_final_report
     return ProbedAgent(
         host=host.name,
         plugged=all(endpoint["plugged_ms"] is not None or endpoint["arp_ms"] is not None for endpoint in (first, second)),
@@ -160,7 +162,7 @@ def build_test_times(
     if not probed_agents:
         return None, about("not_applicable", NOT_RUN)
     source = about(evidence=[START, PROBE])
-    if probed_paths is None:
+    if probed_paths is None:  # the test was attempted, but no host has results
         return [StepTimes(reason=probed_agents[0].reason)], source
     round_trips = filter(None, (path.times for path in probed_paths))
     endpoints = filter(None, (agent.endpoint for agent in probed_agents))
@@ -170,7 +172,7 @@ def build_test_times(
 
 
 def _times_by_step(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[float]]:
-    """Gather the measured times in milliseconds from all entries, keyed by step, such as "arp_ms"."""
+    """Group the times (in milliseconds) in connectivity test results by step, such as "arp_ms". Other keys are ignored."""
     by_step: dict[str, list[float]] = defaultdict(list)
     for entry in entries:
         for key in _STEP_LABELS:

@@ -25,16 +25,16 @@ class Connections(Struct, frozen=True):
         host: The inventory name of the endpoint's host.
         answered: The connections whose reply reached the endpoint.
         lost: The connections for which the endpoint got no reply.
-        requests: The connections whose request was seen on each uplink, keyed by (gateway, interface).
-        replies: The connections whose reply was seen on an uplink of each gateway, keyed by gateway.
+        requests_by_uplink: The connections whose request was seen on each uplink, keyed by (gateway, interface).
+        replies_by_gateway: The connections whose reply was seen on an uplink of each gateway, keyed by gateway.
         is_erratic: Whether many connections had the opposite result when they were repeated.
     """
 
     host: str
     answered: set[int]
     lost: set[int]
-    requests: dict[tuple[str, str], set[int]]
-    replies: dict[str, set[int]]
+    requests_by_uplink: dict[tuple[str, str], set[int]]
+    replies_by_gateway: dict[str, set[int]]
     is_erratic: bool
 
 
@@ -57,7 +57,10 @@ class GatewayPair(PairEntry, kw_only=True):
 
 @intermediate("external_connections")
 def build_external_connections(fleet: Fleet) -> Connections | None:
-    """Combine the test endpoint's results with the packets seen on the uplinks, or return None if no host opened connections."""
+    """Combine the connectivity test's external connections with the requests and replies seen on the gateways' uplinks.
+
+    The connections are those of the first host that opened any. If none did, the result is None.
+    """
     if not fleet.test_hosts:
         return None
     tests = {host.name: test for host in fleet.agents if (test := host.facts["connectivity"])}
@@ -88,34 +91,35 @@ def _uplink_entries(connections: Connections) -> Iterator[ProbedUplink]:
     Zero replies would blame the uplink, so that count is reported only if the losses were repeatable and every answered connection was seen
     both leaving and returning. If one was not, it used an uplink that nobody observed, and a final entry reports that.
     """
+    # Each set holds connections, identified by their port numbers.
     opened = connections.answered | connections.lost
-    sent_out = opened & set().union(*connections.requests.values())
-    returned = opened & set().union(*connections.replies.values())
-    replied = returned | connections.answered
-    unobserved = connections.answered - (sent_out & returned)
+    request_on_uplink = opened & set().union(*connections.requests_by_uplink.values())
+    reply_on_uplink = opened & set().union(*connections.replies_by_gateway.values())
+    got_reply = reply_on_uplink | connections.answered
+    unobserved = connections.answered - (request_on_uplink & reply_on_uplink)
     are_losses_reliable = not unobserved and not connections.is_erratic
-    for (host, interface), ports in connections.requests.items():
-        uplink = ProbedUplink(host=host, interface=interface, all_replies=len(replied))
-        sent_here = opened & _only_through((host, interface), connections)
-        is_unused = sent_out == opened and not ports
-        replied_here = sent_here & replied
-        if is_unused or replied_here or (sent_here and are_losses_reliable):
+    for (host, interface), ports in connections.requests_by_uplink.items():
+        uplink = ProbedUplink(host=host, interface=interface, all_replies=len(got_reply))
+        sent_here = opened & _sent_only_through((host, interface), connections)
+        is_unused = request_on_uplink == opened and not ports
+        got_reply_here = sent_here & got_reply
+        if is_unused or got_reply_here or (sent_here and are_losses_reliable):
             uplink.requests = len(sent_here)
-            uplink.replies = len(replied_here)
+            uplink.replies = len(got_reply_here)
         else:
             uplink.reason = "no test connection could be followed through this uplink"
         yield uplink
     if unobserved:
         reason = "test connections passed an uplink that could not be observed"
-        yield ProbedUplink(host=connections.host, interface="", all_replies=len(replied), reason=reason)
+        yield ProbedUplink(host=connections.host, interface="", all_replies=len(got_reply), reason=reason)
 
 
-def _only_through(uplink: tuple[str, str], connections: Connections) -> set[int]:
+def _sent_only_through(uplink: tuple[str, str], connections: Connections) -> set[int]:
     """Return the port numbers of the connections whose requests left only through this (gateway, interface).
 
     A retransmitted request can take another route, and then the result cannot be attributed to either uplink.
     """
-    return connections.requests[uplink].difference(*(ports for other, ports in connections.requests.items() if other != uplink))
+    return connections.requests_by_uplink[uplink].difference(*(ports for other, ports in connections.requests_by_uplink.items() if other != uplink))
 
 
 @fleet_fact("gateway_pairs")
@@ -125,16 +129,18 @@ def build_gateway_pairs(external_connections: Connections | None) -> Built[list[
     if connections is None:
         return None, about("not_applicable", NO_EXTERNAL_TEST)
     requests: dict[str, set[int]] = defaultdict(set)
-    for host, interface in connections.requests:
-        requests[host] |= _only_through((host, interface), connections)
+    for host, interface in connections.requests_by_uplink:
+        requests[host] |= _sent_only_through((host, interface), connections)
     pairs = []
-    for peer, returned in connections.replies.items():
+    # Each set holds connections, identified by their port numbers. They left through `host`, and came back through `peer`.
+    for peer, reply_on_uplink in connections.replies_by_gateway.items():
         # If replies came in through several gateways, there is no telling which of them reached the endpoint.
-        returned_elsewhere = [ports for other, ports in connections.replies.items() if other != peer]
-        delivered = (returned & connections.answered).difference(*returned_elsewhere)
-        for host, sent_out in requests.items():
-            if replies := len(sent_out & returned & (delivered | connections.lost)):
-                count = len(sent_out & delivered)
+        returned_elsewhere = [ports for other, ports in connections.replies_by_gateway.items() if other != peer]
+        delivered = (reply_on_uplink & connections.answered).difference(*returned_elsewhere)
+        undelivered = reply_on_uplink & connections.lost
+        for host, request_on_uplink in requests.items():
+            if replies := len(request_on_uplink & (delivered | undelivered)):
+                count = len(request_on_uplink & delivered)
                 pairs.append(GatewayPair(host=host, peer=peer, replies=replies, delivered=count, peer_delivers=bool(delivered)))
     if connections.answered and not pairs:
         return None, about("unknown", "no test connection could be followed out and back")

@@ -54,8 +54,8 @@ class _TestEndpoint(Struct, frozen=True):
     Attributes:
         address: The endpoint's address in the virtual test network.
         mtu: The MTU that DHCP gave the endpoint, in bytes; 0 if it gave none.
-        probes: The probes that it sent, keyed by the receiving endpoint's address.
-        batches: The datagrams that it received, keyed by (sender's address, number of flows); None if it did not report them.
+        sent_probes: The probes that it sent, keyed by the receiving endpoint's address.
+        received_batches: The datagrams that it received, keyed by (sender's address, number of flows); None if it did not report them.
         forbidden_from: The addresses of the endpoints from which it received a datagram that should have been filtered.
     """
 
@@ -63,8 +63,8 @@ class _TestEndpoint(Struct, frozen=True):
     address: str
     tunnel_address: str | None
     mtu: int
-    probes: Mapping[str, Probe]
-    batches: Mapping[tuple[str, int], Batch] | None
+    sent_probes: Mapping[str, Probe]
+    received_batches: Mapping[tuple[str, int], Batch] | None
     forbidden_from: list[str]
 
 
@@ -88,7 +88,7 @@ def build_probed_paths(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -
     ends = {end.address: end for end in _test_endpoints(fleet, endpoint_by_host)}
     paths = []
     for sender in ends.values():
-        paths += [_path_entry(sender, ends[address]) for address in sender.probes if address in ends]
+        paths += [_path_entry(sender, ends[address]) for address in sender.sent_probes if address in ends]
     return paths, about(evidence=[PROBE, STOP])
 
 
@@ -98,14 +98,15 @@ def _test_endpoints(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint]) -> I
         test = host.facts["connectivity"]
         if test is None:
             continue
+        endpoint = test["endpoints"][0]  # the port that other hosts probe
         batches = {(batch["address"], batch["flows"]): batch for batch in test["batches"] or ()}
         yield _TestEndpoint(
             host=host,
-            address=test["endpoints"][0]["address"],
+            address=endpoint["address"],
             tunnel_address=endpoint_by_host[host.name].address if host.name in endpoint_by_host else None,
-            mtu=test["endpoints"][0]["mtu"] or 0,
-            probes={probe["address"]: probe for probe in test["probes"] or () if probe["flows"]},
-            batches=None if test["batches"] is None else batches,
+            mtu=endpoint["mtu"] or 0,
+            sent_probes={probe["address"]: probe for probe in test["probes"] or () if probe["flows"]},
+            received_batches=None if test["batches"] is None else batches,
             forbidden_from=test["forbidden_from"],
         )
 
@@ -119,7 +120,7 @@ def _path_entry(sender: _TestEndpoint, receiver: _TestEndpoint) -> ProbedPath:
     if batch is None:
         return ProbedPath(host=sender.host.name, peer=receiver.host.name, reason=why_unfinished(receiver.host))
     reverse_batch = _received_batch(sender=receiver, receiver=sender)
-    probe = sender.probes[receiver.address]
+    probe = sender.sent_probes[receiver.address]
     times = probe["times"]
     sent = batch["flows"] * DATAGRAMS_PER_FLOW
     loss = pattern_of_loss(batch)
@@ -134,12 +135,12 @@ def _path_entry(sender: _TestEndpoint, receiver: _TestEndpoint) -> ProbedPath:
         flows_lost=batch["flows"] - batch["flows_seen"],
         arrived=loss != "all",
         loss=loss,
-        other_path_answered=loss == "whole_flows",
+        other_path_answered=loss == "whole_flows",  # typical when one of several underlay paths is bad
         never_left=sender.host.tunnels_are_idle("tx_packets"),
         never_came=receiver.host.tunnels_are_idle("rx_packets"),
         works_both_ways=loss == "none" and reverse_batch is not None and pattern_of_loss(reverse_batch) == "none",
         unanswered=[label for key, label in _SMALL_PROBES.items() if times.get(key) is None],
-        mtu=sender.mtu if receiver.mtu else 0,
+        mtu=sender.mtu if receiver.mtu else 0,  # 0 if DHCP gave either end no MTU
         carries_full_size=times["full_size_ms"] is not None,
         carries_bulk=times["bulk_ms"] is not None,
         passes_replies=times["reply_ms"] is not None,
@@ -155,11 +156,11 @@ def _received_batch(sender: _TestEndpoint, receiver: _TestEndpoint) -> Batch | N
 
     A receiver lists only the batches that it saw, so a batch that is absent from its list was lost completely.
     """
-    probe = sender.probes.get(receiver.address)
-    if probe is None or receiver.batches is None:
+    probe = sender.sent_probes.get(receiver.address)
+    if probe is None or receiver.received_batches is None:
         return None
     empty_batch = Batch(address=sender.address, flows=probe["flows"], flows_seen=0, first_packets=0, packets=0)
-    return receiver.batches.get((sender.address, probe["flows"]), empty_batch)
+    return receiver.received_batches.get((sender.address, probe["flows"]), empty_batch)
 
 
 def pattern_of_loss(batch: Batch) -> Loss:

@@ -36,6 +36,7 @@ class ServerConnection(PairEntry, kw_only=True):
     tls_only: Annotated[bool, "The server accepts only TLS."]
 
 
+_UNKNOWN_SERVER = ""
 _CLIENT_GROUPS = {
     "zookeeper": ("compute", "gateway", "api"),
     "cassandra": ("compute", "gateway"),
@@ -74,18 +75,21 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
         # Without the agent's server list, we don't know which Cassandra servers it should have reached.
         if service == "cassandra":
             return []
-        servers = [""]  # every client needs ZooKeeper, so report its servers as unknown
+        servers = [_UNKNOWN_SERVER]  # every client needs ZooKeeper, so report its servers as unknown
     tried_count = len(results) or None
     open_count = list(results.values()).count("open") if results else None
     reason = _why_not_tried(host, service)
     connections: list[ServerConnection] = []
     for server in servers:
         peer = fleet.name_by_address(host_of(server))
+        # A live ZooKeeper session shows that the client does reach its only server, so only the probe was lost.
+        only_attempt_timed_out = results == {server: "timeout"}
+        probe_lost = only_attempt_timed_out and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"])
         connection = ServerConnection(
             host=host.name,
             peer=peer,
             key=server,
-            probe_lost=results == {server: "timeout"} and service == "zookeeper" and bool(host.nsdb["zookeeper_sessions"]),
+            probe_lost=probe_lost,
             service=service,
             server=server or None,
             result=results.get(server),
@@ -104,8 +108,8 @@ def _client_connections(fleet: Fleet, host: Host, service: _Service) -> list[Ser
 def _may_use(fleet: Fleet, host: Host, service: _Service, server: str) -> bool:
     """Return whether a server that the client host probed is one that it may really use.
 
-    In older records, a client also probed the servers in other hosts' configurations. Such a server counts only if it is an inventory host,
-    or if the client's own server list is unknown.
+    In runs recorded by older releases, a client also probed the servers in other hosts' configurations. Such a server counts only if it is
+    an inventory host, or if the client's own server list is unknown.
     """
     configured = host.configured_servers(service)
     return not configured or server in configured or bool(fleet.name_by_address(host_of(server)))
@@ -128,11 +132,17 @@ def _add_server_side(connection: ServerConnection, server: Host, service: _Servi
     else:
         connection.serves_itself = bool(server.cassandra["native_answers"])
     if connection.result == "refused":
-        connection.listens_at = listens_elsewhere(server, service, host_of(connection.key), port=connection.key.rpartition(":")[2])
+        address_and_port = connection.key
+        _address, _colon, port = address_and_port.rpartition(":")
+        connection.listens_at = listens_elsewhere(server, service, host_of(address_and_port), port=port)
 
 
 def _compare_clients(connections: list[ServerConnection]) -> None:
-    """Set accepts_others and cut_off on each connection, from the other clients' results for the same server."""
+    """Mark each connection attempt with how the other clients of the same server fared.
+
+    accepts_others means that this client did not connect but another did. cut_off means that the server responds on its own host, but
+    several remote clients failed and none connected. A connection's key is the server's "address:port", and its peer is the server's host.
+    """
     reached = {connection.key for connection in connections if connection.result == "open"}
     cut_off = _cut_off_servers(connections)
     for connection in connections:

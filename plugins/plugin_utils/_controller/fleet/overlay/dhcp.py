@@ -28,8 +28,9 @@ class AnnouncedMtu(HostEntry, kw_only=True):
     mtu: Annotated[int | None, "Its MTU, in bytes."] = None
 
 
-_RESERVED_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
-_SUBNETS = "topology.subnets"
+_TUNNEL_HEADROOM_BYTES = 50  # the agent subtracts this for the tunnel, whatever its type
+_NO_BRIDGE = ""
+_SUBNETS_COMMAND = "topology.subnets"
 
 _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host; None where it is unknown
 
@@ -37,7 +38,7 @@ _Offers = list[int | None]  # the MTU that DHCP offers on each bridge of a host;
 @fleet_fact("announced_mtus")
 def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Iterable[AnnouncedMtu]]:
     """List, for each compute host, the MTU that DHCP gives its VMs and the largest packet that fits its tunnels."""
-    shared = [*fleet.topology_evidence(_SUBNETS), *fleet.topology_evidence("topology.rest")]
+    shared = [*fleet.topology_evidence(_SUBNETS_COMMAND), *fleet.topology_evidence("topology.rest")]
     source = about(evidence=["agent.settings", "underlay.ip_link"], shared=shared)
     endpoint_by_host = {endpoint.host: endpoint for endpoint in endpoints}
     bridges_by_host = _bridges_by_host(fleet)
@@ -50,7 +51,7 @@ def build_announced_mtus(fleet: Fleet, endpoints: list[Endpoint]) -> Built[Itera
         if bridges_by_host is not None and mtu_by_bridge is not None:
             default = _default_mtu(host, endpoint)
             # A host without bridges is checked with the default MTU.
-            bridges = bridges_by_host.get(host.name, {""})
+            bridges = bridges_by_host.get(host.name, {_NO_BRIDGE})
             offers = [mtu_by_bridge.get(bridge, default) for bridge in bridges]
         entry = AnnouncedMtu(
             host=host.name,
@@ -74,7 +75,8 @@ def _overlay_mtu(endpoint: Endpoint) -> int | None:
 def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> int | None:
     """Return the largest MTU that DHCP gives any VM on the host, or None if it is unknown.
 
-    A 5.x agent caps the MTU to fit its tunnel interface. A legacy agent does not, so its maximum is only certain if all offers are known.
+    A 5.x agent caps the MTU to fit its tunnel interface, and that cap is returned if no offer is known. A legacy agent has no cap, so its
+    maximum is only certain if all offers are known.
 
     Args:
         offers: The uncapped MTU for each bridge on the host, with None where it is unknown. None if ports or subnets were not read.
@@ -83,12 +85,13 @@ def _largest_vm_mtu(host: Host, endpoint: Endpoint, offers: _Offers | None, has_
     generation = host.info["generation"]
     known_offers = [mtu for mtu in offers or () if mtu is not None]
     if generation == "v5" and endpoint.mtu is not None:
-        cap = endpoint.mtu - _RESERVED_BYTES
+        cap = endpoint.mtu - _TUNNEL_HEADROOM_BYTES
         return min(cap, max(known_offers, default=cap))
     if generation != "legacy" or not known_offers:
         return None
     largest = max(known_offers)
-    if known_offers == offers and has_all_subnets:
+    are_all_offers_known = known_offers == offers
+    if are_all_offers_known and has_all_subnets:
         return largest
     # One offer that is too large is a fault, whatever the unknown ones are.
     overlay_mtu = _overlay_mtu(endpoint)
@@ -106,7 +109,7 @@ def _default_mtu(host: Host, endpoint: Endpoint) -> int | None:
     if mtu is None or endpoint.address_on_host is None:
         return None
     if endpoint.address_on_host:
-        return mtu - _RESERVED_BYTES
+        return mtu - _TUNNEL_HEADROOM_BYTES
     return mtu
 
 
@@ -146,14 +149,16 @@ def _has_all_subnets(fleet: Fleet) -> bool:
 def _why_unknown(fleet: Fleet, host: Host, endpoint: Endpoint, offers: _Offers | None, has_all_subnets: bool) -> str | None:
     """Describe the first missing input for comparing a host's DHCP MTU with its tunnels, or return None if none is missing.
 
-    The arguments are those of _largest_vm_mtu().
+    Args:
+        offers: The MTU that DHCP offers on each of the host's virtual bridges; None if ports or subnets were not read.
+        has_all_subnets: Whether the DHCP subnets of every bridge were read.
     """
     if endpoint.mtu is None:
         return endpoint.reason or "the host is not in a known tunnel zone"
     if host.info["generation"] is None:
         return "the agent's version is unknown"
     if offers is None:
-        return fleet.topology.origin.reason or f"{_SUBNETS} returned no subnets"
+        return fleet.topology.origin.reason or f"{_SUBNETS_COMMAND} returned no subnets"
     if not has_all_subnets:
         return "the DHCP settings of some bridges were not read"
     if _default_mtu(host, endpoint) is None:

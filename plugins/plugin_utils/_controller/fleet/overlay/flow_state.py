@@ -26,6 +26,8 @@ from ..hosts import Host
 from ..index import Fleet
 from .tunnel_traffic import TunnelTraffic
 
+_UNKNOWN_HOST = ""
+
 
 class FlowStateDelivery(HostEntry, kw_only=True):
     """Evidence of whether one host's flow state reaches a peer."""
@@ -51,17 +53,18 @@ def build_flow_state(
     requests = [conversation for conversation in conversations if conversation.is_request]
     bindings = group_by(fleet.bindings, lambda binding: binding.host)
     # These gateways drop replies because nobody sends them the state, which intent verification already reports.
-    uninformed = {fleet.name_by_host_id(host_id or "") for host_id in FlowState(fleet.topology).gateways_lacking_state}
+    gateways_without_state = {fleet.name_by_host_id(host_id or "") for host_id in FlowState(fleet.topology).gateways_lacking_state}
     entries = []
     for host, host_requests in group_by(requests, lambda request: request.host).items():
-        by_peer = defaultdict(list)
+        requests_by_peer = defaultdict(list)
         for request in host_requests:
             reply_hosts = {request.egress_host, *(reply.host.name for reply in request.replies)}
-            for peer in reply_hosts - {host, "", *uninformed}:
-                by_peer[peer].append(request)
-        gets_no_replies = _gets_no_replies([request for request in host_requests if request.egress_host != host])
+            for peer in reply_hosts - {host, _UNKNOWN_HOST, *gateways_without_state}:
+                requests_by_peer[peer].append(request)
+        remote_requests = [request for request in host_requests if request.egress_host != host]
+        gets_no_replies = _gets_no_replies(remote_requests)
         sender_ports = [binding.port for binding in bindings[host]]
-        entries += [_delivery_entry(fleet, fleet.by_name[peer], by_peer[peer], gets_no_replies, sender_ports) for peer in sorted(by_peer)]
+        entries += [_delivery_entry(fleet, fleet.by_name[peer], requests_by_peer[peer], gets_no_replies, sender_ports) for peer in sorted(requests_by_peer)]
     _mark_working_tunnels(entries, tunnel_traffic or ())
     return with_sample_provenance(fleet, entries)
 
@@ -93,10 +96,11 @@ def _delivery_entry(
     involved_ports = {reply.flow.port_id for reply in dropped} | {request.port_id for request in requests}
     metrics = current_metrics(peer)
     gets_no_state = metrics is not None and metrics["flow_state"] == 0
-    is_partial = not has_conclusive_sample(fleet, peer)
-    # A partial sample favours failures, so only the sender knows how many connections work.
-    completed = sum(request.completed for request in requests) if is_partial and dropped else 0
+    is_sample_partial = not has_conclusive_sample(fleet, peer)
+    # A partial sample of the peer's datapath flows favours failures, so count the working connections at the sender too.
+    completed = sum(request.completed for request in requests) if is_sample_partial and dropped else 0
     is_unanswered = all(request.is_unanswered for request in requests)
+    least_successful_first = sorted(requests, key=lambda request: request.completed)
     return FlowStateDelivery(
         host=requests[0].host,
         peer=peer.name,
@@ -105,15 +109,15 @@ def _delivery_entry(
         example=names.headers(dropped[0].flow.received) if dropped else "",
         at_uplink=any(fleet.topology.port(port_id).is_uplink for port_id in involved_ports),
         gets_no_state=gets_no_state,
-        may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and is_partial,
+        may_hide_drops=is_unanswered and (gets_no_state or gets_no_replies) and is_sample_partial,
         vm_ports=sorted(involved_ports.union(sender_ports)),
         sample_hosts=[requests[0].host, peer.name],
-        sample_addresses=addresses_of(sorted(requests, key=lambda request: request.completed)),
+        sample_addresses=addresses_of(least_successful_first),
     )
 
 
 def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Conversation]) -> tuple[list[FlowReplay], list[FlowReplay]]:
-    """Return the peer's reply flows that need flow state to pass, as (flows that forward, flows that drop).
+    """Return the peer's datapath flows for replies that need flow state (conntrack or NAT), as (forwarding, dropping).
 
     A reply needs flow state if simulating it without any (reply.outcome) drops it. The real datapath flow (reply.flow) shows what the agent
     did. A real drop counts only if a connection failed, and if the request's state would have let the reply pass.
@@ -124,13 +128,13 @@ def _stateful_replies(topology: Topology, peer: Host, requests: Iterable[Convers
         # An agent forgets an idle connection, and then rightly drops its packets. So for TCP, only the replies to a SYN count.
         if request.replay.handshakes:
             replies = [reply for reply in replies if reply.handshakes]
-            has_lost_any = request.failed > 0
+            has_failed_connection = request.failed > 0
         else:
-            has_lost_any = not any(reply.flow.sent for reply in replies)
+            has_failed_connection = not any(reply.flow.sent for reply in replies)
         for reply in replies:
             if reply.flow.sent:
                 accepted[reply.flow] = reply
-            elif has_lost_any and _passes_with_state(topology, request.replay, reply):
+            elif has_failed_connection and _passes_with_state(topology, request.replay, reply):
                 dropped[reply.flow] = reply
     return list(accepted.values()), list(dropped.values())
 

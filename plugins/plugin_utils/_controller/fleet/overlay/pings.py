@@ -56,7 +56,7 @@ FULL_MESH = 30  # up to this many hosts, every host probes all others
 # --- the plan
 
 
-def offsets(count: int) -> list[int]:
+def ring_offsets(count: int) -> list[int]:
     """Return how many positions ahead each host's probe targets are, in a ring of `count` hosts.
 
     With up to FULL_MESH hosts, each host probes all others. In a larger ring it probes max(3, log2 count) peers, at offsets 1, 2, 4 and so
@@ -68,9 +68,9 @@ def offsets(count: int) -> list[int]:
     return [2**power for power in range(peer_count)]
 
 
-def sample(names: Sequence[str]) -> dict[str, list[str]]:
-    """Map each host to the peers that it should probe, treating `names` as a ring (see offsets())."""
-    steps = offsets(len(names))
+def ring_peers(names: Sequence[str]) -> dict[str, list[str]]:
+    """Map each host to the peers that it should probe, treating `names` as a ring (see ring_offsets())."""
+    steps = ring_offsets(len(names))
     peers = {}
     for position, name in enumerate(names):
         peers[name] = [names[(position + step) % len(names)] for step in steps]
@@ -83,11 +83,11 @@ def plan_probes(endpoint_by_host: Mapping[str, Endpoint]) -> dict[str, list[str]
     zones = group_by(endpoint_by_host, lambda name: endpoint_by_host[name].zone)
     plan: dict[str, list[str]] = {}
     for members in zones.values():
-        plan.update(sample(sorted(members)))
+        plan.update(ring_peers(sorted(members)))
     return plan
 
 
-def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
+def plan_sliced_probes(fleet: Fleet) -> dict[str, list[str]]:
     """Map each host to the tunnel addresses that it should ping when the fleet is collected in slices (several partial runs).
 
     The sample is drawn from the zones' members as NSDB lists them, dead ones included, so every slice arrives at the same plan whichever
@@ -98,14 +98,14 @@ def plan_fleet_probes(fleet: Fleet) -> dict[str, list[str]]:
     for _zone_id, zone in sorted(overlay_zones(fleet).items()):
         addresses = {member.host_id: member.address for member in zone.members.known if member.address}
         host_ids = sorted(addresses, key=lambda host_id: (names.get(host_id) or "", host_id))
-        for host_id, peer_ids in sample(host_ids).items():
+        for host_id, peer_ids in ring_peers(host_ids).items():
             name = fleet.name_by_host_id(host_id)
             if name:
                 plan[name] = [addresses[peer_id] for peer_id in peer_ids]
     return plan
 
 
-def payload(endpoint: Endpoint) -> int | None:
+def full_size_payload(endpoint: Endpoint) -> int | None:
     """Return the ping payload in bytes that fills the zone's most common MTU, or else the endpoint's; None without a usable MTU."""
     mtu = endpoint.common_mtu or endpoint.mtu
     if mtu is None or mtu <= PING_HEADERS:
@@ -119,8 +119,8 @@ def payload(endpoint: Endpoint) -> int | None:
 class _ProbeResults(Struct, frozen=True):
     """One host's ping, path trace and ARP results, keyed by the probed address."""
 
-    small: dict[str | None, Ping]
-    full_size: dict[str | None, PingRun]
+    small_pings: dict[str | None, Ping]
+    full_size_pings: dict[str | None, PingRun]
     traces: dict[str | None, Path]  # only those that reached the peer
     answered_arp: set[str]
 
@@ -131,6 +131,7 @@ def pinged_pairs(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], probed_
 
     The field `measured` is left at UNMEASURED, because real tunnel traffic is not considered here.
     """
+    # Pings are only sent in the second round, so pings to servers also prove that it ran.
     had_second_round = any(host.facts["probes"] or (probed_peers and host.facts["server_pings"]) for host in fleet.agents)
     if not had_second_round:
         return None
@@ -144,12 +145,13 @@ def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: 
     """Yield an entry for each tunnel address that an agent host pinged or should have pinged.
 
     Args:
-        plan: Each host's peers, from plan_probes(). A host that was collected in a slice followed plan_fleet_probes() instead.
+        plan: The names of the peers that each host pings in an ordinary run. If the fleet was collected in slices (several partial runs),
+            the hosts followed plan_sliced_probes() instead.
     """
-    owners = {endpoint.address: name for name, endpoint in endpoint_by_host.items()}
-    slice_plan = plan_fleet_probes(fleet)
+    host_by_address = {endpoint.address: name for name, endpoint in endpoint_by_host.items()}
+    slice_plan = plan_sliced_probes(fleet)
     # Slices also ping members that turn out to be in no slice, such as decommissioned hosts.
-    outsiders = set[str | None]().union(*slice_plan.values()) - owners.keys()
+    uncollected_addresses = set[str | None]().union(*slice_plan.values()) - host_by_address.keys()
     for host in fleet.agents:
         endpoint = endpoint_by_host.get(host.name)
         if endpoint is None or not plan.get(host.name):
@@ -157,10 +159,10 @@ def _pair_entries(fleet: Fleet, endpoint_by_host: Mapping[str, Endpoint], plan: 
         results = _probe_results(host)
         planned = {endpoint_by_host[peer].address: peer for peer in plan[host.name]}
         slice_addresses = slice_plan.get(host.name, [])
-        if _followed_slice_plan(set(results.small), planned, slice_addresses):
-            planned = {address: owners.get(address, "") for address in slice_addresses}
-        for address in dict.fromkeys([*planned, *results.small, *results.full_size]):
-            if address not in outsiders:
+        if _followed_slice_plan(set(results.small_pings), planned, slice_addresses):
+            planned = {address: host_by_address.get(address, "") for address in slice_addresses}
+        for address in dict.fromkeys([*planned, *results.small_pings, *results.full_size_pings]):
+            if address not in uncollected_addresses:
                 peer = planned.get(address) or fleet.name_by_address(str(address))
                 yield _pair_entry(fleet, host, endpoint, peer, address, results)
 
@@ -169,20 +171,23 @@ def _probe_results(host: Host) -> _ProbeResults:
     """Index a host's probe results by target address, leaving out path traces and ARP requests that failed."""
     probes = host.probes
     return _ProbeResults(
-        small={ping["peer"]: ping for ping in probes["ping"] or ()},
-        full_size={ping["peer"]: ping for ping in probes["ping_full_size"] or ()},
+        small_pings={ping["peer"]: ping for ping in probes["ping"] or ()},
+        full_size_pings={ping["peer"]: ping for ping in probes["ping_full_size"] or ()},
         traces={path["peer"]: path for path in probes["paths"] or () if path["reached"]},
         answered_arp={arping["peer"] for arping in probes["arping"] or () if arping["received"]},
     )
 
 
 def _followed_slice_plan(pinged: set[str | None], planned: Iterable[str | None], slice_addresses: list[str]) -> bool:
-    """Return whether a host pinged the targets planned for collecting in slices, rather than those planned for a single run.
+    """Return whether a host pinged the targets planned for a sliced collection, rather than those for an ordinary run.
+
+    A large fleet can be collected in slices (several partial runs), which choose different targets. If the pings fit both plans, or there
+    are none, the ordinary plan is assumed.
 
     Args:
         pinged: The addresses that the host really pinged.
-        planned: The addresses of its peers in plan_probes().
-        slice_addresses: Its targets in plan_fleet_probes().
+        planned: Its target addresses in an ordinary run.
+        slice_addresses: Its target addresses in a sliced collection.
     """
     if not pinged or pinged.issuperset(planned):
         return False
@@ -196,8 +201,8 @@ def _pair_entry(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address
         endpoint: The pinging host's own tunnel endpoint.
         peer: The inventory name of the host that has `address`; empty if it is unknown.
     """
-    small = results.small.get(address)
-    full_size = results.full_size.get(address)
+    small = results.small_pings.get(address)
+    full_size = results.full_size_pings.get(address)
     payload_bytes = full_size["payload_bytes"] if full_size else None
     packet_bytes = None if payload_bytes is None else payload_bytes + PING_HEADERS
     pair = TunnelPair(
@@ -219,6 +224,7 @@ def _pair_entry(fleet: Fleet, host: Host, endpoint: Endpoint, peer: str, address
         pair.received = small["received"]
         pair.answered_again = small["answered_again"]
     if pair.received == 0:
+        # A repeated or full-size ping is a separate process, whose packets may take another path through the underlay.
         pair.other_path_answered = pair.answered_again or bool(full_size and full_size["received"])
     if _lost_packets(small) or _lost_packets(full_size):
         pair.filtered = _filtered_pings(host, fleet.by_name.get(peer), pair)
@@ -234,11 +240,11 @@ def _trace_carried(trace: Path | None, packet_bytes: int | None) -> bool:
 
 def _why_not_probed(host: Host, address: str | None, results: _ProbeResults) -> str | None:
     """Return the reason why the host's small or full-size ping to an address is missing, or None if it has both."""
-    has_small = address in results.small
-    has_full_size = address in results.full_size
+    has_small = address in results.small_pings
+    has_full_size = address in results.full_size_pings
     if has_small and has_full_size:
         return None
-    pinged_only_others = bool(results.small) and not has_small and not has_full_size
+    pinged_only_others = bool(results.small_pings) and not has_small and not has_full_size
     if pinged_only_others and host.collection_state("probes") == "known":
         return "hosts from different runs did not probe each other"
     return host.why_missing("probes")
@@ -251,7 +257,7 @@ def _lost_packets(ping: Ping | PingRun | None) -> bool:
 def _filtered_pings(host: Host, peer: Host | None, pair: TunnelPair) -> Stopped:
     """Return whether firewalls drop "all", "some" or "none" of the pings, as requests on the peer or as replies on the host."""
     requests = stopped_pings(peer, pair.from_address, pair.to_address)
-    replies = stopped_pings(host, pair.to_address, pair.from_address, "ESTABLISHED")
+    replies = stopped_pings(host, pair.to_address, pair.from_address, state="ESTABLISHED")
     if "all" in (requests, replies):
         return "all"
     if "some" in (requests, replies):

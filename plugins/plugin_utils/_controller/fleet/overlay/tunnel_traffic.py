@@ -27,7 +27,7 @@ from ..connectivity.paths import ProbedPath
 from ..entry import NO_SECOND_ROUND, Built, Entry, about
 from ..hosts import Host
 from ..index import Fleet
-from .tunnel_timing import Period, Timing, period_of
+from .tunnel_timing import Period, Timing, sampling_period
 from .tunnels import Endpoint
 
 
@@ -93,32 +93,32 @@ class _Received(Struct, frozen=True):
     """The tunnel traffic that a host received from one sender between its two counter samples.
 
     Attributes:
-        active: Whether any packet arrived; None if that is unknown because the flows ended between the samples.
+        any_arrived: Whether any packet arrived; None if that is unknown because the flows ended between the samples.
         largest_bytes: The largest mean packet size of any flow.
         lifetime_bytes: The bytes that the current flows have counted since they were created.
         idle_before_s: How long the flows had been unused at the first sample; infinite if they were never used.
     """
 
-    active: bool | None = False
+    any_arrived: bool | None = False
     packets: int = 0
     largest_bytes: int = 0
     dropped: int = 0
     bytes: int = 0
     lifetime_bytes: int = 0
-    intact: bool = True  # no flow total fell between the samples, as it may when a flow expires
+    no_counter_fell: bool = True  # a total may fall between the samples when a flow expires
     idle_before_s: float = math.inf
 
     def plus(self, flows: Peer) -> _Received:
         """Return a copy of these totals that also includes the flows from one more tunnel source address."""
         delta = flows["delta"] or _NO_DELTA
         return _Received(
-            active=any_of((self.active, delta["active"])),
+            any_arrived=any_of((self.any_arrived, delta["active"])),
             packets=self.packets + delta["packets"],
             largest_bytes=max(self.largest_bytes, flows["largest_mean_bytes"]),
             dropped=self.dropped + delta["dropped_packets"],
             bytes=self.bytes + delta["bytes"],
             lifetime_bytes=self.lifetime_bytes + flows["bytes"],
-            intact=self.intact and delta["intact"],
+            no_counter_fell=self.no_counter_fell and delta["intact"],
             idle_before_s=min(self.idle_before_s, _idle_before_s(delta)),
         )
 
@@ -135,8 +135,12 @@ class _TrafficIndex(Struct, frozen=True):
     received: Mapping[str, Mapping[str, _Received]]  # by receiver, then by sender
     periods: Mapping[str, Period | None]  # by host
     unassigned_bytes: Mapping[str, int]  # by receiver; see _unassigned_bytes()
-    stopped_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_vm_keys()
-    unanswered: Mapping[tuple[str, str], list[Conversation]]  # by sender and receiver; see _unanswered_attempts()
+    stopped_vm_keys: Mapping[str, set[int | None]]  # by receiver; see _stopped_vm_keys()
+    unanswered_attempts: Mapping[tuple[str, str], list[Conversation]]  # by sender and receiver; see _unanswered_attempts()
+
+    def knows_flows_of(self, host_name: str) -> bool:
+        """Return whether the totals of a host's datapath flows were collected. Only such hosts have an entry in `received`."""
+        return host_name in self.received
 
     def is_outside_all_zones(self, address: str) -> bool:
         """Return whether it is certain that no tunnel zone member has this address."""
@@ -154,8 +158,8 @@ class _TrafficIndex(Struct, frozen=True):
         if sending is None or receiving is None:
             return None
         return Timing(
-            sender=sending,
-            receiver=receiving,
+            sender_period=sending,
+            receiver_period=receiving,
             sender_idle_at_start_s=_idle_before_s(sent["delta"] or _NO_DELTA),
             # Flows without a last-used time may have been used just now.
             sender_idle_at_end_s=sent["idle_s"] or 0.0,
@@ -171,30 +175,30 @@ class _DeliveryRatios:
     """
 
     def __init__(self) -> None:
-        self._best: dict[tuple[str, str], float] = {}  # by direction and host
-        self._tunnels: Counter[tuple[str, str]] = Counter()
+        self._best_ratios: dict[tuple[str, str], float] = {}  # by direction and host
+        self._tunnel_counts: Counter[tuple[str, str]] = Counter()
 
     def add(self, traffic: Iterable[TunnelTraffic]) -> None:
-        """Record each known delivered_ratio under both the sending and the receiving host."""
+        """Count each tunnel with a known delivered_ratio for its sender and its receiver, and keep each host's best ratio."""
         for entry in traffic:
             ratio = entry.delivered_ratio
             if ratio is None:
                 continue
             for end in (("from", entry.host), ("to", entry.peer)):
-                self._best[end] = max(ratio, self._best.get(end, 0.0))
-                self._tunnels[end] += 1
+                self._best_ratios[end] = max(ratio, self._best_ratios.get(end, 0.0))
+                self._tunnel_counts[end] += 1
 
     def has_lossy_host(self) -> bool:
         """Return whether some host has enough measured tunnels in one direction, and even the best of them loses traffic."""
-        return any(ratio < _LOSSLESS_RATIO and self._tunnels[end] >= _MIN_TUNNELS for end, ratio in self._best.items())
+        return any(ratio < _LOSSLESS_RATIO and self._tunnel_counts[end] >= _MIN_TUNNELS for end, ratio in self._best_ratios.items())
 
-    def best(self, entry: TunnelTraffic) -> float | None:
-        """Return the lower of the sender's best outgoing ratio and the receiver's best incoming ratio.
+    def best_at_worse_end(self, entry: TunnelTraffic) -> float | None:
+        """Return the share of bytes delivered by the sender's best outgoing or the receiver's best incoming tunnel, whichever is lower.
 
         A host with too few measured tunnels is ignored. If both are, the result is None.
         """
         ends = (("from", entry.host), ("to", entry.peer))
-        return min((self._best[end] for end in ends if self._tunnels[end] >= _MIN_TUNNELS), default=None)
+        return min((self._best_ratios[end] for end in ends if self._tunnel_counts[end] >= _MIN_TUNNELS), default=None)
 
 
 class TunnelCounts(Struct, frozen=True):
@@ -238,7 +242,7 @@ def count_tunnel_packets(
     hosts_with_flows = [host for host in fleet.agents if host.collection_state("tunnels") in ("known", "partial")]
     reason = _why_not_applicable(fleet, hosts_with_flows)
     if reason:
-        return TunnelCounts(None, None, about("not_applicable", reason, _EVIDENCE))
+        return TunnelCounts(traffic=None, coverage=None, source=about("not_applicable", reason, _EVIDENCE))
     index = _index_traffic(fleet, endpoints, hosts_with_flows, conversations)
     entries = []
     tested = _tested_pairs(probed_paths or ())
@@ -249,8 +253,9 @@ def count_tunnel_packets(
         entries.extend(_limit_entries(traffic, probed_peers.get(host.name, [])))
         tested |= _tested_pairs(traffic)
     if ratios.has_lossy_host():
+        # If even a host's best tunnel loses traffic, the fault is on the host rather than in one tunnel.
         for entry in entries:
-            entry.best_ratio = ratios.best(entry)
+            entry.best_ratio = ratios.best_at_worse_end(entry)
     source = about(evidence=_EVIDENCE, shared=fleet.topology_evidence("topology.rest"))
     return TunnelCounts(entries, [_coverage(fleet, endpoints, tested)], source)
 
@@ -289,10 +294,10 @@ def _index_traffic(fleet: Fleet, endpoints: list[Endpoint], receivers: list[Host
         address_by_host={name: address for address, name in owners.items()},
         zone_addresses=_zone_addresses(fleet),
         received={host.name: _received_by_sender(fleet, host, hosts_by_address) for host in receivers},
-        periods={host.name: period_of(host) for host in fleet.hosts},
+        periods={host.name: sampling_period(host) for host in fleet.hosts},
         unassigned_bytes={host.name: _unassigned_bytes(host) for host in receivers},
-        stopped_keys=_stopped_vm_keys(fleet, receivers),
-        unanswered=_unanswered_attempts(conversations),
+        stopped_vm_keys=_stopped_vm_keys(fleet, receivers),
+        unanswered_attempts=_unanswered_attempts(conversations),
     )
 
 
@@ -367,7 +372,7 @@ def _traffic_from(fleet: Fleet, host: Host, index: _TrafficIndex) -> list[Tunnel
         delta = flows["delta"] or _NO_DELTA
         address = flows["address"]
         peer = index.owner_by_address.get(address) or fleet.name_by_address(address)
-        has_failures = any(attempt.failed for attempt in index.unanswered.get((host.name, peer), ()))
+        has_failures = any(attempt.failed for attempt in index.unanswered_attempts.get((host.name, peer), ()))
         if not delta["active"] and not has_failures:
             continue
         if not peer and not index.is_outside_all_zones(address):
@@ -417,7 +422,8 @@ def _traffic_entry(fleet: Fleet, host: Host, peer: str, flows: Peer, delta: Delt
     entry.dropped = received.dropped
     if receiver and received.dropped:
         _discount_stopped_vms(entry, receiver, index)
-    if timing and entry.arrived and received.intact and delta["bytes"]:
+    # Byte counts can only be compared if no expired flow has taken its counters with it at the receiver.
+    if timing and entry.arrived and received.no_counter_fell and delta["bytes"]:
         _add_ratios(entry, flows, received, timing, index.unassigned_bytes[peer])
     return entry
 
@@ -428,8 +434,8 @@ def _add_lost_requests(entry: TunnelTraffic, received: _Received, timing: Timing
     Counters alone are weak evidence for a dead tunnel: few packets enter it, because no connection gets beyond its SYN. If packets keep
     going missing and none of the receiver's flow totals fell, `arrived` is also set to False.
     """
-    attempts = index.unanswered.get((entry.host, entry.peer))
-    received_nothing = entry.peer in index.received and not received.active
+    attempts = index.unanswered_attempts.get((entry.host, entry.peer))
+    received_nothing = index.knows_flows_of(entry.peer) and not received.any_arrived
     if not attempts or not received_nothing:
         return
     if timing is None or not timing.misses_a_packet:
@@ -437,27 +443,29 @@ def _add_lost_requests(entry: TunnelTraffic, received: _Received, timing: Timing
     entry.loses_requests = True
     entry.sample_hosts = [entry.host, entry.peer]
     entry.sample_addresses = addresses_of(attempts)
-    if received.intact and timing.keeps_missing_packets:
+    if received.no_counter_fell and timing.keeps_missing_packets:
         entry.arrived = False
 
 
 def _discount_stopped_vms(entry: TunnelTraffic, receiver: Host, index: _TrafficIndex) -> None:
     """Exclude packets for stopped VMs from entry.dropped, or set for_stopped_guest if tunnel keys cannot identify them.
 
-    Agents tunnel to the host of a bound port even while it is inactive, and then use the key that the port has in NSDB.
+    Such drops are harmless: agents tunnel to the host of a bound port even while it is inactive, using the port's tunnel key in NSDB.
+    for_stopped_guest becomes True if the drops may be for a stopped VM, and None if the receiver's VMs are not all known.
     """
     if not shows_all_vms(receiver):
         entry.for_stopped_guest = None
         entry.reason = receiver.why_missing("libvirt")
         return
-    stopped_keys = index.stopped_keys[receiver.name]
-    if not stopped_keys:
+    stopped_vm_keys = index.stopped_vm_keys[receiver.name]
+    if not stopped_vm_keys:
         return
     key_drops = [drops for drops in receiver.tunnels["key_drops"] or () if drops["address"] == entry.from_address]
-    if not key_drops or None in stopped_keys:
+    has_unknown_key = None in stopped_vm_keys
+    if not key_drops or has_unknown_key:
         entry.for_stopped_guest = True
         return
-    entry.dropped = sum(drops["packets"] for drops in key_drops if drops["key"] not in stopped_keys)
+    entry.dropped = sum(drops["packets"] for drops in key_drops if drops["key"] not in stopped_vm_keys)
 
 
 def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: Timing, unassigned_bytes: int) -> None:
@@ -475,17 +483,18 @@ def _add_ratios(entry: TunnelTraffic, sent: Peer, received: _Received, timing: T
         entry.proven_ratio = (received.bytes + unassigned_bytes) / delta["bytes"]
     if not delta["intact"]:
         return
-    if timing.coincides and delta["packets"] >= _BUSY_PACKETS:
-        entry.delivered_ratio = (received.bytes / timing.receiver.seconds) / (delta["bytes"] / timing.sender.seconds)
+    if timing.periods_coincide and delta["packets"] >= _BUSY_PACKETS:
+        entry.delivered_ratio = (received.bytes / timing.receiver_period.seconds) / (delta["bytes"] / timing.sender_period.seconds)
     earlier_bytes = sent["bytes"] - delta["bytes"]
     if entry.proven_ratio is None and timing.covers_steady_stream and earlier_bytes > 0:
-        # Clock error could hide a burst at the edge of the period, but that would not explain why older bytes are missing too.
+        # Clock error could put a burst outside the receiver's period, which would look like loss. So also compare the bytes that
+        # were sent before the first sample, and take the more favourable ratio.
         entry.proven_ratio = max(received.bytes / delta["bytes"], received.lifetime_bytes / earlier_bytes)
 
 
 def _has_arrived(receiver: Host, sent: Delta, received: _Received, timing: Timing | None, index: _TrafficIndex) -> bool | None:
     """Return True if the receiver counted any packet from the sender, False if it should have but did not, and None if unsure."""
-    if received.active:
+    if received.any_arrived:
         return True
     if timing is None:
         return None
@@ -496,45 +505,45 @@ def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timin
     """Return whether a receiver that counted nothing from the sender would have counted the packets, had they arrived.
 
     There are two harmless explanations to rule out: the packets arrived outside the receiver's sampling period, or the flow that counted
-    them expired before the second sample. The latter is possible if a flow total fell (not `intact`), or if the tunnel ports received more
+    them expired before the second sample. The latter is possible if a flow total fell, or if the tunnel ports received more
     than half of the sent volume without any flow accounting for it. See docs/decisions/idle-tunnels.md.
     """
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
     if receiver.tunnels_are_idle("rx_packets"):
         # The tunnel ports received nothing at all. Their counters never expire, and exist even if there are too many flows to sum.
         return was_counting or timing.was_already_losing
-    if receiver.name not in index.received:
-        return False  # its flows are unknown
+    if not index.knows_flows_of(receiver.name):
+        return False
     # A flow that has ended may have counted the packets, but it would not explain a lasting silence.
-    is_lasting = timing.was_already_losing and timing.is_one_sided_throughout
-    if not received.intact:
-        return is_lasting and timing.coincides
-    may_be_in_short_flows = 2 * index.unassigned_bytes[receiver.name] > sent["bytes"]
-    if may_be_in_short_flows:
-        return is_lasting
+    is_lasting_silence = timing.was_already_losing and timing.is_only_sender_busy
+    if not received.no_counter_fell:
+        return is_lasting_silence and timing.periods_coincide
+    may_be_in_expired_flows = 2 * index.unassigned_bytes[receiver.name] > sent["bytes"]
+    if may_be_in_expired_flows:
+        return is_lasting_silence
     return was_counting or timing.was_already_losing
 
 
 def _why_arrival_unknown(receiver: Host, received: _Received, timing: Timing | None, index: _TrafficIndex) -> str:
     """Return the reason why the receiver's counters prove neither arrival nor loss of a sender's tunnel packets."""
-    if receiver.name not in index.received:
+    if not index.knows_flows_of(receiver.name):
         return receiver.why_missing("tunnels")
-    if timing is None or not timing.overlaps:
+    if timing is None or not timing.periods_overlap:
         return f"{receiver.name} was sampled at a different time"
-    if timing.covers_last_packet or not received.intact:
+    if timing.covers_last_packet or not received.no_counter_fell:
         return f"flows on {receiver.name} may have counted the packets and expired between the samples"
     return f"the packets may have arrived just before or after the samples of {receiver.name}"
 
 
-def _limit_entries(entries: list[TunnelTraffic], sampled_peers: list[str]) -> list[TunnelTraffic]:
+def _limit_entries(entries: list[TunnelTraffic], pinged_peers: list[str]) -> list[TunnelTraffic]:
     """Trim one host's entries to the peers that it pings plus _MAX_EXTRA_PEERS others, preferring tunnels that lose traffic.
 
     This keeps the number of findings from growing quadratically with the fleet.
     """
     if len(entries) > _MAX_EXTRA_PEERS:
         entries = sorted(entries, key=_lost_traffic_first)
-        sampled = [entry for entry in entries if entry.peer in sampled_peers]
-        others = [entry for entry in entries if entry.peer not in sampled_peers]
+        sampled = [entry for entry in entries if entry.peer in pinged_peers]
+        others = [entry for entry in entries if entry.peer not in pinged_peers]
         entries = sampled + others[:_MAX_EXTRA_PEERS]
     return sorted(entries, key=attrgetter("peer", "to_address"))
 

@@ -24,7 +24,7 @@ from ..hosts import Host
 from ..index import Fleet
 from ..majority import most_common
 from ..underlay.routing import RouteTable
-from .tunnel_timing import period_of
+from .tunnel_timing import sampling_period
 from .zones import overlay_zones, tunnel_address_candidates
 
 
@@ -165,12 +165,12 @@ def _build_member(fleet: Fleet, host: Host, zone: Zone, nsdb_member: ZoneMember)
         host_id=nsdb_member.host_id,
         address_on_host=certain(assigned is not None, host.lists_all("addresses")),
         overhead=OVERHEAD[zone_type],
-        owner=owner if owner != host.name else "",
+        owner=owner if owner != host.name else "",  # another host that has the address
         reason=_why_endpoint_unknown(host, assigned),
     )
     other_addresses = [address["address"] for address in addresses if address["address"] != tunnel_address]
     if assigned is None:
-        return _Member(endpoint, "", other_addresses)
+        return _Member(endpoint, subnet="", other_addresses=other_addresses)
     endpoint.link = _tunnel_interface(host, assigned)
     link = host.link(endpoint.link)
     if link:
@@ -288,13 +288,14 @@ def _mtus_by_network(fleet: Fleet) -> dict[str, list[int]]:
 
 
 def _expected_mtus(mtus_by_network: Mapping[str, list[int]]) -> dict[str, _NetworkMtu]:
-    """Map each subnet to the MTU that more than half of its interfaces have, omitting subnets without a clear result."""
+    """Map each subnet to the MTU that its interfaces should have, normally their majority's; omit subnets without a clear result."""
     expected = {}
     for network, mtus in mtus_by_network.items():
         mtu, count = Counter(mtus).most_common(1)[0]
         if 2 * count > len(mtus):
             expected[network] = _NetworkMtu(mtu, len(mtus))
-    # Two interfaces that disagree have no majority. Expect the larger MTU if it alone is the majority's in another network.
+    # Two interfaces that disagree have no majority. Expect the larger MTU if other networks use it as their majority
+    # MTU, and none uses the smaller one.
     usual_mtus = {majority.mtu for majority in expected.values()}
     for network, mtus in mtus_by_network.items():
         if len(mtus) == 2 and usual_mtus.intersection(mtus) == {max(mtus)}:
@@ -402,8 +403,8 @@ def _overlay_port_deltas(host: Host) -> list[Delta]:
 
 
 def _were_counted_together(hosts: list[Host]) -> bool:
-    """Return whether there are at least two hosts, each was sampled twice, and all their sampling periods share a moment."""
-    periods = list(filter(None, map(period_of, hosts)))
+    """Return whether there are at least two hosts, each sampled its datapath counters twice, and all these periods overlap."""
+    periods = list(filter(None, map(sampling_period, hosts)))
     if len(hosts) < 2 or len(periods) < len(hosts):
         return False
     return max(period.start for period in periods) < min(period.end for period in periods)

@@ -57,11 +57,11 @@ class ZoneReachability(HostEntry, kw_only=True):
     address: Annotated[str | None, "Its tunnel address in its own zone; only if there are such hosts."] = None
 
 
-_Zones = frozenset[str]  # the IDs of one host's zones
+_ZoneIds = frozenset[str]  # the IDs of one host's zones
 _OVERLAY_TYPES = ("gre", "vxlan")  # the zone types that carry tunnels between agents
-_COMMAND_IDS = ("topology.rest", "topology.rest_details")
+_TOPOLOGY_COMMANDS = ("topology.rest", "topology.rest_details")
 _SHOWN_HOSTS = 3
-_NEW_ZONE = "overlay"
+_NEW_ZONE_NAME = "overlay"
 _MAX_NEW_MEMBERS = 30  # with more, the command would be too long to paste
 
 
@@ -84,12 +84,12 @@ def _create_command(fleet: Fleet) -> str | None:
         The command, or None if the zone's name is taken, an agent's address is unknown, or there are no agents or too many.
     """
     addresses = {agent.id: _underlay_address(fleet, agent) for agent in fleet.topology.hosts.values() if agent.alive}
-    is_name_taken = any(zone.name == _NEW_ZONE for zone in fleet.topology.zones.values())
+    is_name_taken = any(zone.name == _NEW_ZONE_NAME for zone in fleet.topology.zones.values())
     if is_name_taken or not 0 < len(addresses) <= _MAX_NEW_MEMBERS or None in addresses.values():
         return None
-    zone = ("tunnel-zone", "name", _NEW_ZONE)
+    zone = ("tunnel-zone", "name", _NEW_ZONE_NAME)
     additions = [(*zone, "add", "member", "host", host_id, "address", address) for host_id, address in sorted(addresses.items())]
-    return str(midonet_cli(("tunnel-zone", "create", "name", _NEW_ZONE, "type", "vxlan"), *additions))
+    return str(midonet_cli(("tunnel-zone", "create", "name", _NEW_ZONE_NAME, "type", "vxlan"), *additions))
 
 
 def _underlay_address(fleet: Fleet, agent: NsdbHost) -> str | None:
@@ -156,15 +156,15 @@ def zone_memberships(fleet: Fleet) -> dict[str, ZoneMembership]:
         zones = [overlay[member.zone_id] for host_id in host_ids for member in memberships_by_id.get(host_id, ())]
         if zones:
             types = sorted({str(zone.type) for zone in zones})
-            spare_zone = _spare_zone(zones) if len(types) > 1 and fleet.knows_zones(*_COMMAND_IDS) else None
+            spare_zone = _redundant_zone(zones) if len(types) > 1 and fleet.knows_zones(*_TOPOLOGY_COMMANDS) else None
             memberships[host.name] = ZoneMembership(names=sorted(map(zone_label, zones)), types=types, spare_zone=spare_zone)
-        elif host_ids and fleet.knows_zones(*_COMMAND_IDS):
+        elif host_ids and fleet.knows_zones(*_TOPOLOGY_COMMANDS):
             zone_id, address = _likely_membership(fleet, host)
             memberships[host.name] = ZoneMembership(names=[], types=[], likely_zone=zone_id, likely_address=address)
     return memberships
 
 
-def _spare_zone(zones: list[Zone]) -> str | None:
+def _redundant_zone(zones: list[Zone]) -> str | None:
     """Return the ID of a zone that a host can leave because a larger one of its `zones` has all the same members, or None.
 
     Zones with identical members do not qualify, because either may be the one that works.
@@ -220,6 +220,7 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
         peers = sorted(unreachable.get(host.name, ()))
         entry = _reachability_entry(fleet, host, zone_names, peers, is_complete)
         if peers:
+            # The fix adds the host, with its present tunnel address, to a zone of the first unreachable peer.
             member = _find_membership(fleet, host, zone_ids)
             entry.apart_zone = min(zones_by_host[peers[0]], default=None)
             entry.host_id = member.host_id if member else None
@@ -228,7 +229,7 @@ def build_zone_company(fleet: Fleet) -> Built[Iterable[ZoneReachability]]:
     return entries, source
 
 
-def _find_membership(fleet: Fleet, host: Host, zone_ids: _Zones) -> ZoneMember | None:
+def _find_membership(fleet: Fleet, host: Host, zone_ids: _ZoneIds) -> ZoneMember | None:
     """Return the host's first membership in any of these tunnel zones, or None."""
     for member in fleet.topology.zone_members.known:
         if member.zone_id in zone_ids and fleet.name_by_host_id(member.host_id) == host.name:
@@ -251,7 +252,7 @@ def _reachability_entry(fleet: Fleet, host: Host, zone_names: list[str], unreach
     return entry
 
 
-def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
+def _zones_by_host(fleet: Fleet) -> dict[str, _ZoneIds] | None:
     """Map each agent's name to the IDs of its overlay zones, or return None if the zones were not read.
 
     Live agents outside the run are included. Hosts whose NSDB ID is unknown, or shared with another host, are not.
@@ -261,6 +262,7 @@ def _zones_by_host(fleet: Fleet) -> dict[str, _Zones] | None:
         return None
     zones = {}
     for host in fleet.agents:
+        # An ID that several hosts claim resolves to no inventory name, and is dropped.
         unique_ids = list(filter(fleet.name_by_host_id, fleet.ids_by_name.get(host.name, ())))
         if unique_ids:
             zones[host.name] = frozenset(member.zone_id for host_id in unique_ids for member in memberships_by_id.get(host_id, ()))
@@ -278,16 +280,16 @@ def agents_outside_run(fleet: Fleet) -> dict[str, str]:
     return {agent.id: agent.name if agent.name and agent.name not in fleet.by_name else agent.id for agent in agents}
 
 
-def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[dict[str, set[str]], bool]:
+def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _ZoneIds]) -> tuple[dict[str, set[str]], bool]:
     """Find the hosts that must exchange traffic but share no tunnel zone.
 
     Returns:
         (the unreachable peers of each host, whether enough of the topology was read to have found them all).
     """
-    is_complete = fleet.knows_zones(*_COMMAND_IDS)
-    host_counts = Counter(filter(None, zones_by_host.values()))
+    is_complete = fleet.knows_zones(*_TOPOLOGY_COMMANDS)
+    host_counts = Counter(zone_ids for zone_ids in zones_by_host.values() if zone_ids)
     if len(host_counts) <= 1:
-        # All hosts are in the same zones, so the ports don't matter.
+        # All hosts that are in any zone are in the same zones, so the ports don't matter.
         return {}, is_complete
     unreachable: dict[str, set[str]] = {}
     for hosts_by_zones in _hosts_on_bridges(fleet, zones_by_host):
@@ -298,9 +300,9 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> tuple[
     return unreachable, is_complete and fleet.topology.ports.was_read and not fleet.topology.is_part
 
 
-def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterable[dict[_Zones, set[str]]]:
+def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _ZoneIds]) -> Iterable[dict[_ZoneIds, set[str]]]:
     """Return one dict for each virtual bridge, which groups the hosts with ports on that bridge by their set of zone IDs."""
-    bridges: dict[str | None, dict[_Zones, set[str]]] = {}
+    bridges: dict[str | None, dict[_ZoneIds, set[str]]] = {}
     outside_run = agents_outside_run(fleet)
     for port in fleet.topology.ports.values():
         name = fleet.name_by_host_id(port.host_id or "") or outside_run.get(port.host_id or "", "")
@@ -311,7 +313,7 @@ def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _Zones]) -> Iterabl
     return bridges.values()
 
 
-def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zones, set[str]], host_counts: Counter[_Zones]) -> None:
+def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_ZoneIds, set[str]], host_counts: Counter[_ZoneIds]) -> None:
     """Record the hosts that have ports on one virtual bridge but share no tunnel zone.
 
     Of two such groups, the one whose zones have fewer hosts is reported, or both in a tie.
@@ -328,7 +330,7 @@ def _add_split_bridge(unreachable: dict[str, set[str]], hosts_by_zones: dict[_Zo
                     unreachable.setdefault(name, set()).update(other_names)
 
 
-def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, _Zones]) -> set[str]:
+def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, _ZoneIds]) -> set[str]:
     """Return the run's compute hosts if the gateway shares a tunnel zone with no compute host in the cloud, or else an empty set.
 
     Gateways and compute hosts that are in no zone at all are ignored.
@@ -367,7 +369,7 @@ def build_vteps(fleet: Fleet) -> Built[Iterable[VtepEntry] | None]:
     shared = fleet.topology_evidence("topology.rest")
     vteps = fleet.topology.vteps
     if vteps.was_read:
-        host = fleet.topology.origin.vteps_host
+        host = fleet.topology.origin.vteps_host  # the host whose API response listed them
         return as_data(vteps.known), about(shared=[{"host": host, "item": "topology.rest"}] if host else shared)
     zones = fleet.topology.zones
     if not zones.was_read:

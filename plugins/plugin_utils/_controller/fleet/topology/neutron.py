@@ -56,7 +56,7 @@ class NeutronService(Struct, kw_only=True):
 
 
 _MIN_SUSPICIOUS_COUNT = 4  # as many objects as one default security group has rules
-_ROUTER_PORTS = (kinds.GATEWAY, kinds.INTERFACE)
+_ROUTER_PORT_OWNERS = (kinds.GATEWAY, kinds.INTERFACE)
 # Whether these port fields affect a VM depends on the rules. A difference in any other field is assumed to affect it.
 _FILTER_FIELDS = ("security_groups", "port_security", "address_pairs")
 _MAX_NAMED_VMS = 5
@@ -79,10 +79,10 @@ def build_neutron_differences(fleet: Fleet, transitional_states: TransitionalSta
     evidence = [{"host": response.host, "item": "topology.neutron"}]
     reason = _why_not_comparable(response)
     if reason:
-        return None, about("unknown", reason, (), evidence)
+        return None, about("unknown", reason, shared=evidence)
     # Use the copy that was read together with Neutron's lists. The fleet's topology may come from another host and moment.
     topology = replace(fleet.topology, neutron=response.copy)
-    return _Comparison(fleet, response, topology, transitional_states).differences(), about("known", "", (), evidence)
+    return _Comparison(fleet, response, topology, transitional_states).differences(), about(shared=evidence)
 
 
 @fleet_fact("neutron_service")
@@ -95,7 +95,7 @@ def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None
         return None, about("not_applicable", "there is no Neutron, or no login for it")
     response = (listed or failed)[0]
     service = NeutronService(host="", outage="" if listed else str(response.error))
-    return [service], about("known", "", (), [{"host": response.host, "item": "topology.neutron"}])
+    return [service], about(shared=[{"host": response.host, "item": "topology.neutron"}])
 
 
 def _has_neutron(topology: Topology) -> bool:
@@ -140,9 +140,9 @@ class _Comparison:
         self._transitional_states = transitional_states
         self._neutron = neutron
         self._topology = topology
-        self._copy = topology.neutron
+        self._midonet_copy = topology.neutron
         self._host_by_tap = _hosts_by_active_link(fleet)
-        self._compared_ids = _relevant_ids(neutron, self._copy, self._host_by_tap).difference(self._excluded_ids)
+        self._compared_ids = _relevant_ids(neutron, self._midonet_copy, self._host_by_tap).difference(self._excluded_ids)
         self._fixes = Fixes(fleet, neutron, topology, self._vm_host)
 
     def differences(self) -> list[NeutronDifference]:
@@ -152,7 +152,8 @@ class _Comparison:
         """
         skip_reasons = {kind: self._why_not_compared(kind) for kind in kinds.KINDS}
         drifts = {kind: self._find_drifts(kind) for kind, skip_reason in skip_reasons.items() if not skip_reason}
-        with collecting_offers():  # discard the repairs that this offers, because they are for a hypothetical topology
+        # DriftImpact verifies a hypothetical topology, so the repairs that it suggests on the way are caught here and discarded.
+        with collecting_offers():
             impact = DriftImpact(self._topology, self._neutron, list(chain.from_iterable(drifts.values())))
         entries = []
         for kind, skip_reason in skip_reasons.items():
@@ -160,13 +161,13 @@ class _Comparison:
             if skip_reason:
                 entries.append(_difference_entry(plural, key="", difference=None, reason=skip_reason))
                 continue
-            found = [*self._drift_entries(drifts[kind], impact), *self._further_entries(kind, drifts[kind])]
+            found = [*self._drift_entries(drifts[kind], impact), *self._error_binding_and_mtu_entries(kind, drifts[kind])]
             entries += found or [_difference_entry(plural, key="", difference="")]
         return entries
 
-    def _sides(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
+    def _objects_of_kind(self, kind: kinds.Kind) -> tuple[dict[str, NeutronObject], dict[str, NeutronObject]]:
         """Return the objects of one kind as (Neutron's, MidoNet's), each keyed by UUID."""
-        return self._neutron.catalogs[kind.list_name], self._copy.catalogs[kind.list_name]
+        return self._neutron.catalogs[kind.list_name], self._midonet_copy.catalogs[kind.list_name]
 
     def _why_not_compared(self, kind: kinds.Kind) -> str:
         """Return the reason why objects of this kind cannot be compared, or "" if they can.
@@ -174,9 +175,9 @@ class _Comparison:
         If one side lists none and the other lists many, a faulty listing is more likely than a real difference.
         """
         plural = kind.list_name.replace("_", " ")
-        if not self._neutron.catalogs[kind.list_name].is_whole or not self._copy.catalogs[kind.list_name].is_whole:
+        if not self._neutron.catalogs[kind.list_name].is_whole or not self._midonet_copy.catalogs[kind.list_name].is_whole:
             return f"Neutron or MidoNet did not list its {plural}"
-        in_neutron, in_midonet = self._sides(kind)
+        in_neutron, in_midonet = self._objects_of_kind(kind)
         count = len(self._compared_ids.intersection([*in_neutron, *in_midonet]))
         if (in_neutron and in_midonet) or count < _MIN_SUSPICIOUS_COUNT:
             return ""
@@ -185,10 +186,10 @@ class _Comparison:
 
     def _find_drifts(self, kind: kinds.Kind) -> list[Drift]:
         """Return the compared objects of one kind that Neutron or MidoNet lacks, or whose fields differ, sorted by UUID."""
-        in_neutron, in_midonet = self._sides(kind)
+        in_neutron, in_midonet = self._objects_of_kind(kind)
         listed_ids = in_neutron.keys() | in_midonet.keys()
         pairs = (Drift(kind, in_neutron.get(uuid), in_midonet.get(uuid)) for uuid in sorted(listed_ids & self._compared_ids))
-        return [pair for pair in pairs if _describe_drift(pair)]
+        return [pair for pair in pairs if _describe_drift(pair)]  # the description is empty if the two versions agree
 
     def _drift_entries(self, drifts: Sequence[Drift], impact: DriftImpact) -> Iterator[NeutronDifference]:
         """Yield an entry for each object that differs between Neutron and MidoNet, with its fix and the VMs that it affects.
@@ -203,9 +204,9 @@ class _Comparison:
             host = next(filter(None, map(self._vm_host, ports)), "")
             vms = list(dict.fromkeys(vm for drift in drift_group for vm in impact.vms_affected_by(drift)))
             text = self._replace_uuids(_describe_drift(first, len(drift_group)))
-            entry = _difference_entry(self._label(drift_group), first.either.id, text, self._fixes.for_drifts(drift_group), host)
+            entry = _difference_entry(self._label(drift_group), first.existing_version.id, text, self._fixes.for_drifts(drift_group), host)
             assumed_vms = sorted(set(filter(self._vm_host, ports))) if host and self._assumes_vm_affected(first) else []
-            entry.objects = [drift.either.id for drift in drift_group]
+            entry.objects = [drift.existing_version.id for drift in drift_group]
             entry.vm_ports = vms or assumed_vms
             entry.in_use = bool(entry.vm_ports)
             entry.vms = names.listing((names.port(self._topology, vm).name for vm in vms), _MAX_NAMED_VMS)
@@ -213,7 +214,7 @@ class _Comparison:
 
     def _replace_uuids(self, text: str) -> str:
         """Replace the UUIDs of ports and security groups in a text by their names, where they have one."""
-        return UUID.sub(lambda match: self._names.get(match[0]) or match[0], text)
+        return UUID.sub(lambda match: self._name_by_uuid.get(match[0]) or match[0], text)
 
     def _assumes_vm_affected(self, drift: Drift) -> bool:
         """Return whether to assume, without proof, that a difference affects the VM running on the object's port.
@@ -227,13 +228,13 @@ class _Comparison:
     def _label(self, drift_group: Sequence[Drift]) -> str:
         """Return a display name for a differing object, such as "port web1", or for several rules of one security group."""
         kind = drift_group[0].kind
-        first = drift_group[0].either
+        first = drift_group[0].existing_version
         if kind is kinds.RULES:
-            rules = [drift.either for drift in drift_group]
+            rules = [drift.existing_version for drift in drift_group]
             listed = names.listing(f"{rule.id} ({security_groups.describe(self._topology, rule)})" for rule in rules)
             noun = "rules" if len(rules) > 1 else "rule"
             return f"{noun} {listed} of {names.group(self._topology, first.group)}"
-        if getattr(first, "kind", None) in _ROUTER_PORTS:
+        if getattr(first, "kind", None) in _ROUTER_PORT_OWNERS:
             role = first.kind.removeprefix("network:router_")
             return f"the {role} {', '.join(first.addresses or ())} of {names.from_list('router', first.device_id, self._routers)}"
         for field in ("address", "name", "prefix"):
@@ -243,27 +244,27 @@ class _Comparison:
         return f"{kind.label} {addresses or first.id}"
 
     @cached_property
-    def _names(self) -> dict[str, str | None]:
+    def _name_by_uuid(self) -> dict[str, str | None]:
         """The names of ports and security groups, by UUID."""
         named: list[NeutronObject] = []
-        for side in (self._copy, self._neutron):
+        for side in (self._midonet_copy, self._neutron):
             named += [*side.ports.values(), *side.security_groups.values()]
         return {entry.id: entry.name for entry in named}
 
     @property
     def _routers(self) -> dict[str, NeutronRouter]:
         """The routers that Neutron or MidoNet's copy has, by UUID. Neutron's version takes precedence."""
-        return {**self._copy.routers, **self._neutron.routers}
+        return {**self._midonet_copy.routers, **self._neutron.routers}
 
-    def _further_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
+    def _error_binding_and_mtu_entries(self, kind: kinds.Kind, drifts: Sequence[Drift]) -> Iterator[NeutronDifference]:
         """Yield the problems that comparing fields does not find: objects in state ERROR, wrong port bindings and wrong MTUs.
 
         Args:
             drifts: The differences already found for this kind. Their entries mention the state ERROR, so it is not reported again.
         """
-        in_neutron, in_midonet = self._sides(kind)
+        in_neutron, in_midonet = self._objects_of_kind(kind)
         in_both = [in_neutron[uuid] for uuid in sorted(self._compared_ids.intersection(in_neutron, in_midonet))]
-        skipped_ids = {drift.either.id for drift in drifts}.union(self._excluded_ids)
+        skipped_ids = {drift.existing_version.id for drift in drifts}.union(self._excluded_ids)
         for uuid, neutron_object in sorted(in_neutron.items()):
             if getattr(neutron_object, "status", None) == "error" and uuid not in skipped_ids:
                 yield self._error_entry(Drift(kind, neutron_object, in_midonet.get(uuid)))
@@ -278,7 +279,7 @@ class _Comparison:
         An object outside the comparison, such as an unassociated floating IP, may belong to another driver, so no repair is offered for it.
         """
         label = self._label([pair])
-        uuid = pair.either.id
+        uuid = pair.existing_version.id
         if uuid not in self._compared_ids:
             return _difference_entry(
                 label, uuid, "is in state ERROR in Neutron", f"Search the log of neutron-server for {uuid} to see what failed."
@@ -314,7 +315,7 @@ class _Comparison:
         nsdb_ports = fleet.topology.ports
         if not nsdb_ports.was_read or not fleet.knows_hosts("topology.rest"):
             return
-        bound_to = {port.id: fleet.name_by_host_id(port.host_id or "") for port in nsdb_ports.values()}
+        nsdb_host_by_port = {port.id: fleet.name_by_host_id(port.host_id or "") for port in nsdb_ports.values()}
         outside_inventory = _hosts_outside_inventory(fleet)
         for port in ports:
             vm_host = self._vm_host(port.id)
@@ -323,13 +324,14 @@ class _Comparison:
             name = f"port {port.name or port.id}"
             if nsdb_ports.lacks(port.id):
                 text = "exists in Neutron but has no virtual port in NSDB"
-                fix = self._fixes.without_virtual_port(port.id)
+                fix = self._fixes.for_missing_virtual_port(port.id)
                 yield replace(_difference_entry(name, port.id, text, fix, vm_host), in_use=True)
-            elif bound_to.get(port.id) == vm_host:
-                other_host = _bound_host_without_tap(fleet, port, outside_inventory)
-                if other_host not in ("", vm_host) and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):
-                    text = f"is bound to {other_host} in Neutron but to {vm_host} in MidoNet"
-                    yield replace(_difference_entry(name, port.id, text, self._fixes.bound_elsewhere(port.id), vm_host), in_use=True)
+            elif nsdb_host_by_port.get(port.id) == vm_host:
+                neutron_host = _bound_host_without_tap(fleet, port, outside_inventory)
+                is_bound_elsewhere = bool(neutron_host) and neutron_host != vm_host
+                if is_bound_elsewhere and not has_just_migrated(fleet.topology, nsdb_ports[port.id], fleet.by_name[vm_host]):
+                    text = f"is bound to {neutron_host} in Neutron but to {vm_host} in MidoNet"
+                    yield replace(_difference_entry(name, port.id, text, self._fixes.for_wrong_binding(port.id), vm_host), in_use=True)
 
 
 def _difference_entry(
@@ -350,10 +352,11 @@ def _grouping_key(drift: Drift) -> str:
     These are the rules of one security group that the same side lacks. A rule whose protocol MidoNet refuses needs a different fix, so it
     stays separate, like every other object.
     """
-    is_whole_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
-    if is_whole_rule and drift.either.protocol not in security_groups.REFUSED_PROTOCOLS:
-        return f"{drift.either.group} {drift.in_neutron is None}"
-    return str(drift.either.id)
+    is_missing_rule = drift.kind is kinds.RULES and None in (drift.in_neutron, drift.in_midonet)
+    if is_missing_rule and drift.existing_version.protocol not in security_groups.REFUSED_PROTOCOLS:
+        missing_from = "Neutron" if drift.in_neutron is None else "MidoNet"
+        return f"{drift.existing_version.group} {missing_from}"
+    return str(drift.existing_version.id)
 
 
 def _describe_drift(drift: Drift, count: int = 1) -> str:
@@ -415,7 +418,7 @@ def _relevant_ids(neutron: NeutronObjects, copy: NeutronObjects, host_by_tap: Ma
     """
     networks = _midonet_networks(neutron, copy)
     ports = [*_vm_ports(neutron, networks, host_by_tap), *_vm_ports(copy, networks, host_by_tap)]
-    # Neutron lists the groups of the projects that use any. A group that MidoNet lacks matters only if a port uses it.
+    # Neutron lists all security groups of a project that uses any. One that MidoNet lacks only matters if a port uses it.
     groups = {group for port in ports for group in port.security_groups or ()} & set(neutron.security_groups)
     groups_in_both = set(neutron.security_groups) & set(copy.security_groups)
     relevant = networks | {port.id for port in ports} | groups | _router_ids(neutron, copy, networks)
@@ -432,11 +435,11 @@ def _router_ids(neutron: NeutronObjects, copy: NeutronObjects, networks: set[str
     A router counts if MidoNet has it, or if it has an IPv4 port on one of `networks`, the networks that MidoNet should have. Such a port
     counts only if both sides have its router.
     """
-    ports = [port for side in (neutron, copy) for port in side.ports.values() if port.kind in _ROUTER_PORTS]
+    ports = [port for side in (neutron, copy) for port in side.ports.values() if port.kind in _ROUTER_PORT_OWNERS]
     ports = [port for port in ports if port.network_id in networks and any(map(is_ipv4, port.addresses or ()))]
     in_both = set(neutron.routers) & set(copy.routers)
-    # Older records do not store which router a port belongs to.
-    lists_router_ports = any(port.kind in _ROUTER_PORTS and port.device_id for port in neutron.ports.values())
+    # Runs recorded by older releases do not store which router a port belongs to, so their router ports are not compared.
+    lists_router_ports = any(port.kind in _ROUTER_PORT_OWNERS and port.device_id for port in neutron.ports.values())
     routers = set(copy.routers) | {port.device_id for port in ports if port.device_id}
     if not lists_router_ports:
         return routers

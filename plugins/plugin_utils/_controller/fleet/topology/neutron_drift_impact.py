@@ -19,8 +19,8 @@ from ...topology.model import NeutronObjects, Topology
 from . import neutron_kinds as kinds
 from .neutron_kinds import NeutronObject
 
-_FAULTS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
-_SHARED_BY_PORTS = ("subnet", "security group", "port")
+_FAULT_KINDS = (Kind.NOT_MADE, Kind.TOO_OPEN, Kind.BROKEN)
+_KINDS_AFFECTED_BY_A_PORT = ("subnet", "security group", "port")
 
 
 class Drift(Struct, frozen=True):
@@ -31,7 +31,7 @@ class Drift(Struct, frozen=True):
     in_midonet: NeutronObject | None
 
     @property
-    def either(self) -> NeutronObject:
+    def existing_version(self) -> NeutronObject:
         """Neutron's version of the object, or MidoNet's if Neutron lacks it."""
         return self.in_neutron or self.in_midonet
 
@@ -40,16 +40,17 @@ class DriftImpact:
     """The effect on VMs of the differences between Neutron and MidoNet's copy of its objects."""
 
     def __init__(self, topology: Topology, neutron: NeutronObjects, drifts: Sequence[Drift]) -> None:
-        """Find the faults that the drifts cause, by verifying the topology against a copy that is corrected to match Neutron.
+        """Find the faults that are caused by the differences (`drifts`) between Neutron and MidoNet's copy of its objects.
 
-        Faults that also appear with the uncorrected copy are ignored, because no drift caused them.
+        The copy is corrected to match Neutron, and MidoNet's virtual devices are then verified against it. Faults that also appear with
+        the uncorrected copy have some other cause, and are ignored.
         """
         self._topology = topology
         self._ports = [*(neutron.ports.values()), *topology.neutron.ports.values()]
         self._faults: list[Problem] = []
         if drifts:
             corrected = replace(topology, neutron=_without_drift(topology.neutron, drifts))
-            self._faults = [problem for problem in intent.differences(corrected) if problem.kind in _FAULTS and problem.vms]
+            self._faults = [problem for problem in intent.differences(corrected) if problem.kind in _FAULT_KINDS and problem.vms]
         if self._faults:
             unrelated_texts = {problem.text for problem in intent.differences(topology)}
             self._faults = [fault for fault in self._faults if fault.text not in unrelated_texts]
@@ -59,13 +60,13 @@ class DriftImpact:
 
         A fault is attributed to the object if it mentions the object's UUID, its address (a floating IP) or its device (a port).
         """
-        drifted = drift.either
+        drifted = drift.existing_version
         if getattr(drifted, "ether_type", None) == "ipv6":  # IPv6 rules are not simulated
             return []
         identifiers = {drifted.id, getattr(drifted, "address", None), getattr(drifted, "device_id", None)} - {None}
         direct_faults = [fault for fault in self._faults if not identifiers.isdisjoint((fault.subject.id, fault.suspect, *fault.nodes))]
         # A port that differs can also cause faults that are reported against its subnet or its security groups.
-        indirect_faults = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _SHARED_BY_PORTS]
+        indirect_faults = [fault for fault in self._faults if drifted.id in fault.vms and fault.subject.kind in _KINDS_AFFECTED_BY_A_PORT]
         vms = [vm for fault in direct_faults + indirect_faults for vm in fault.vms]
         return [*vms, *self._affected_by_changed_routing(drift)]
 
@@ -75,7 +76,7 @@ class DriftImpact:
         That covers a router or router interface that only one side has, and a route that Neutron has withdrawn. The simulation cannot find
         these VMs, because MidoNet's devices agree with its own, outdated copy.
         """
-        drifted = drift.either
+        drifted = drift.existing_version
         is_on_one_side = drift.in_neutron is None or drift.in_midonet is None
         if drift.kind is kinds.ROUTERS:
             changes_routing = is_on_one_side or _has_withdrawn_route(drift.in_neutron, drift.in_midonet)
@@ -90,6 +91,7 @@ class DriftImpact:
 
     @cached_property
     def _cloud(self) -> Cloud:
+        """An index of the topology, used to look up the VMs on a network."""
         return Cloud(self._topology)
 
 

@@ -40,19 +40,21 @@ class Fixes:
     """
 
     def __init__(self, fleet: Fleet, neutron: NeutronObjects, topology: Topology, vm_host: Callable[[str], str]) -> None:
+        """Index NSDB's hosts, and the networks, security groups and routers in MidoNet's copy of Neutron's objects."""
         self._topology = topology
         self._neutron = neutron
-        self._copy = copy = topology.neutron
+        self._midonet_copy = copy = topology.neutron
         self._vm_host = vm_host
-        self._hosts = {fleet.name_by_host_id(host.id): host for host in fleet.topology.hosts.values()}
-        self._copied_ids = {*copy.networks, *copy.security_groups}
-        self._gateways = {router.id: router.gateway_port_id for router in copy.routers.values()}
-        self._missing_routers = {router.id for router in neutron.routers.values() if copy.routers} - self._gateways.keys()
+        self._nsdb_host_by_name = {fleet.name_by_host_id(host.id): host for host in fleet.topology.hosts.values()}
+        self._ids_in_midonet = {*copy.networks, *copy.security_groups}
+        self._midonet_gateway_by_router = {router.id: router.gateway_port_id for router in copy.routers.values()}
+        # If MidoNet's copy lists no routers at all, none is taken to be missing.
+        self._routers_missing_in_midonet = {router.id for router in neutron.routers.values() if copy.routers} - self._midonet_gateway_by_router.keys()
 
     def for_drifts(self, drifts: Sequence[Drift]) -> str:
         """Return the fix for one differing object, or for several rules of one security group that the same side lacks."""
         drift = drifts[0]
-        ids = [drift.either.id for drift in drifts]
+        ids = [drift.existing_version.id for drift in drifts]
         if drift.in_neutron is None:
             return self._fix_leftover(drift.kind, drift.in_midonet, ids)
         if drift.in_midonet is None:
@@ -79,7 +81,7 @@ class Fixes:
             return repair(
                 "copy", ids, "Once MidoNet has its networks, copy it with its ports.", self._create_router_requests(in_neutron.id)
             )
-        if kind is kinds.FLOATING_IPS and in_neutron.router_id in self._missing_routers:
+        if kind is kinds.FLOATING_IPS and in_neutron.router_id in self._routers_missing_in_midonet:
             purpose = "Once MidoNet has the networks, copy it from Neutron, with its router, which MidoNet lacks too."
             return repair(
                 "copy",
@@ -106,6 +108,7 @@ class Fixes:
         return requests
 
     def _router_ports(self, router_id: str, device_owner: str) -> list[NeutronPort]:
+        """Return a router's ports in Neutron that have this device_owner, such as "network:router_gateway"."""
         return [port for port in self._neutron.ports.values() if (port.device_id, port.kind) == (router_id, device_owner)]
 
     def _attach_requests(self, port: NeutronObject) -> list[Request]:
@@ -115,14 +118,14 @@ class Fixes:
         """
         creation = api_repairs.create(api_repairs.PORTS, port.id)
         if port.kind == kinds.GATEWAY:
-            removal = [api_repairs.update(api_repairs.ROUTERS, port.device_id)] if self._gateways.get(port.device_id) else []
+            removal = [api_repairs.update(api_repairs.ROUTERS, port.device_id)] if self._midonet_gateway_by_router.get(port.device_id) else []
             return [creation, *removal, api_repairs.set_gateway(port.device_id, port.id)]
         return [creation, api_repairs.add_interface(port.device_id, port.id, self._subnet_of(port))]
 
     def _subnet_of(self, port: NeutronObject) -> str:
         """Return the UUID of the subnet that contains the port's IPv4 address, or the placeholder "SUBNET"."""
         addresses = list(filter(is_ipv4, port.addresses or ()))
-        for subnet in (*self._neutron.subnets.values(), *self._copy.subnets.values()):
+        for subnet in (*self._neutron.subnets.values(), *self._midonet_copy.subnets.values()):
             if subnet.network_id != port.network_id or not is_ipv4(subnet.prefix):
                 continue
             if any(contains(subnet.prefix, address) for address in addresses):
@@ -131,10 +134,10 @@ class Fixes:
 
     def _fix_missing_port(self, port: NeutronObject) -> str:
         """Return the fix that copies a port from Neutron and binds it, after copying its network and groups if MidoNet lacks them."""
-        groups = [group for group in port.security_groups or () if group not in self._copied_ids]
+        groups = [group for group in port.security_groups or () if group not in self._ids_in_midonet]
         requests = [api_repairs.create(api_repairs.SECURITY_GROUPS, group) for group in groups]
         requests += [api_repairs.create(api_repairs.PORTS, port.id), *self._bind_requests(port.id)]
-        if port.network_id is None or port.network_id in self._copied_ids:
+        if port.network_id is None or port.network_id in self._ids_in_midonet:
             return repair("copy", [port.id], "Copy it from Neutron.", requests)
         purpose = "Copy it from Neutron, with its network and subnets, which MidoNet lacks too. This does not cover their router."
         return repair("copy", [port.id], purpose, [*create_network(port.network_id), *requests])
@@ -145,7 +148,7 @@ class Fixes:
         Nova binds a port only when it starts the VM, so a recreated port would otherwise stay unbound.
         """
         vm_host = self._vm_host(port_id)
-        host = self._hosts.get(vm_host) if vm_host else None
+        host = self._nsdb_host_by_name.get(vm_host) if vm_host else None
         return [api_repairs.bind(port_id, host.id, tap_name(port_id))] if host else []
 
     def _fix_leftover(self, kind: kinds.Kind, in_midonet: NeutronObject, ids: Sequence[str]) -> str:
@@ -159,7 +162,7 @@ class Fixes:
         is_active = port and port.host_id and port.active  # NSDB knows this even of a host that did not respond
         if kind is kinds.PORTS and (self._vm_host(uuid) or is_active):
             return f"Do not delete it: a VM is running on it. {_NEUTRON_IS_BEHIND} Give the VM a new port, or delete the VM."
-        if kind is kinds.NETWORKS and any(port.network_id == uuid for port in self._copy.ports.values()):
+        if kind is kinds.NETWORKS and any(port.network_id == uuid for port in self._midonet_copy.ports.values()):
             return f"Do not delete it while it has ports. {_NEUTRON_IS_BEHIND}"
         requests = self._empty_router_requests(uuid) if kind is kinds.ROUTERS else []
         purpose = "If it was deleted in Neutron on purpose, delete it in MidoNet too. This stops any traffic that still depends on it."
@@ -170,8 +173,8 @@ class Fixes:
 
         MidoNet refuses to delete a floating IP once its router is gone.
         """
-        floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.router_id == router_id]
-        ports = [port.id for port in self._copy.ports.values() if port.device_id == router_id]
+        floating_ips = [floating.id for floating in self._midonet_copy.floating_ips.values() if floating.router_id == router_id]
+        ports = [port.id for port in self._midonet_copy.ports.values() if port.device_id == router_id]
         requests = [api_repairs.delete(api_repairs.FLOATING_IPS, floating) for floating in floating_ips]
         return requests + [api_repairs.delete(api_repairs.PORTS, port) for port in ports]
 
@@ -179,7 +182,7 @@ class Fixes:
         """Return the fix for an object whose fields differ, which is normally to repeat the update that MidoNet missed.
 
         Neutron never updates a security group rule, so a rule is restored or deleted instead. A floating IP is associated again, or
-        disassociated. A subnet's fix includes advice on load balancers, if enough of the topology was read.
+        disassociated. Updating a subnet deletes routes of its load balancers, so its fix also explains how to restore them.
         """
         if kind is kinds.RULES:
             return (
@@ -188,7 +191,7 @@ class Fixes:
                 else restore_rule(self._topology, in_neutron.id)
             )
         if kind is kinds.SUBNETS:
-            with suppress(NotSimulated):
+            with suppress(NotSimulated):  # too little of the topology was read: fall back to the plain update below
                 return self._fix_by_update(kind, in_neutron, in_midonet) + advice_after_subnet_update(self._topology, in_neutron.network_id)
         if kind is not kinds.FLOATING_IPS:
             return self._fix_by_update(kind, in_neutron, in_midonet)
@@ -207,6 +210,7 @@ class Fixes:
         switched_off = {
             field.name for field in kinds.differing_fields(kind, in_neutron, in_midonet) if getattr(in_neutron, field.name) is False
         }
+        # The phrases below complete the sentence "Only if you want to cut ...".
         if "admin_up" in switched_off:
             return keep_or_cut(enable_in_neutron(kind.label, uuid), f"all traffic through the {kind.label}", resend_fix)
         if "dhcp" in switched_off:
@@ -217,16 +221,16 @@ class Fixes:
             return keep_or_cut(enable, "VMs without a floating IP off from the outside", resend_fix)
         return resend_fix
 
-    def without_virtual_port(self, port_id: str) -> str:
+    def for_missing_virtual_port(self, port_id: str) -> str:
         """Return the fix for a Neutron port that has no virtual port in NSDB: recreate it with its floating IPs, and bind it."""
-        floating_ips = [floating.id for floating in self._copy.floating_ips.values() if floating.port_id == port_id]
+        floating_ips = [floating.id for floating in self._midonet_copy.floating_ips.values() if floating.port_id == port_id]
         requests = [*api_repairs.recreate_port(port_id, floating_ips), *self._bind_requests(port_id)]
         return rebuild(self._topology, port_id, "Delete what MidoNet has left of it, and copy it from Neutron.", requests)
 
-    def bound_elsewhere(self, port_id: str) -> str:
+    def for_wrong_binding(self, port_id: str) -> str:
         """Return the fix for a port that Neutron binds to a different host than the one that runs its VM."""
         vm_host = self._vm_host(port_id)
-        name = self._hosts[vm_host].name if vm_host in self._hosts else None
+        name = self._nsdb_host_by_name[vm_host].name if vm_host in self._nsdb_host_by_name else None
         text = "If Nova has its VM on {} too, and it is not migrating, run `openstack port set --host {} {}`."
         return remedy(text, vm_host, name or vm_host, port_id)
 

@@ -160,5 +160,6 @@ def _normalised_text(value: object) -> str:
     if isinstance(value, NeutronRoute):
         return f"{_normalised_text(value.destination)} via {_normalised_text(value.gateway)}"
     text = str(value).lower()
-    network = ip.network_or_none(text) if "." in text or text.count(":") > 1 else None
+    may_be_address = "." in text or text.count(":") > 1  # a single colon is a port range
+    network = ip.network_or_none(text) if may_be_address else None
     return ip.compact(network) if network else text

@@ -67,14 +67,14 @@ class BrokenNode(Struct, kw_only=True):
 
 Verifier = Callable[[Topology], list[TopologyProblem]]
 
-_RULES = "topology.rules"
+_RULES_COMMAND = "topology.rules"
 _MAX_NAMED_VMS = 5
 _RECENT_S = 3600
 
 
 @intermediate("verifier")
 def build_verifier() -> Verifier:
-    """Return the default function for verifying a topology. A run overrides it with one that caches its result in the record."""
+    """Return the default function for verifying a topology. A run overrides it with one that caches its result on disk."""
     return verify
 
 
@@ -95,8 +95,8 @@ def build_topology_coverage(fleet: Fleet) -> Built[TopologyCoverage | None]:
     if not fleet.topology.ports.was_read:
         return None, _about_missing_ports(fleet)
     shared = _shared_evidence(fleet)
-    if not fleet.has_read_nsdb and not any(evidence["item"] == _RULES for evidence in shared):
-        return None, about("not_applicable", f"{_RULES} was not run")
+    if not fleet.has_read_nsdb and not any(evidence["item"] == _RULES_COMMAND for evidence in shared):
+        return None, about("not_applicable", f"{_RULES_COMMAND} was not run")
     return coverage_of(fleet.topology), about(shared=shared)
 
 
@@ -104,14 +104,15 @@ def build_topology_coverage(fleet: Fleet) -> Built[TopologyCoverage | None]:
 def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
     """List the objects that are malformed or refer to a missing one; null if NSDB was not read and the API showed none."""
     topology = fleet.topology
-    if not topology.origin.host:
+    if not topology.origin.host:  # no host read the topology
         return None, _about_missing_ports(fleet)
     entries = [_broken_node(topology, broken) for broken in topology.all_broken()]
     if not entries and topology.is_part:
         return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
-    return entries or [BrokenNode(kind="", key="", name="")], about(shared=fleet.topology_evidence(_RULES))
+    nothing_broken = BrokenNode(kind="", key="", name="")  # a placeholder, so that the check has a subject to pass
+    return entries or [nothing_broken], about(shared=fleet.topology_evidence(_RULES_COMMAND))
 
 
 def _broken_node(topology: Topology, broken: BrokenObject) -> BrokenNode:
@@ -132,7 +133,7 @@ def _shared_evidence(fleet: Fleet) -> list[Entry]:
     The copy has a command of its own only if the topology was read through the API.
     """
     neutron_copy = [] if fleet.has_read_nsdb else fleet.topology_evidence("topology.neutron_copy")
-    return [*fleet.topology_evidence(_RULES), *neutron_copy]
+    return [*fleet.topology_evidence(_RULES_COMMAND), *neutron_copy]
 
 
 def _about_missing_ports(fleet: Fleet) -> Entry:
@@ -141,7 +142,7 @@ def _about_missing_ports(fleet: Fleet) -> Entry:
 
 
 def verify(topology: Topology) -> list[TopologyProblem]:
-    """Verify the topology's intents, and return an entry for each problem.
+    """Verify that the topology provides the connectivity that its configuration calls for, and return an entry for each problem.
 
     Each kind of problem that was looked for but not found gets a placeholder entry, so that its check has a result. The placeholder's
     `problem` is "" (a pass), or None (unknown) if ports or chains are incomplete.
@@ -149,15 +150,15 @@ def verify(topology: Topology) -> list[TopologyProblem]:
     problems = intent.problems(topology)
     entries = [_problem_entry(topology, problem) for problem in problems]
     found_kinds = {problem.kind for problem in problems}
-    clean_kinds = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found_kinds
+    ruled_out_kinds = set(audit.Kind) - {audit.Kind.NOT_SIMULATED, audit.Kind.NOT_COMPUTED} - found_kinds
     if audit.Kind.NOT_COMPUTED in found_kinds:
-        clean_kinds -= {audit.Kind.BROKEN}  # an intent that could not be checked may be violated
+        ruled_out_kinds -= {audit.Kind.BROKEN}  # an intent that could not be checked may be violated
     if not topology.neutron.ports and topology.ports.is_whole:
         # These kinds are differences from Neutron, and there are no Neutron ports to compare with.
-        clean_kinds -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}
+        ruled_out_kinds -= {audit.Kind.NOT_MADE, audit.Kind.TOO_OPEN, audit.Kind.DRIFT, audit.Kind.LEFTOVER}
     reason = _why_unknown(topology)
     no_problem = None if reason else ""
-    return entries + [TopologyProblem(kind=kind.value, problem=no_problem, reason=reason) for kind in audit.Kind if kind in clean_kinds]
+    return entries + [TopologyProblem(kind=kind.value, problem=no_problem, reason=reason) for kind in audit.Kind if kind in ruled_out_kinds]
 
 
 def _why_unknown(topology: Topology) -> str | None:
@@ -197,7 +198,9 @@ def coverage_of(topology: Topology) -> TopologyCoverage:
     """Summarise whether the whole topology was read, and if not, why."""
     snapshot_info = topology.origin.reading
     reason = _why_incomplete(topology)
-    has_broken_nodes = bool(topology.all_broken()) and not (snapshot_info and snapshot_info.unread)
+    # An object may only look broken because a ZooKeeper node that it refers to was not read.
+    has_unread_nodes = snapshot_info and snapshot_info.unread
+    has_broken_nodes = bool(topology.all_broken()) and not has_unread_nodes
     return TopologyCoverage(
         complete=reason is None, reason=reason, has_broken_nodes=has_broken_nodes, nsdb_failure=topology.origin.nsdb_failure
     )
@@ -207,12 +210,13 @@ def _why_incomplete(topology: Topology) -> str | None:
     """Describe what is missing from the topology snapshot, or return None if it is complete."""
     origin = topology.origin
     snapshot_info = origin.reading
+    was_read_from_nsdb = bool(snapshot_info)
     if snapshot_info and snapshot_info.unread:
         return f"{snapshot_info.unread:,} of NSDB's {snapshot_info.nodes:,} nodes could not be read"
     if topology.is_part:
         return "only the part that one question needs was read"
     if missing := gaps(topology):
-        where = "" if snapshot_info else " through the API, and no host could read NSDB"
+        where = "" if was_read_from_nsdb else " through the API, and no host could read NSDB"
         why = f" ({origin.nsdb_failure})" if origin.nsdb_failure else ""
         return f"{names.listing(missing, len(missing))} could not be read{where}{why}"
-    return origin.reason if snapshot_info and origin.cut_command_ids else None
+    return origin.reason if was_read_from_nsdb and origin.cut_command_ids else None

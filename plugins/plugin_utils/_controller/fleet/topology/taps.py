@@ -55,6 +55,7 @@ def build_taps(fleet: Fleet, transitional_states: TransitionalStates) -> Built[I
     source = fleet.provenance_of(fleet.topology.bindings, "underlay.ip_link")
     if not fleet.topology.bindings.was_read:
         return None, source
+    # While a VM is booting or migrating, its tap and its binding may disagree for a moment.
     stable_taps = (tap for tap in _tap_entries(fleet) if tap.key not in transitional_states)
     return stable_taps, source
 
@@ -66,7 +67,7 @@ def build_vm_ports(fleet: Fleet) -> Built[Iterable[VmPort] | None]:
     shared = fleet.topology_evidence("topology.rest")
     if not ports.was_read:
         reason = fleet.topology.origin.reason or f"{fleet.topology.origin.source_name} did not list ports"
-        return None, about("unknown", reason, (), shared)
+        return None, about("unknown", reason, shared=shared)
     return _vm_ports(fleet), about(evidence=["underlay.ip_link"], shared=shared)
 
 
@@ -91,7 +92,8 @@ def _tap_entries(fleet: Fleet) -> Iterator[Tap]:
                 to_this_host = (binding for binding in bindings[name] if binding.host == host.name)
                 yield _tap_entry(fleet, host, link, next(to_this_host, bindings[name][0]))
             elif name in unbound_ports:
-                yield _tap_entry(fleet, host, link, NsdbBinding(host="", interface=name, port=unbound_ports[name], host_id=""))
+                bound_nowhere = NsdbBinding(host="", interface=name, port=unbound_ports[name], host_id="")
+                yield _tap_entry(fleet, host, link, bound_nowhere)
 
 
 def _unbound_ports_by_tap(fleet: Fleet) -> dict[str, str]:
@@ -148,6 +150,8 @@ def _has_vm_attached(host: Host, interface: str) -> bool | None:
 
 # --- ports of VMs
 
+_UNKNOWN_NEUTRON_PORT = NeutronPort(id="")
+
 
 def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
     """Yield an entry for each bridge port that is bound to an inventory host.
@@ -170,13 +174,13 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
         )
         if port.admin_up is False:
             entry.attached = _has_vm_attached(host, interface)
-            neutron_port = neutron_ports.get(_neutron_id(port)) or NeutronPort(id="")
+            neutron_port = neutron_ports.get(_neutron_id(port)) or _UNKNOWN_NEUTRON_PORT
             entry.disabled_in_neutron = neutron_port.admin_up is False
             id_to_enable = _neutron_id(port) if entry.disabled_in_neutron else port.id
             entry.fix = admin_state.enable(fleet.topology, "port", id_to_enable)
-            has_vm = fleet.topology.owner(port.id).server
+            vm_id = fleet.topology.owner(port.id).server
             entry.vm = (
-                names.port(fleet.topology, port.id).name if has_vm else _fallback_vm_name(neutron_port.addresses, host.link(interface))
+                names.port(fleet.topology, port.id).name if vm_id else _fallback_vm_name(neutron_port.addresses, host.link(interface))
             )
             if entry.attached is None:
                 entry.reason = host.why_missing("links")

@@ -24,29 +24,30 @@ _STOPPED_IN_NOVA = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOF
 def all_vms(fleet: Fleet, idle_hosts: Collection[str] = ()) -> list[Vm]:
     """Return an entry for each VM port, bound or not, with its host and attachment state.
 
-    The states are those of _attachment(), plus "left_out" for a port that is bound to no host of the run.
+    The state is "plugged" (the binding works), "stopped", "in_transition" (such as migrating), "unproven" (not shown to work), or
+    "left_out" (the port is bound to no host of the run).
 
     Args:
         idle_hosts: The hosts on which Nova has no VM that should be running.
     """
     vm_lookup = VmLookup(fleet)
     attachments = {binding.port: _attachment(fleet, vm_lookup, binding, idle_hosts) for binding in fleet.bindings if binding.host}
-    running_on = _hosts_by_running_port(fleet)
-    in_use = _vms_in_use(fleet, running_on)
+    running_host_by_port = _hosts_by_running_port(fleet)
+    in_use = _vms_in_use(fleet, running_host_by_port)
     live_vm_ids = _live_vm_ids(fleet)
     stopped_vm_taps = {tap for host in fleet.agents for tap in stopped_taps(host)}
 
     def with_attachment(vm: Vm) -> Vm:
-        """Return the VM with its attachment state set.
+        """Return a copy of the VM that shows whether, and on which host, it is attached to the network.
 
-        Unless its binding works or is in transition, a VM is placed on the host where its tap has a carrier. Without such a tap, it may be
-        stopped.
+        A binding that works or is in transition is trusted. Otherwise, a VM whose tap has a carrier is placed on that tap's host, with an
+        "unproven" attachment. Any other VM is "stopped" if Nova or libvirt says so. "left_out" means bound to no host of the run.
         """
         attachment = attachments.get(vm.port, "left_out")
         if attachment in ("plugged", "in_transition"):
             return replace(vm, attachment=attachment)
-        if vm.port in running_on:
-            return replace(vm, host=running_on[vm.port], attachment="unproven")
+        if vm.port in running_host_by_port:
+            return replace(vm, host=running_host_by_port[vm.port], attachment="unproven")
         vm = replace(vm, attachment=attachment)
         return replace(vm, attachment="stopped") if _is_stopped(fleet.topology, vm, stopped_vm_taps, live_vm_ids) else vm
 
@@ -126,7 +127,7 @@ def _attachment(fleet: Fleet, vm_lookup: VmLookup, binding: NsdbBinding, idle_ho
         if is_active and is_in_datapath(host, binding.interface):
             return "plugged"
     state = vm_lookup.vm_state(binding)
-    if state is None or state.outcome == "fail":
+    if state is None or state.outcome == "fail":  # the VM's state is unknown, or is itself a fault
         return "unproven"
     if has_ended(state.domain):
         # If the tap still had a carrier, the VM stopped after the interfaces were listed.
@@ -144,7 +145,16 @@ def _unbound_vms(topology: Topology, ports_in_use: Collection[str]) -> Iterator[
         if owner.server and port.id not in ports_in_use:
             network = names.device(topology, port.network_id or "")
             addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
-            yield Vm(port.id, names.port(topology, port.id).name, "", "", network.id, network.name, addresses, **asdict(owner))
+            yield Vm(
+                port=port.id,
+                name=names.port(topology, port.id).name,
+                host="",
+                interface="",
+                network_id=network.id,
+                network=network.name,
+                floating_ips=addresses,
+                **asdict(owner),
+            )
 
 
 def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:

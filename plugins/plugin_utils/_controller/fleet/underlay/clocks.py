@@ -49,8 +49,8 @@ def build_clocks(fleet: Fleet) -> Built[Iterable[ClockOffset]]:
 def build_time_servers(fleet: Fleet) -> Built[Iterable[str]]:
     """List the hosts that serve time to the fleet with no source but their own clock, as in a network without outside access."""
     sources = {host.clock["source"] for host in fleet.hosts}
-    followed = {fleet.name_by_address(str(source)) for source in sources}
-    servers = [host.name for host in fleet.hosts if host.name in followed and _is_free_running(host.clock)]
+    source_hosts = {fleet.name_by_address(str(source)) for source in sources}
+    servers = [host.name for host in fleet.hosts if host.name in source_hosts and _is_free_running(host.clock)]
     return servers, about(evidence=["underlay.time_daemon"])
 
 

@@ -47,6 +47,8 @@ def build_routing(fleet: Fleet) -> Built[Iterable[DefaultRoute]]:
 def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     """Summarise a host's default routes, also counting those in policy routing tables that precede the main table.
 
+    A gateway that runs its own BGP daemon instead of an agent is not expected to have one, because it may learn all its routes.
+
     Args:
         usual_routes: The routes of all hosts, used to suggest a gateway if this host has no default route.
     """
@@ -54,25 +56,28 @@ def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     if routes is None:
         return DefaultRoute(host=host.name, default_expected=not host.is_plain_router, reason=host.why_missing("routes"))
     defaults = list(filter(is_default, routes))
-    early_rules = list(filter(_precedes_main_table, host.routing_rules))
+    early_rules = list(filter(_selects_other_table, host.routing_rules))
     count = len(defaults) + sum(map(_count_defaults, early_rules))
     has_conflict = _has_conflict(defaults)
     links = sorted({route["link"] for route in defaults if route["link"]})
     # With an incomplete route list, a route or conflict that was found still counts, but finding none means unknown.
     reason = _why_incomplete(host, early_rules)
+    usual_gateway = None
+    if not count:
+        _destination, usual_gateway = usual_routes.towards(host)
     return DefaultRoute(
         host=host.name,
         default_routes=certain(count, is_complete=not reason),
         default_links=links,
         default_conflict=certain(has_conflict, is_complete=not reason),
         default_down=sorted({str(route["link"]) for route in defaults if _is_down(host, route)}),
-        usual_gateway=None if count else usual_routes.towards(host)[1],
+        usual_gateway=usual_gateway,
         default_expected=not host.is_plain_router,
         reason=reason,
     )
 
 
-def _precedes_main_table(rule: RoutingRule) -> bool:
+def _selects_other_table(rule: RoutingRule) -> bool:
     """Return whether a custom `ip rule` sends the host's ordinary traffic to a table other than the main one."""
     is_custom = not rule["usual"]  # not one of the kernel's three default rules
     return is_custom and rule["table"] != "main" and matches_ordinary_traffic(rule)
@@ -100,7 +105,7 @@ def _has_conflict(defaults: list[Route]) -> bool:
     """Return whether two default routes with the same metric leave through different interfaces."""
     links_by_metric: dict[int, set[str | None]] = {}
     for route in defaults:
-        # The next hops of one route share its traffic.
+        # A multipath route uses several interfaces by design.
         if not route["multipath"]:
             links_by_metric.setdefault(route["metric"], set()).add(route["link"])
     return any(len(links) > 1 for links in links_by_metric.values())

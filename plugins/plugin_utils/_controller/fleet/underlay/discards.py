@@ -43,7 +43,7 @@ class DiscardCounter(HostEntry, kw_only=True):
     seconds: Annotated[float | None, "The time in which they were counted, in seconds."] = None
 
 
-class _Delta(Struct, frozen=True):
+class _CounterIncrease(Struct, frozen=True):
     """The increase of one discard counter. DiscardCounter describes the fields."""
 
     counter: str
@@ -62,8 +62,8 @@ _STRAY_COUNTERS = ("IpInAddrErrors", "IpInUnknownProtos", "IpOutNoRoutes", "UdpN
 # Tunnels use no socket buffers, so these count a local program's losses, possibly those of our own ping.
 _SOCKET_COUNTER_PREFIXES = ("IpOutDiscards", "TcpExt", "UdpRcvbuf", "UdpSndbuf", "UdpMem", "UdpInErrors")
 _PLACES: dict[str, Place] = {"UdpInCsumErrors": "checksum", "IpFragFails": "too_large"}
-_PLAIN_QUEUES = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
-_SLOW_VM_RATIO = 0.05
+_QDISCS_WITHOUT_LIMIT = ("pfifo_fast", "fq_codel", "fq", "mq")  # they limit nothing, and overflow only if the interface is slow
+_SLOW_VM_DROP_RATIO = 0.05
 _MIN_SLOW_VMS = 3
 _METRICS_WINDOW_S = 60
 _FRESH_METRICS_S = 300
@@ -103,7 +103,7 @@ def _host_counters(host: Host, link_uses: LinkUses, transitional_taps: Collectio
     return [DiscardCounter(host=host.name, counter="", reason=host.why_missing("stack"))]
 
 
-def _counter_entry(host: Host, delta: _Delta) -> DiscardCounter:
+def _counter_entry(host: Host, delta: _CounterIncrease) -> DiscardCounter:
     """Convert a discard counter's increase into a fact entry, adding the share of packets that were dropped."""
     return DiscardCounter(
         host=host.name,
@@ -119,13 +119,13 @@ def _counter_entry(host: Host, delta: _Delta) -> DiscardCounter:
     )
 
 
-def _stack_discards(host: Host) -> Iterator[_Delta]:
+def _stack_discards(host: Host) -> Iterator[_CounterIncrease]:
     """Yield the discard counters of the kernel's network stack that grew, such as UdpInCsumErrors."""
     for discard in host.stack["discards"] or ():
         name = discard["counter"]
         if name not in _IGNORED_COUNTERS:
             place = "ipsec" if name.startswith("Xfrm") else _PLACES.get(name, "stack")
-            yield _Delta(name, place, _stack_victims(host, name), discard["dropped"], discard["passed"])
+            yield _CounterIncrease(name, place, _stack_victims(host, name), discard["dropped"], discard["passed"])
 
 
 def _stack_victims(host: Host, counter: str) -> Victims:
@@ -141,7 +141,7 @@ def _stack_victims(host: Host, counter: str) -> Victims:
     return "vms"
 
 
-def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
+def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncrease]:
     """Yield the drops of the host's queueing disciplines (qdiscs).
 
     Drops count as lost VM traffic if the cloud uses the interface or its master (they are in `link_uses`), or if the queue is blocked.
@@ -150,11 +150,11 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
         link = host.link(queue["link"])
         is_used = queue["link"] in link_uses or (link is not None and link["master"] in link_uses)
         # On a tap, a queue that drops is usually the VM's bandwidth limit. But a limit lets some packets pass, so a queue that
-        # passes none is blocked, unless it is a plain queue that is only waiting for the VM to read.
-        waits_for_vm = queue["link"] in host.taps and queue["kind"] in _PLAIN_QUEUES
+        # passes none is blocked, unless it has no rate limit and is only waiting for the VM to read.
+        waits_for_vm = queue["link"] in host.taps and queue["kind"] in _QDISCS_WITHOUT_LIMIT
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
-        yield _Delta(f"{queue['kind']} on {queue['link']}", "queue", victims, queue["dropped"], queue["passed"], queue["link"])
+        yield _CounterIncrease(f"{queue['kind']} on {queue['link']}", place="queue", victims=victims, dropped=queue["dropped"], passed=queue["passed"], link=queue["link"])
 
 
 def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
@@ -167,7 +167,7 @@ def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
 def _starves_vms(host: Host) -> bool:
     """Return whether so many VMs drop packets at their taps that the host, rather than each VM, must be at fault."""
     deltas = [tap["delta"] for tap in host.taps.values() if tap["delta"]]
-    slow_vm_count = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_RATIO for delta in deltas if delta["tx_packets"])
+    slow_vm_count = sum((delta["drop_ratio"] or 0) >= _SLOW_VM_DROP_RATIO for delta in deltas if delta["tx_packets"])
     return slow_vm_count >= max(_MIN_SLOW_VMS, len(deltas) / 2)
 
 
@@ -186,7 +186,7 @@ def _victims_at_vm(host: Host, link: Link, delta: Delta) -> Victims:
     return "maybe_vms" if is_vm_overloaded or link["carrier"] is False else "vms"
 
 
-def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
+def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncrease]:
     """Yield the drops on the interfaces of VMs and containers. NICs and tunnel ports have checks of their own."""
     for name, link in sorted(host.all_links.items()):
         delta = link["delta"]
@@ -194,10 +194,11 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_Delta]:
             continue
         dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
-        yield _Delta(name, "vm", _victims_at_vm(host, link, delta), dropped, passed, name, delta["seconds"])
+        victims = _victims_at_vm(host, link, delta)
+        yield _CounterIncrease(counter=name, place="vm", victims=victims, dropped=dropped, passed=passed, link=name, seconds=delta["seconds"])
 
 
-def _agent_discards(host: Host) -> Iterator[_Delta]:
+def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:
     """Yield the agent's own drops per minute, from queue overflows and rate limits, if its metrics are recent enough."""
     metrics = host.agent["pipeline"]
     if metrics is None or metrics["age_s"] is None or metrics["age_s"] > _FRESH_METRICS_S:
@@ -208,4 +209,4 @@ def _agent_discards(host: Host) -> Iterator[_Delta]:
         # If the agent has stalled, its full queues are only a symptom.
         if dropped > 0 and not has_stopped(host):
             victims: Victims = "maybe_vms" if name == "htbDrops" else "vms"  # a port's rate limit drops on purpose
-            yield _Delta(name, "agent", victims, dropped, None, seconds=_METRICS_WINDOW_S)
+            yield _CounterIncrease(counter=name, place="agent", victims=victims, dropped=dropped, passed=None, seconds=_METRICS_WINDOW_S)

@@ -41,11 +41,11 @@ class Identity(HostEntry, kw_only=True):
     others: Annotated[list[str] | None, "Other hosts that have it."] = None
 
 
-class _Claim(Struct, frozen=True):
-    """A value that should be unique to one host. `what` is its kind, such as "host ID"."""
+class _UniqueValue(Struct, frozen=True):
+    """A value that should be unique to one host. Its kind is, for example, "host ID"."""
 
     host: str
-    what: str
+    kind: str
     value: str
 
 
@@ -68,9 +68,9 @@ def build_addresses(fleet: Fleet, machines: dict[str, str], link_uses: Mapping[s
 @fleet_fact("identities")
 def build_identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
     """List the names, IDs and addresses that should be unique but are shared, with an empty entry for each host that shares none."""
-    claims = [claim for host in fleet.hosts for claim in _claims(host)]
-    claims += [_Claim(held.host, "address", held.key) for held in addresses if held.others]
-    identities = list(_shared_identities(claims, machines))
+    unique_values = [unique for host in fleet.hosts for unique in _unique_values(host)]
+    unique_values += [_UniqueValue(held.host, "address", held.key) for held in addresses if held.others]
+    identities = list(_shared_identities(unique_values, machines))
     sharing_hosts = {identity.host for identity in identities}
     identities += [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
     return identities, about(evidence=["underlay.system"])
@@ -133,7 +133,7 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
     for host in fleet.hosts:
         if not host.lists_all("addresses"):
             yield HeldAddress(host=host.name, peer="", key="", reason=host.why_missing("addresses"))
-        assignments += _assignments(host)
+        assignments += _distinct_addresses(host)
     holders: dict[str, list[str]] = {}
     for assignment in assignments:
         holders.setdefault(assignment.address, []).append(assignment.host)
@@ -154,7 +154,7 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
         yield from _duplicate_macs(mac, users, machines, holders)
 
 
-def _assignments(host: Host) -> Iterable[OwnAddress]:
+def _distinct_addresses(host: Host) -> Iterable[OwnAddress]:
     """Return each of the host's own addresses once, with the first interface that has it."""
     by_address: dict[str, OwnAddress] = {}
     for assigned in host.own_addresses:
@@ -203,14 +203,14 @@ def _users_of_repeated_macs(fleet: Fleet) -> Iterator[tuple[str, list[OwnAddress
         for assigned in host.own_addresses:
             if assigned.mac not in repeated:
                 continue
-            network = _shared_network(assigned)
+            network = _ipv4_subnet(assigned)
             if network:
                 users.setdefault((network, assigned.mac), []).append(assigned)
     for network, mac in sorted(users):
         yield mac, users[network, mac]
 
 
-def _shared_network(assigned: OwnAddress) -> str:
+def _ipv4_subnet(assigned: OwnAddress) -> str:
     """Return the subnet of an IPv4 address, or "" for a /32 or an IPv6 address."""
     if not ip.ipv4(assigned.address) or assigned.prefix_length == ip.IPV4_BITS:
         return ""
@@ -247,33 +247,33 @@ def _duplicate_macs(
 # --- names and IDs
 
 
-def _claims(host: Host) -> Iterator[_Claim]:
+def _unique_values(host: Host) -> Iterator[_UniqueValue]:
     """Yield the values other than addresses that must be unique to a host: its name, its MidoNet host ID and its ZooKeeper myid.
 
     The name only matters on agent hosts, which Nova and Neutron look up by name.
     """
     if host.is_agent and host.hostname:
-        yield _Claim(host.name, "host name", host.hostname)
+        yield _UniqueValue(host.name, "host name", host.hostname)
     if host.is_agent and host.host_id:
-        yield _Claim(host.name, "host ID", host.host_id)
+        yield _UniqueValue(host.name, "host ID", host.host_id)
     config = host.zookeeper_config
     if config["servers"] and config["my_id"]:
-        yield _Claim(host.name, "ZooKeeper myid", str(config["my_id"]))
+        yield _UniqueValue(host.name, "ZooKeeper myid", str(config["my_id"]))
 
 
-def _shared_identities(claims: list[_Claim], machines: Mapping[str, str]) -> Iterator[Identity]:
-    """Yield an entry for each supposedly unique value (a claim) that a host on another machine also has.
+def _shared_identities(unique_values: list[_UniqueValue], machines: Mapping[str, str]) -> Iterator[Identity]:
+    """Yield an entry for each supposedly unique value, such as a host ID, that a host on another machine also has.
 
     Args:
         machines: The physical machine of each inventory name, so that aliases of one machine do not count as duplicates.
     """
     holders: dict[tuple[str, str], list[str]] = {}
-    for claim in claims:
-        holders.setdefault((claim.what, claim.value), []).append(claim.host)
-    for claim in claims:
-        others = _on_other_machines(claim.host, holders[claim.what, claim.value][:_MAX_LISTED_HOLDERS], machines)
+    for unique in unique_values:
+        holders.setdefault((unique.kind, unique.value), []).append(unique.host)
+    for unique in unique_values:
+        others = _on_other_machines(unique.host, holders[unique.kind, unique.value][:_MAX_LISTED_HOLDERS], machines)
         if others:
-            yield Identity(host=claim.host, what=claim.what, value=claim.value, others=others)
+            yield Identity(host=unique.host, what=unique.kind, value=unique.value, others=others)
 
 
 def _nothing_shared(host: Host) -> Identity:

@@ -79,7 +79,7 @@ _HARMLESS_RANK = 7
 
 @intermediate("is_limited")
 def assume_whole_fleet() -> bool:
-    """Assume that the run left out no host of the inventory. A record's manifest overrides this."""
+    """Return False, the default for whether the run left out inventory hosts (--limit). A recorded run's manifest overrides it."""
     return False
 
 
@@ -101,11 +101,11 @@ def build_firewall_ports(
         if host.is_agent:
             # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
             for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
-                ports.append(min(map(firewall.evaluate, servers), key=_rank))
+                ports.append(min(map(firewall.evaluate, servers), key=_severity_rank))
     return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
 
 
-def _rank(port: FirewallPort) -> int:
+def _severity_rank(port: FirewallPort) -> int:
     """Return a sort key that puts the most certainly blocked traffic first. Measured traffic weighs more than the rules' verdict."""
     return _RANKS.get((port.verdict, port.measured.outcome), _HARMLESS_RANK)
 
@@ -122,7 +122,7 @@ class _HostFirewall:
         self._host = host
         self._traffic = traffic
         self._rules = host.facts["firewall"]
-        self._why_unknown = _why_rules_are_unknown(host, self._rules)
+        self._why_rules_unknown = _why_rules_are_unknown(host, self._rules)
         self.filters_incoming = self._rules is not None and not is_unfiltered(self._rules, outgoing=False)
         self.filters_outgoing = self._rules is not None and not is_unfiltered(self._rules, outgoing=True)
 
@@ -133,8 +133,8 @@ class _HostFirewall:
         trusted, the entry has a reason instead of a verdict.
         """
         blank_entry = _without_verdict(self._host, service)
-        if self._rules is None or self._why_unknown:
-            return replace(blank_entry, reason=self._why_unknown)
+        if self._rules is None or self._why_rules_unknown:
+            return replace(blank_entry, reason=self._why_rules_unknown)
         is_filtered = self.filters_outgoing if service.packet.outgoing else self.filters_incoming
         if not is_filtered:
             return replace(blank_entry, verdict="accept", rule="no rule can stop it")
@@ -143,7 +143,7 @@ class _HostFirewall:
             tests = [_try_guessed_senders(self._rules, service, networks)]
         else:
             tests = _try_known_senders(self._rules, service, networks)
-        worst = min((self._with_verdict(blank_entry, test) for test in tests), key=_rank)
+        worst = min((self._with_verdict(blank_entry, test) for test in tests), key=_severity_rank)
         doubt = self._why_untrusted(service, worst)
         if doubt:
             return replace(blank_entry, reason=doubt)
@@ -151,7 +151,7 @@ class _HostFirewall:
         if fix is None:
             return worst
         return replace(
-            worst, accept_command=fix.command, is_permanent=fix.is_permanent, has_placeholder=fix.has_placeholder, peers_gap=fix.gap
+            worst, accept_command=fix.command, is_permanent=fix.is_permanent, has_placeholder=fix.has_placeholder, peers_gap=fix.peers_gap
         )
 
     def _with_verdict(self, port: FirewallPort, test: _PacketTest) -> FirewallPort:
@@ -163,12 +163,13 @@ class _HostFirewall:
         verdict = test.verdict
         measured = UNMEASURED
         if verdict.outcome != "accept":
-            measured = self._traffic.measured(port.host, port.key, test.clients, verdict.stops)
+            measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.stops)
         is_tunnel = port.service == "tunnel"
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
-            port = replace(port, is_aimed=True, new_packets=_new_packets(self._rules, verdict.rule))
-            # Some packets getting through does not clear the rule, unless its counter is known to have stood still.
-            if port.new_packets != 0 and measured.outcome != "fails":
+            port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule))
+            # A rate limit lets some packets through. So ignore working traffic, unless the rule is known to have stopped nothing.
+            may_have_stopped_packets = port.new_packets != 0  # None means unknown
+            if may_have_stopped_packets and measured.outcome != "fails":
                 measured = UNMEASURED
         return replace(
             port,
@@ -198,7 +199,7 @@ class _HostFirewall:
         return ""
 
 
-def _new_packets(firewall: Firewall, rule: str) -> int | None:
+def _newly_stopped_packets(firewall: Firewall, rule: str) -> int | None:
     """Return how many packets the rule with this text stopped between the two samples, or None without a second sample."""
     if firewall["new_drops"] is None:
         return None
@@ -210,7 +211,8 @@ def _why_rules_are_unknown(host: Host, firewall: Firewall | None) -> str | None:
     if firewall is None:
         return host.why_missing("firewall")
     has_nftables = host.facts["kernel"] and host.facts["kernel"]["nftables_in_use"]
-    if firewall["loaded"] is False and has_nftables and firewall["nftables"] is None:
+    lacks_legacy_iptables = firewall["loaded"] is False
+    if lacks_legacy_iptables and has_nftables and firewall["nftables"] is None:
         return "the host has nftables rules, but nft is not installed or could not list them"
     # A truncated rule may decide what happens to packets that the others don't match.
     if not host.is_complete("firewall"):
@@ -243,7 +245,9 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
     """
     if not service.senders and not service.unmeasured:
         return [_PacketTest(service.packet, verdict_of(firewall, service.packet, networks))]
-    clients_by_address = group_by(service.senders, service.senders.__getitem__)
+    address_by_client = service.senders
+    clients_by_address = group_by(address_by_client, lambda client: address_by_client[client])
+    # Senders whose traffic was not measured form separate groups, so that other senders' measurements do not vouch for them.
     tests = []
     for addresses in (*source_classes(firewall, tuple(clients_by_address)), *source_classes(firewall, service.unmeasured)):
         packet = replace(service.packet, source=min(addresses))

@@ -25,7 +25,7 @@ _PLACEHOLDER = "ADDRESSES"
 _MAX_ADDRESSES = 12  # more are merged into networks
 _MAX_NETWORKS = 100  # with more, the command would be too long to paste
 # "CHAIN" or "TABLE CHAIN" of iptables, "FAMILY TABLE CHAIN" of nftables. The names come from a host and go into a shell.
-_CHAIN = re.compile(r"\w[\w.-]*(?: \w[\w.-]*){0,2}", re.ASCII)
+_SHELL_SAFE_CHAIN = re.compile(r"\w[\w.-]*(?: \w[\w.-]*){0,2}", re.ASCII)
 _FIREWALLD_TABLE = "inet firewalld "
 _ZONE_CHAIN = re.compile(rf"(?P<prefix>{_FIREWALLD_TABLE}filter_|)IN_(?P<zone>[\w-]+)", re.ASCII)
 _FIRST_PRIORITY = -32768
@@ -37,21 +37,21 @@ class Fix(Struct, frozen=True):
     Attributes:
         is_permanent: Whether the command also changes the stored configuration.
         has_placeholder: Whether the operator must replace the word ADDRESSES by the peers' addresses.
-        gap: Why the command may not cover all peers; empty if it does.
+        peers_gap: Why the command may not cover all peers; empty if it does.
     """
 
     command: str
     is_permanent: bool
     has_placeholder: bool
-    gap: str
+    peers_gap: str
 
 
 class _InsertionPoint(Struct, frozen=True):
     """The tool, and the chain or zone, with which to add an accept rule."""
 
     tool: Literal["iptables", "nft", "firewalld", "ufw"]
-    name: str = ""  # of the chain, or of firewalld's zone
-    overrules: bool = False  # it must precede a rule of firewalld or ufw that denies the traffic
+    chain_or_zone: str = ""  # a zone for firewalld, and empty for ufw
+    must_precede_deny: bool = False  # it must precede a rule of firewalld or ufw that denies the traffic
 
 
 def fix_for(host: Host, firewall: Firewall, service: RequiredTraffic) -> Fix | None:
@@ -101,7 +101,7 @@ def _insertion_points(verdict: FilterResult, chains: Collection[str]) -> list[_I
     Args:
         chains: The names of all chains in the firewall.
     """
-    if not _CHAIN.fullmatch(verdict.chain):
+    if not _SHELL_SAFE_CHAIN.fullmatch(verdict.chain):
         return []
     table = _table_of(verdict.chain)
     visited = sorted(chain for chain in verdict.visited if _table_of(chain) == table)
@@ -110,7 +110,7 @@ def _insertion_points(verdict: FilterResult, chains: Collection[str]) -> list[_I
     if zones or verdict.chain.startswith(_FIREWALLD_TABLE):
         return zones
     if "ufw-user-input" in visited or "ufw-user-output" in visited:
-        return [_InsertionPoint("ufw", overrules=verdict.chain.startswith("ufw-user-"))]
+        return [_InsertionPoint("ufw", must_precede_deny=verdict.chain.startswith("ufw-user-"))]
     is_nftables = " " in table  # only nftables names a table as "FAMILY TABLE"
     return [_InsertionPoint("nft" if is_nftables else "iptables", verdict.chain)]
 
@@ -137,11 +137,11 @@ def _firewalld_zone(chain: str, stopping_chain: str, chains: Collection[str]) ->
     # firewalld's policies have similar input chains, but only zones also have a forwarding chain: FWD, or FWDI before 1.0.
     if not any(f"{prefix}{forward}_{zone}_allow" in chains for forward in ("FWD", "FWDI")):
         return None
-    overrules = stopping_chain in (f"{chain}_pre", f"{chain}_deny")
+    must_precede_deny = stopping_chain in (f"{chain}_pre", f"{chain}_deny")
     has_priorities = f"{chain}_pre" in chains
-    if overrules and not has_priorities:
+    if must_precede_deny and not has_priorities:
         return None
-    return _InsertionPoint("firewalld", zone, overrules)
+    return _InsertionPoint("firewalld", zone, must_precede_deny)
 
 
 # --- the commands
@@ -161,7 +161,7 @@ def _write_fix(service: RequiredTraffic, addresses_by_point: dict[_InsertionPoin
         gap = f"its {len(service.peers.addresses)} peers are too many to list"
     needs_sources = not packet.outgoing and packet.link != metadata.INTERFACE
     has_placeholder = needs_sources and (is_too_long or not service.peers.addresses)
-    commands = [_WRITERS[point.tool](point, packet, [_PLACEHOLDER] if has_placeholder else sources[point]) for point in addresses_by_point]
+    commands = [_COMMAND_WRITERS[point.tool](point, packet, [_PLACEHOLDER] if has_placeholder else sources[point]) for point in addresses_by_point]
     is_permanent = all(point.tool in ("firewalld", "ufw") for point in addresses_by_point)
     return Fix(" && ".join(commands), is_permanent, has_placeholder, gap)
 
@@ -177,7 +177,7 @@ def _iptables_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequ
     Args:
         sources: The addresses or networks to admit. Empty for outgoing traffic, and for requests to the metadata service.
     """
-    *table, chain = point.name.split()
+    *table, chain = point.chain_or_zone.split()  # "CHAIN" or "TABLE CHAIN"
     words = ["iptables"]
     if table:
         words += ["-t", *table]
@@ -198,7 +198,7 @@ def _nft_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[
     Args:
         sources: The addresses or networks to admit. Empty for outgoing traffic, and for requests to the metadata service.
     """
-    words = ["insert", "rule", point.name]
+    words = ["insert", "rule", point.chain_or_zone]
     if sources:
         words.append(f"ip saddr {{ {', '.join(sources)} }}")
     elif not packet.outgoing:
@@ -216,12 +216,12 @@ def _firewalld_command(point: _InsertionPoint, packet: FirstPacket, sources: Seq
     Args:
         sources: The addresses or networks to admit. Empty for requests to the metadata service.
     """
-    priority = f" priority={_FIRST_PRIORITY}" if point.overrules else ""
+    priority = f" priority={_FIRST_PRIORITY}" if point.must_precede_deny else ""
     traffic = f"port port={packet.port} protocol={packet.protocol}" if packet.port else f"protocol value={packet.protocol}"
     # A rich rule cannot name an interface.
     origin = "source address=PEER" if sources else f"source address={metadata.NETWORK} destination address={metadata.ADDRESS}"
     rule = f"rule{priority} family=ipv4 {origin} {traffic} accept"
-    at_runtime = _for_each_source(sources, f"firewall-cmd --zone={point.name} --add-rich-rule='{rule}'")
+    at_runtime = _for_each_source(sources, f"firewall-cmd --zone={point.chain_or_zone} --add-rich-rule='{rule}'")
     return f"{at_runtime} && {at_runtime} --permanent"
 
 
@@ -240,7 +240,7 @@ def _ufw_command(point: _InsertionPoint, packet: FirstPacket, sources: Sequence[
     append = _for_each_source(sources, f"ufw {rule}")
     insert = _for_each_source(sources, f"ufw insert 1 {rule}")
     # If a rule denies exactly this traffic, ufw skips the insertion, but the plain form replaces that rule.
-    return f"{insert} && {append}" if point.overrules else append
+    return f"{insert} && {append}" if point.must_precede_deny else append
 
 
 def _for_each_source(sources: Sequence[str], command: str) -> str:
@@ -248,4 +248,4 @@ def _for_each_source(sources: Sequence[str], command: str) -> str:
     return f"printf '%s\\n' {' '.join(sources)} | xargs -I PEER {command}" if sources else command
 
 
-_WRITERS = {"iptables": _iptables_command, "nft": _nft_command, "firewalld": _firewalld_command, "ufw": _ufw_command}
+_COMMAND_WRITERS = {"iptables": _iptables_command, "nft": _nft_command, "firewalld": _firewalld_command, "ufw": _ufw_command}

@@ -90,6 +90,7 @@ def _kernel_problems(host: Host) -> KernelProblems:
     log = host.facts["kernel_log"]
     if log is None:
         return KernelProblems(host=host.name, log_read=False, reason=host.why_missing("kernel_log"))
+    # An event's signature is the ID of its kind of message, and its subject is the process or device that it names.
     events = _relevant_events(host, log["events"])
     kills = list(filter(_is_oom_kill, events))
     problems = [event for event in events if event["signature"] in _PROBLEM_TEXTS]
@@ -188,7 +189,8 @@ def _process_names(program: str) -> tuple[str, ...]:
 
 def _describe_event(event: Event) -> str:
     """Describe a kernel event and its age, such as "I/O errors on sda 5 min ago"."""
-    description = _PROBLEM_TEXTS[event["signature"]].format(event["subject"] or "one")
+    device_or_process = event["subject"] or "one"  # a pronoun, if the kernel named neither
+    description = _PROBLEM_TEXTS[event["signature"]].format(device_or_process)
     return f"{description} {_ago(event)}"
 
 

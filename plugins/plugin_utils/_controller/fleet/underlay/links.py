@@ -242,6 +242,7 @@ def _add_lower_links(host: Host, uses: dict[str, set[str]]) -> None:
 
 
 def _used_link(host: Host, link: Link, used_for: list[str]) -> UsedLink:
+    """Build the entry for an interface that the cloud depends on. `used_for` lists its purposes, such as "tunnel"."""
     return UsedLink(
         host=host.name,
         name=link["name"],

@@ -52,15 +52,15 @@ def _netmasks(fleet: Fleet, link_uses: Mapping[str, LinkUses]) -> Iterator[Netma
     A host whose interfaces or addresses are unknown gets an entry that only gives the reason.
     """
     addresses: list[_UsedAddress] = []
-    next_hop_users: Counter[str] = Counter()
+    host_count_by_next_hop: Counter[str] = Counter()
     for host in fleet.hosts:
         if host.links is None:
             yield Netmask(host=host.name, reason=host.why_missing("links"))
         elif host.facts["addresses"] is None:
             yield Netmask(host=host.name, reason=host.why_missing("addresses"))
         addresses += _used_addresses(host, link_uses.get(host.name, {}))
-        next_hop_users.update(set(map(_describe_next_hop, host.routes)))
-    usage = _SubnetUsage(addresses, next_hop_users)
+        host_count_by_next_hop.update(set(map(_describe_next_hop, host.routes)))
+    usage = _SubnetUsage(addresses, host_count_by_next_hop)
     for used in addresses:
         host = used.host
         knows_routes = host.facts["routes"] is not None
@@ -89,16 +89,16 @@ def _used_addresses(host: Host, link_uses: LinkUses) -> Iterator[_UsedAddress]:
 class _SubnetUsage:
     """Statistics on the subnets, prefix lengths and next hops that the fleet uses."""
 
-    def __init__(self, addresses: list[_UsedAddress], next_hop_users: Counter[str]) -> None:
+    def __init__(self, addresses: list[_UsedAddress], host_count_by_next_hop: Counter[str]) -> None:
         """Count the fleet's addresses by subnet and by prefix length.
 
         Args:
-            next_hop_users: How many hosts use each next hop, keyed by descriptions such as "via 10.0.0.1".
+            host_count_by_next_hop: How many hosts use each next hop, keyed by descriptions such as "via 10.0.0.1".
         """
         self._subnet_sizes = Counter((ip.prefix(used.number, used.prefix_length), used.prefix_length) for used in addresses)
-        self._length_counts = Counter(used.prefix_length for used in addresses)
-        self._numbers = sorted(used.number for used in addresses)
-        self._next_hop_users = next_hop_users
+        self._prefix_length_counts = Counter(used.prefix_length for used in addresses)
+        self._sorted_address_numbers = sorted(used.number for used in addresses)
+        self._host_count_by_next_hop = host_count_by_next_hop
 
     def _subnet_size(self, used: _UsedAddress, length: int) -> int:
         """Count the fleet's addresses that are configured in the subnet to which `used` would belong with this prefix length."""
@@ -109,7 +109,7 @@ class _SubnetUsage:
 
         A tie goes to the length that is more frequent in the fleet, and then to the longer prefix.
         """
-        counts = self._length_counts
+        counts = self._prefix_length_counts
         return max(counts, key=lambda length: (self._subnet_size(used, length), counts[length], length))
 
     def odd_routes(self, used: _UsedAddress, link_uses: LinkUses) -> list[str]:
@@ -129,7 +129,7 @@ class _SubnetUsage:
             if is_connected:
                 continue
             next_hop = _describe_next_hop(route)
-            if self._next_hop_users[next_hop] == 1 and self._leads_into_fleet(route):
+            if self._host_count_by_next_hop[next_hop] == 1 and self._leads_into_fleet(route):
                 odd.append(f"{route['destination']} {next_hop}")
         return odd
 
@@ -138,8 +138,8 @@ class _SubnetUsage:
         network = ip.route_network(route["destination"])
         if network is None:
             return False
-        start = bisect_left(self._numbers, network.first)
-        end = bisect_right(self._numbers, network.last)
+        start = bisect_left(self._sorted_address_numbers, network.first)
+        end = bisect_right(self._sorted_address_numbers, network.last)
         return start < end
 
 

@@ -33,7 +33,7 @@ from ..overlay.tunnel_traffic import TunnelTraffic
 from ..server_ports import ensemble_ports, zookeeper_port
 
 # The results that a client can get from each firewall action.
-_FAILURES = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
+_FAILURES_BY_ACTION = {"drop": ("timeout", "lost"), "reject": ("unreachable", "refused", "lost")}
 _FAILURE_DESCRIPTIONS = {
     "timeout": "timed out",
     "unreachable": "found it unreachable",
@@ -66,7 +66,7 @@ class Traffic:
     result of an attempt is "open" or a failure: "timeout", "unreachable", "refused" or "lost".
 
     Attributes:
-        unanswered: (host, peer) for each tunnel pair that lost every ping.
+        unanswered_pings: (host, peer) for each tunnel pair that lost every ping.
     """
 
     def __init__(
@@ -79,9 +79,9 @@ class Traffic:
         """Index the pings between tunnel pairs, the connection attempts to NSDB servers, and the tunnel traffic."""
         self._fleet = fleet
 
-        self.unanswered: list[tuple[str, str]] = []
-        self._ping_replies: dict[str, list[str]] = defaultdict(list)  # by host, the addresses that answered it
-        self._answers_pings: set[str] = set()
+        self.unanswered_pings: list[tuple[str, str]] = []
+        self._replying_addresses_by_host: dict[str, list[str]] = defaultdict(list)  # by host, the addresses that answered it
+        self._hosts_answering_pings: set[str] = set()
         for pair in pairs:
             self._add_pings(pair)
 
@@ -89,10 +89,10 @@ class Traffic:
         for flows in tunnel_traffic:
             self._add_tunnel_traffic(flows)
         # Hosts that ignored the pings of a sender whose tunnel packets they received.
-        self._filters_pings = {peer for host, peer in self.unanswered if self._tunnels_to(peer).get(host) == "open"}
+        self._hosts_filtering_pings = {peer for host, peer in self.unanswered_pings if self._tunnel_results_by_sender(peer).get(host) == "open"}
 
-        self._incoming: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # results by host and key, then by client
-        self._outgoing: dict[str, dict[str, str]] = defaultdict(dict)  # results by client, then by server ("address:port")
+        self._incoming_results: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # results by host and key, then by client
+        self._outgoing_results: dict[str, dict[str, str]] = defaultdict(dict)  # results by client, then by server ("address:port")
         self._live_sessions: dict[tuple[str, str], str] = {}  # descriptions by host and key
         for connection in connections:
             if connection.result and connection.server:
@@ -103,20 +103,20 @@ class Traffic:
     def _add_pings(self, pair: TunnelPair) -> None:
         """Record whether a host's pings to its tunnel peer were answered, unless the number of replies is unknown (None)."""
         if pair.received:
-            self._ping_replies[pair.host].append(pair.to_address)
-            self._answers_pings.add(pair.peer)
+            self._replying_addresses_by_host[pair.host].append(pair.to_address)
+            self._hosts_answering_pings.add(pair.peer)
         elif pair.received == 0:
-            self.unanswered.append((pair.host, pair.peer))
+            self.unanswered_pings.append((pair.host, pair.peer))
 
     def _add_tunnel_traffic(self, flows: TunnelTraffic | ProbedPath) -> None:
         """Record whether a host's tunnel packets arrived at its peer, if that is known and the peer is in the run."""
         if flows.peer in self._fleet.by_name and flows.arrived is not None:
             self._tunnel_results[flows.peer][flows.host] = "open" if flows.arrived else "lost"
 
-    def _add_connection(self, client: str, host: str, server: str, result: str) -> None:
-        """Record the result of a client's TCP connection attempt to `server`, an "address:port" that belongs to `host`."""
-        self._incoming[host, f"tcp/{_port_of(server)}"][client] = result
-        self._outgoing[client][server] = result
+    def _add_connection(self, client: str, server_host: str, server: str, result: str) -> None:
+        """Record the result of a client's TCP connection attempt to `server`, an "address:port" that belongs to `server_host`."""
+        self._incoming_results[server_host, f"tcp/{_port_of(server)}"][client] = result
+        self._outgoing_results[client][server] = result
 
     def _add_zookeeper_server(self, host: Host) -> None:
         """Record a ZooKeeper server's connection attempts to its peers, and which of its ports have live sessions."""
@@ -132,21 +132,21 @@ class Traffic:
 
     def clients(self, host: str, key: str) -> Collection[str]:
         """Return the names of the hosts that tried to connect to a host's service, given as a key such as "tcp/2181"."""
-        return self._incoming.get((host, key), {})
+        return self._incoming_results.get((host, key), {})
 
-    def reached(self, host: str, address: str) -> Measured:
+    def evidence_of_reply(self, host: str, address: str) -> Measured:
         """Return the outcome "works" if the host got any reply from the address, or else UNMEASURED.
 
         A refused connection counts as a reply.
         """
-        if address in self._ping_replies.get(host, ()):
+        if address in self._replying_addresses_by_host.get(host, ()):
             return _works(f"{address} answers pings")
-        for server, result in self._outgoing.get(host, {}).items():
+        for server, result in self._outgoing_results.get(host, {}).items():
             if result in ("open", "refused") and host_of(server) == address:
                 return _works(f"{address} responds on port {_port_of(server)}")
         return UNMEASURED
 
-    def tunnelled(self, host: str, peer: str) -> Measured:
+    def evidence_of_tunnel(self, host: str, peer: str) -> Measured:
         """Look for evidence that the host's tunnel packets reach a peer that does not answer its pings.
 
         If they do, only pings are filtered. For a pair without tunnel traffic, other pairs provide the evidence: either the peer ignores
@@ -155,18 +155,18 @@ class Traffic:
         Returns:
             The outcome "works" with the evidence, or UNMEASURED.
         """
-        results = self._tunnels_to(peer)
+        results = self._tunnel_results_by_sender(peer)
         if results.get(host) == "open":
             return _works("tunnel packets do arrive")
-        if peer in self._answers_pings or "lost" in results.values():
+        if peer in self._hosts_answering_pings or "lost" in results.values():
             return UNMEASURED
-        if peer in self._filters_pings:
+        if peer in self._hosts_filtering_pings:
             return _works(f"{peer} ignores all pings, but receives tunnel packets")
-        if len(self._filters_pings) > 1 and not self._answers_pings:
+        if len(self._hosts_filtering_pings) > 1 and not self._hosts_answering_pings:
             return _works("no host answers pings here, but tunnel packets arrive elsewhere")
         return UNMEASURED
 
-    def measured(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
+    def observed_outcome(self, host: str, key: str, clients: Collection[str] | None, stopped_by: str) -> Measured:
         """Return what actually happened to traffic that a host's firewall is predicted to block.
 
         The most direct evidence wins: observed attempts, then the tunnel port's counters, then sessions that are still open.
@@ -177,13 +177,13 @@ class Traffic:
             stopped_by: The firewall's predicted action, "drop" or "reject". Empty if there is no prediction.
 
         Returns:
-            The outcome "works", "fails" or "live" with its evidence, or UNMEASURED.
+            The outcome "works", "fails" or "live" (only existing sessions are known to work) with its evidence, or UNMEASURED.
         """
         measured = self._from_attempts(host, key, clients, stopped_by)
         if measured:
             return measured
         if key.endswith(" out"):
-            if stopped_by:
+            if stopped_by:  # transmit errors only point to the firewall if it is predicted to block
                 measured = _from_send_counters(self._tunnel_port_delta(host, key.removesuffix(" out")))
         elif clients is None:  # counters do not show who sent the packets
             measured = _from_receive_counters(self._tunnel_port_delta(host, key))
@@ -229,13 +229,13 @@ class Traffic:
         """
         if not key.startswith("tcp/"):
             is_tunnel = key in _tunnel_port_names(self._fleet.by_name[host])
-            return self._tunnels_to(host) if is_tunnel else {}
+            return self._tunnel_results_by_sender(host) if is_tunnel else {}
         if not key.endswith(" out"):
-            return self._incoming.get((host, key), {})
+            return self._incoming_results.get((host, key), {})
         port = key.removeprefix("tcp/").removesuffix(" out")
-        return {server: result for server, result in self._outgoing.get(host, {}).items() if server.endswith(f":{port}")}
+        return {server: result for server, result in self._outgoing_results.get(host, {}).items() if server.endswith(f":{port}")}
 
-    def _tunnels_to(self, host: str) -> Mapping[str, str]:
+    def _tunnel_results_by_sender(self, host: str) -> Mapping[str, str]:
         """Return, by sender, whether its tunnel packets reached the host ("open") or not ("lost")."""
         return self._tunnel_results.get(host, {})
 
@@ -254,7 +254,7 @@ def _firewall_failures(stopped_by: str, is_listening: bool) -> tuple[str, ...]:
     """
     if stopped_by == "reject" and not is_listening:
         return ("unreachable", "lost")  # the service itself may be refusing
-    return _FAILURES.get(stopped_by, ())
+    return _FAILURES_BY_ACTION.get(stopped_by, ())
 
 
 def _from_send_counters(delta: LinkDelta | None) -> Measured | None:

@@ -147,7 +147,7 @@ class RouteFinder:
             route_to.gateway = route["gateway"]
             route_to.linkdown = route["linkdown"]
         if not _is_usable(route):
-            route_to.measured = self._traffic.reached(self._host.name, target.address)
+            route_to.measured = self._traffic.evidence_of_reply(self._host.name, target.address)
         return route_to
 
 

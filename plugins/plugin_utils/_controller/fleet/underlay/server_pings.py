@@ -167,7 +167,7 @@ def build_tunnel_pairs(
     evidence = ("underlay.ping", "underlay.ping_full_size")
     if pinged_pairs is None:
         return None, about("not_applicable", NO_SECOND_ROUND, evidence)
-    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered else pinged_pairs
+    pairs = _explain_unanswered(fleet, pinged_pairs, server_paths or (), traffic) if traffic.unanswered_pings else pinged_pairs
     return list(pairs), about(evidence=evidence, shared=fleet.topology_evidence("topology.rest"))
 
 
@@ -183,7 +183,7 @@ def _explain_unanswered(fleet: Fleet, pairs: Iterable[TunnelPair], paths: Iterab
             yield pair
             continue
         filtered: Stopped = "all" if is_filtered(pair) else pair.filtered
-        yield replace(pair, filtered=filtered, measured=traffic.tunnelled(pair.host, pair.peer))
+        yield replace(pair, filtered=filtered, measured=traffic.evidence_of_tunnel(pair.host, pair.peer))
 
 
 def _build_ping_filter_test(
@@ -219,4 +219,4 @@ def _answers_only_tcp(path: ServerPath, traffic: Traffic) -> bool:
     """Return whether a server responds to connections but not to pings, although its own firewall lets pings in."""
     if path.ping is None or path.ping["received"] != 0 or path.filtered != "none":
         return False
-    return traffic.reached(path.host, path.address).outcome is not None
+    return traffic.evidence_of_reply(path.host, path.address).outcome is not None
