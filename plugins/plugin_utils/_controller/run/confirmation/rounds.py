@@ -272,7 +272,7 @@ class Confirmation(Struct):
         """
         record = facts.record
         comparing_checks = [check for check in check_config.checks_of(*results) if compares_across_time(check, record)]
-        claim_fields = {check.id: check.definition.rests_on or () for check in comparing_checks}
+        claim_fields: dict[str, Sequence[str]] = {check.id: check.definition.rests_on or () for check in comparing_checks}
         confirmation = cls(results, claim_fields, is_sliced(record))
         unconfirmed = find_unconfirmed(record, check_config, results, confirmation._initial_comparison_findings())
         topology = topology_of(record)
