@@ -23,7 +23,7 @@ FIELD = re.compile(
 )
 # The lines of a rule that add no information: its ID, its chain's ID and flags that are false. The pattern starts with a newline for
 # speed, because "^" would be tried at every character.
-REDUNDANT_IN_RULE = re.compile(rb"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
+REDUNDANT_IN_RULE = re.compile(br"\n(?:(?:chain_)?id \{\n  msb: \d+\n  lsb: \d+\n\}| *\w+: false)(?=\n)")
 BOOLEANS = {"true": True, "false": False}
 REPEATED = frozenset(
     """addresses allowed_address_pairs dns_nameservers dns_server_address extra_dhcp_opts fixed_ips host_routes hosts in_port_ids

@@ -22,7 +22,7 @@ MAX_WRITERS = 600000
 BYTES_PER_OPERATION = 1200
 # Agents rewrite these all the time, and no packet depends on them.
 STATUS_REPORTS = ("HostState", "Interface", "BgpStatus", "ContainerStatus")
-NEUTRON_PATH = re.compile(rb"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
+NEUTRON_PATH = re.compile(br"/(neutron/|models/(Neutron|SecurityGroup|FloatingIp))")
 BY_NEUTRON = 0x102
 
 # One version of a node. owner: as in an Operation. is_new: the snapshot file has no older node with this path.

@@ -82,8 +82,8 @@ def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresse
     assert fleet.build(every, topology)["bgp_routers"] == fleet_facts(every)["bgp_routers"]
 
     # On the same gateway, nothing shows which of the two routers the daemon belongs to.
-    own_port = next(port for port in topology.router_ports if port.address == "203.0.113.2" and port.host_id)
-    topology.ports["duplicate"].host_id = own_port.host_id
+    (host_id,) = {port.host_id for port in topology.router_ports if str(port.address).startswith("203.0.113.2") and port.host_id}
+    topology.ports["duplicate"].host_id = host_id
     ambiguous = json.dumps(fleet.build(every, topology)["bgp_routers"])
     assert "198.18.0.0" not in ambiguous
     assert "65002" not in ambiguous

@@ -134,7 +134,7 @@ def test_the_hosts_to_inspect_follow_from_the_reason():
     ]
     assert described(ALL_LOST, forward(b_on="c1")).hosts == ("c1",)
     result = described(DROPPED, forward(b_outside=True), expected=expectation("blocked", subject="edge"))
-    assert (result.hosts, result.checks) == Suspects(("c3",), ROUTING_CHECKS)
+    assert (result.hosts, result.checks) == (("c3",), ROUTING_CHECKS)
 
 
 def test_suspects_are_the_host_of_an_unplugged_port_or_the_gateways():
