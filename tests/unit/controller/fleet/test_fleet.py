@@ -22,6 +22,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ne
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import types_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
 from collected_hosts import CollectedHost, fleet_facts, topology_of
+from msgspec.structs import replace
 from simulator import healthy
 
 SCHEMA = known_schemas()["fleet"]
@@ -72,21 +73,25 @@ def test_a_witness_counts_if_it_reaches_one_of_the_voters_outside_the_run(every:
     assert [voter["closed_for"] for voter in voters if voter["host"] == "z2"] == [["z1"]]
 
 
-def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresses(every: list[dict[str, Any]]) -> None:
+@pytest.mark.parametrize(("is_on_same_gateway", "nsdb_as"), [(False, 64513), (True, None)])
+def test_a_bgp_daemon_is_not_compared_with_another_router_with_the_same_addresses(
+    every: list[dict[str, Any]], is_on_same_gateway: bool, nsdb_as: int | None
+) -> None:
     topology = topology_of(every)
+    uplink = next(port for port in topology.router_ports if port.address == "203.0.113.14")
     other = model.Router(id="other", asn=65001)
     other.bgp_peers.fill([model.BgpPeer("peer", "203.0.113.1", router_id="other", remote_as=65002)])
     other.bgp_networks.fill([model.BgpNetwork(id="network", network="198.18.0.0/24")])
     topology.routers["other"] = other
-    topology.ports["duplicate"] = model.Port("duplicate", "router", "other", address="203.0.113.2", network="203.0.113.0/30")
-    assert fleet.build(every, topology)["bgp_routers"] == fleet_facts(every)["bgp_routers"]
+    duplicate = replace(uplink, id="duplicate", device_id="other", device=other, host_id=uplink.host_id if is_on_same_gateway else None)
+    topology.ports["duplicate"] = duplicate
+    topology.router_ports.append(duplicate)
 
-    # On the same gateway, nothing shows which of the two routers the daemon belongs to.
-    (host_id,) = {port.host_id for port in topology.router_ports if str(port.address).startswith("203.0.113.2") and port.host_id}
-    topology.ports["duplicate"].host_id = host_id
-    ambiguous = json.dumps(fleet.build(every, topology)["bgp_routers"])
-    assert "198.18.0.0" not in ambiguous
-    assert "65002" not in ambiguous
+    router = fleet.build(every, topology)["bgp_routers"][0]
+
+    assert router["nsdb_as"] == nsdb_as
+    assert not router["listed_as_peers"]
+    assert "198.18.0.0" not in json.dumps(router)
 
 
 def test_facts_are_not_changed(every: list[dict[str, Any]]) -> None:

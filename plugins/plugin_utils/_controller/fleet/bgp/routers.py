@@ -274,11 +274,12 @@ def _add_peer_mismatches(router: BgpRouter, fleet: Fleet, host: Host, daemon: Da
 
 
 def _nsdb_peers_if_unconfigured(fleet: Fleet, host: Host, daemon: Daemon) -> list[str]:
-    """Return the addresses of the peers that NSDB lists for the daemon's ports, if the daemon is known to have no neighbour at all."""
+    """Return the addresses of the peers that NSDB lists in the daemon's subnets, if the daemon is known to have no neighbour at all."""
     configured = daemon["configured"]
     if configured is None or configured["neighbours"] or daemon["peers"] or not host.is_complete("bgp", "bgp.config"):
         return []
-    return sorted({peer.address for peer in _own_peers_in_nsdb(fleet, host, daemon)})
+    peers = {peer.address for peer in fleet.topology.bgp_peers.known}
+    return sorted(peer for peer in peers if any(ip.is_in_range(peer, network) for network in daemon["addresses"] or ()))
 
 
 def _peers_with_other_as(running: _AsNumbers, expected: _AsNumbers) -> list[str]:
