@@ -129,7 +129,7 @@ def answers(packets: list[CapturedPacket], flags: str = "A", **fields: Any) -> l
     def answer(one: CapturedPacket) -> CapturedPacket:
         if one.protocol == TCP:
             return segment(one.ip_id, flags, ack=one.sequence_number + max(1, one.payload_size), ports=one.reverse_ports)
-        return packet(one.ip_id, one.protocol, *((0, 0) if one.protocol == ICMP else one.reverse_ports), *one.words[2:])
+        return packet(one.ip_id, one.protocol, *((0, 0) if one.protocol == ICMP else one.reverse_ports), *one.header_words[2:])
 
     return [turned(answer(one), **fields) for one in packets]
 
@@ -268,7 +268,7 @@ def forward(*evidence: Any, service: Service = ANY, **options: Any) -> Measureme
     tools = {ends["b"].host: ToolResults(captures=captures["b"])}
     traced = options.pop("mm_trace", ("", ""))
     at_a = captures["a"] | captures["b"] if shares_host else captures["a"]
-    tools[ends["a"].host] = ToolResults([], at_a, *traced, captured=bool(seen), probed=options.pop("probed", False))
+    tools[ends["a"].host] = ToolResults([], at_a, *traced, capture_requested=bool(seen), probes_requested=options.pop("probed", False))
     simulator = _FixedSimulator(options.pop("expected", None) or expectation())
     hosts = {f"id-c{number}": f"c{number}" for number in (1, 2, 3)}
     context = TraceContext(built(sketch() | options.pop("topology", {})), simulator, hosts, tools, options.pop("link_rule", None))

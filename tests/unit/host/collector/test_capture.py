@@ -41,7 +41,7 @@ def test_headers_of_genuine_captures(shell: str, tmp_path: Path) -> None:
         (6, 60, 81),
     ]
     assert {(one.from_mac, one.to_mac) for one in sent} == {("fa:16:3e:00:00:29", "fa:16:3e:00:00:2c")}
-    assert [(one.words[0], one.destination) for one in tap.packets if one.is_arp] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
+    assert [(one.header_words[0], one.destination) for one in tap.packets if one.is_arp] == [(1, "10.0.0.44"), (2, "10.0.0.41")]
 
     window = (sent[0].time, sent[-1].time)
     assert [one and (one.size, one.tunnel_to) for one in tunnel.find_copies(sent, window)] == [(one.size, "172.16.2.44") for one in sent]

@@ -84,7 +84,7 @@ def _compare_with_blocking_topology(result: TraceResult, forward: Measurements, 
     if _is_same_fault(result, forward, explanation):
         return result
     # Probes travel as replies, which security groups let through, so they contradict nothing.
-    if not forward.context.probed and _packets_pass_despite_topology(result, forward):
+    if not forward.context.probes_requested and _packets_pass_despite_topology(result, forward):
         return _report_agent_ignores_topology(result, forward, explanation)
     return _merge_with_blocked(result, forward, _conclude_blocked(result, forward, explanation))
 
@@ -163,7 +163,7 @@ def _downgrade_if_groups_untested(result: TraceResult, forward: Measurements) ->
     Probes look like replies, which security groups let through. Without a simulation, nothing has therefore tested the groups.
     """
     is_filtered = forward.sender.endpoint["filtered"] or forward.receiver.endpoint["filtered"]
-    if result.outcome == "works" and forward.context.probed and is_filtered:
+    if result.outcome == "works" and forward.context.probes_requested and is_filtered:
         untested = phrase("trace_answer.filters_untested", summary=forward.expected.answer.summary)
         return replace(result.with_sentence(untested), outcome="unknown", checks=())
     return result
@@ -203,7 +203,7 @@ def diagnose_by_topology(forward: Measurements) -> TraceResult:
 
 def _check_sender_tap_and_agent(forward: Measurements) -> Trace:
     """Check that the sender has a working tap and an agent, and return the observations; none for an external sender."""
-    if forward.sender.outside:
+    if forward.sender.is_external:
         return Trace(forward)
     trace = Trace(forward).extend(taps.check_sender_tap(forward))
     if trace.loss is None and forward.sender.has_no_agent:

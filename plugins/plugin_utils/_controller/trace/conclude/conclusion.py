@@ -50,7 +50,7 @@ def _conclude_delivery(delivered: Delivered) -> TraceResult:
         return unknown_result((phrase("trace_answer.some_work", **values), *delivered.caveats), delivered.observations)
     return TraceResult(
         outcome="works",
-        answer=phrase("trace_answer.works_inside" if sender.outside else f"trace_answer.{delivered.answer_key}", **values),
+        answer=phrase("trace_answer.works_inside" if sender.is_external else f"trace_answer.{delivered.answer_key}", **values),
         observations=delivered.observations,
         hosts=tuple(dict.fromkeys(observation.host for observation in delivered.observations)),
         # If the tunnel works and no ping between the hosts does, the network only filters pings.

@@ -50,7 +50,7 @@ def find_suspects(measured: Measurements, explanation: DropExplanation | None) -
         if attachment.is_unplugged and attachment.endpoint["port"] == explanation.subject.id:
             return Suspects((attachment.host_label,), AGENT_CHECKS)
     gateways = measured.context.gateways_of(explanation.subject.id)
-    involves_outside = measured.sender.outside or measured.receiver.outside
+    involves_outside = measured.sender.is_external or measured.receiver.is_external
     return Suspects(gateways, ROUTING_CHECKS) if gateways and involves_outside else None
 
 
@@ -111,7 +111,7 @@ def _template_values(lost: Lost) -> dict[str, object]:
         "port": subject.endpoint["port"],
         "other_port": peer.endpoint["port"],
         "last": lost.observations[-1].host,
-        "seconds": round(subject.seconds),
+        "seconds": round(subject.flow_interval_s),
         "reason": loss.detail or default_detail,
         "address": loss.address,
         "peers": ", ".join(loss.peers) or phrase("hop.nowhere"),
@@ -129,7 +129,7 @@ def _suggest_tool(lost: Lost) -> str:
     measured = lost.trace.measured
     if lost.reason in SENDER_SILENT and can_probe(measured.sender.endpoint, measured.receiver.endpoint, measured.service):
         return "-e midonet_probe=true"
-    if lost.reason is LossReason.UNLOCATED and not measured.context.captured:
+    if lost.reason is LossReason.UNLOCATED and not measured.context.capture_requested:
         return "-e midonet_capture=true"
     return ""
 
@@ -142,7 +142,7 @@ def _choose_fix(lost: Lost) -> str:
         return "drops_anyway"
     if lost.reason is LossReason.ALL_LOST_IN_TUNNEL and lost.loss.is_large:
         return "maybe_too_large"
-    if lost.reason is LossReason.UNLOCATED and measured.sender.outside and _why_unchecked(lost) == phrase("unseen.no_flow"):
+    if lost.reason is LossReason.UNLOCATED and measured.sender.is_external and _why_unchecked(lost) == phrase("unseen.no_flow"):
         return "hidden_outside"
     if lost.reason is LossReason.NOTHING_FROM_OUTSIDE and not measured.is_forward:
         return "no_reply_from_outside"
@@ -174,7 +174,7 @@ def _describe_how_far_packets_get(lost: Lost) -> Iterator[Text]:
     forward = in_direction(lost.observations, Direction.FORWARD)
     forward_works = lost.forward_works or (bool(forward) and all_seen(forward))
     if not measured.is_forward and forward_works:
-        yield phrase("trace_answer.leaves" if sender.outside else "trace_answer.reaches", a=receiver.name, b=sender.name)
+        yield phrase("trace_answer.leaves" if sender.is_external else "trace_answer.reaches", a=receiver.name, b=sender.name)
         if lost.reason not in _WITHOUT_RETURN_PATH_SENTENCE:
             yield phrase("trace_answer.way_back")
     if lost.loss.at_receiver and not measured.is_same_host and lost.trace.was_seen_on_host(receiver, FLOWS):
@@ -234,7 +234,7 @@ def _describe_nat_hint(lost: Lost) -> Iterator[Text]:
     measured = lost.trace.measured
     gateway, vm = measured.sender, measured.receiver
     forward = in_direction(lost.observations, Direction.FORWARD)
-    are_replies_to_snat = not measured.is_forward and gateway.outside and not vm.endpoint["floating"]
+    are_replies_to_snat = not measured.is_forward and gateway.is_external and not vm.endpoint["floating"]
     if are_replies_to_snat and forward and forward[-1].host != gateway.host_label:
         yield phrase("trace_answer.nat_state", x=gateway.host_label, y=forward[-1].host)
 

@@ -66,12 +66,13 @@ class _TapMacs:
     """An index of the MAC address suffixes of the interfaces that the agents have published in NSDB."""
 
     def __init__(self, topology: Topology) -> None:
-        self._suffixes: dict[str, dict[str | None, str]] = defaultdict(dict)  # by interface name, then by host UUID
+        """Index the last five bytes of the hosts' MAC addresses, taken from their interfaces and their link-local IPv6 addresses."""
+        self._suffixes_by_interface: dict[str, dict[str | None, str]] = defaultdict(dict)  # by interface name, then by host UUID
         for host in topology.hosts.with_stubs():
             for interface in host.interfaces.known:
                 if interface.mac:
-                    self._suffixes[interface.name][host.id] = _mac_suffix(interface.mac)
-        self._suffixes_by_host = {
+                    self._suffixes_by_interface[interface.name][host.id] = _mac_suffix(interface.mac)
+        self._link_local_suffixes_by_host = {
             host.id: set(filter(None, map(_mac_suffix_from_link_local, host.addresses))) for host in topology.hosts.values()
         }
 
@@ -82,12 +83,12 @@ class _TapMacs:
         that can be derived from the host's link-local IPv6 addresses is a candidate.
         """
         name = port.interface or f"tap{port.id[:_TAP_NAME_LENGTH]}"
-        suffix_by_host = self._suffixes.get(name, {})
+        suffix_by_host = self._suffixes_by_interface.get(name, {})
         if not port.host_id:
             return set(suffix_by_host.values())
         if port.host_id in suffix_by_host:
             return {suffix_by_host[port.host_id]}
-        return self._suffixes_by_host.get(port.host_id, set())
+        return self._link_local_suffixes_by_host.get(port.host_id, set())
 
 
 def _mac_suffix(mac: str) -> str:

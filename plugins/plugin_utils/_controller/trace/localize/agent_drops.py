@@ -37,6 +37,7 @@ def explain_agent_drop(measured: Measurements) -> Loss:
 
 
 def _agent_drop(detail: Text, fix: Text = "") -> Loss:
+    """Build a loss for packets that the sender's agent drops, with the specific cause (`detail`) and its remedy, if known."""
     return Loss(LossReason.SENDER_AGENT_DROPS, detail=detail, fix=fix)
 
 
@@ -46,18 +47,18 @@ def _attach_contradicting_simulation(measured: Measurements, loss: Loss) -> Loss
     The report then says that the agent disagrees with the topology. That is claimed only on the forward path, and only if the simulation
     did not have to assume a protocol or port. Otherwise the loss is returned unchanged.
     """
-    expected = measured.expected
-    is_contradicted = expected.reaches and not expected.traffic.is_assumed and measured.is_forward
-    return replace(loss, expected=expected) if is_contradicted else loss
+    simulation = measured.expected
+    is_contradicted = simulation.reaches and not simulation.traffic.is_assumed and measured.is_forward
+    return replace(loss, expected=simulation) if is_contradicted else loss
 
 
 def _explain_by_topology(measured: Measurements) -> Loss | None:
     """Return a loss with the simulation's explanation if the virtual topology blocks the traffic in this direction, else None."""
-    expected = measured.expected
-    stopped_direction = Direction.RETURN if expected.loses_reply else Direction.FORWARD
-    if expected.explanation is None or stopped_direction is not measured.direction:
+    simulation = measured.expected
+    stopped_direction = Direction.RETURN if simulation.loses_reply else Direction.FORWARD
+    if simulation.explanation is None or stopped_direction is not measured.direction:
         return None
-    return replace(_agent_drop(expected.explanation.text, expected.explanation.fix), expected=expected)
+    return replace(_agent_drop(simulation.explanation.text, simulation.explanation.fix), expected=simulation)
 
 
 def _explain_by_mm_trace(measured: Measurements) -> Loss | None:
@@ -71,7 +72,7 @@ def _explain_by_mm_trace(measured: Measurements) -> Loss | None:
 def find_disabled_vm(measured: Measurements) -> Attachment | None:
     """Return the sender, or else the receiver, if it is a VM whose port is administratively down; None if neither is."""
     for attachment in (measured.sender, measured.receiver):
-        if attachment.endpoint["admin_up"] is False and not attachment.outside:
+        if attachment.endpoint["admin_up"] is False and not attachment.is_external:
             return attachment
     return None
 
@@ -129,7 +130,7 @@ def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
 
 def _explain_by_unknown_router_mac(measured: Measurements) -> Loss | None:
     """Return a loss if a VM sends routed packets to a MAC address that no router port has, else None."""
-    if measured.is_bridged or measured.sender.outside:
+    if measured.is_bridged or measured.sender.is_external:
         return None
     destination_macs = set(filter(None, measured.macs_in_frames("to_mac")))
     if destination_macs <= {measured.receiver.endpoint["mac"]}:  # unknown, or addressed to the receiver rather than to a router

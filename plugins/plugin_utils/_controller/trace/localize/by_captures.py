@@ -55,11 +55,13 @@ def localize_by_captures(forward_paths: Sequence[Measurements], return_paths: Se
         *find_captured_losses(replies, forward.observations if arrived else ()),
     ]
     if faults:
-        return replace(faults[0], further_faults=tuple(faults[1:2]))
-    if not arrived:
+        first_fault, *later_faults = faults
+        return replace(first_fault, further_faults=tuple(later_faults[:1]))
+    if not arrived:  # none was proven lost either, so the receiver's host may lack a capture
         return _find_tunnel_loss_by_flows(requests, forward)
     if delivered_packets(replies):
         return _check_sender_accepts_replies(requests, replies)
+    # A VM's reply to an injected probe needs no answer. But the receiver was probed too, so its own probe replies should appear.
     only_probes_arrive = all(packet.is_probe for packet in packets_at(arrived, Point.RECEIVER_TAP))
     if only_probes_arrive and not replies:
         return explain_missing_replies(forward, return_paths, forward.measured.service)
@@ -82,14 +84,15 @@ def captures_are_reliable(forward_paths: Sequence[Measurements]) -> bool:
 
 def _trace_replies(requests: Sequence[PacketTrace], return_paths: Sequence[Measurements]) -> list[PacketTrace]:
     """Follow the return packets through the captures: replies to the delivered requests, and packets of established connections."""
-    awaited_flows = {packet.reverse_flow for packet in packets_at(delivered_packets(requests), Point.RECEIVER_TAP)}
+    awaited_flows = {packet.reverse_flow_key for packet in packets_at(delivered_packets(requests), Point.RECEIVER_TAP)}
     sender_has_requests = any(packet.expects_reply for packet in packets_at(requests, Point.SENDER_TAP))
 
     def is_reply(measured: Measurements, packet: CapturedPacket) -> bool:
+        """Return whether a packet from the receiver answers a delivered request or belongs to an established connection."""
         # The receiver's own pings count as the return path only if the sender does nothing but answer them.
         if packet.is_icmp_error or (sender_has_requests and packet.is_echo_request):
             return False
-        if packet.flow in awaited_flows:
+        if packet.flow_key in awaited_flows:
             return True
         return packet.is_reply_or_established and is_traced_packet(measured, packet)
 
@@ -112,7 +115,8 @@ def _find_tunnel_loss_by_flows(requests: Sequence[PacketTrace], captured: Trace)
         return None
     host = by_flows.measured.sender.host_label
     at_sender = tuple(observation for observation in captured.observations if observation.host == host)
-    return lost(replace(by_flows, observations=(*at_sender, by_flows.observations[-1])), by_flows.loss)
+    missed_tunnel_exit = by_flows.observations[-1]
+    return lost(replace(by_flows, observations=(*at_sender, missed_tunnel_exit)), by_flows.loss)
 
 
 def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequence[PacketTrace]) -> Localization:
@@ -139,7 +143,7 @@ def _check_sender_accepts_replies(requests: Sequence[PacketTrace], replies: Sequ
         *_one_way_udp_caveat(requests, replies),
         *_only_echo_replies_caveat(forward.measured, vm_packets),
     ]
-    return delivered(forward, back, caveats, "works" if vm_packets else "works_probes_only")
+    return delivered(forward, back, caveats, answer_key="works" if vm_packets else "works_probes_only")
 
 
 def _find_discarded_replies(
@@ -153,7 +157,7 @@ def _find_discarded_replies(
         sent: The packets from the sender, as captured on its tap.
         received: The replies to the sender, as captured on its tap.
     """
-    if not forward.sender.outside and (mac := _find_foreign_destination_mac(sent, received)):
+    if not forward.sender.is_external and (mac := _find_foreign_destination_mac(sent, received)):
         return Loss(LossReason.WRONG_DESTINATION_MAC, address=mac)
     segments = [packet for packet in sent if packet.protocol == TCP and not packet.is_probe]
     same_clock = forward.sender.host == back.receiver.host
@@ -199,6 +203,7 @@ def _retransmits_acknowledged_data(segments: Sequence[CapturedPacket], received:
         received: The replies that were captured on that VM's tap.
     """
     data_segments = [segment for segment in segments if segment.payload_size > 1]  # a keep-alive repeats one byte
+    # The window only decides whether a missing reply is proven, which does not matter here.
     acknowledgements = Capture(list(received)).find_replies(data_segments, window=(0, 0))
     delays = [segment.time - ack.time for segment, ack in zip(data_segments, acknowledgements, strict=True) if ack]
     return sum(delay > _RETRANSMISSION_S for delay in delays) >= MIN_CAPTURED_PACKETS

@@ -23,10 +23,10 @@ from ..observe.flows import (
     SMALL_BYTES,
     Flows,
     count_bytes,
-    count_min_packets,
+    count_packets_at_least_one_per_flow,
     count_packets,
     flows_of_protocol,
-    flows_with_source,
+    flows_with_specific_source,
     narrow_service,
     protocols_in,
 )
@@ -34,7 +34,7 @@ from ..observe.measurements import Measurements
 from ..observe.observation import FLOWS, Observations, all_seen
 from ..phrases import Text, phrase
 from . import agent_drops, taps
-from .hops import TAP_OBSERVATIONS, check_drops_at_sender_tap, trace_by_flows
+from .hops import SENDER_TAP_OBSERVATION_COUNT, check_drops_at_sender_tap, trace_by_flows
 from .localization import Delivered, Localization, Lost, delivered, lost
 from .loss_reason import PARTIAL_LOSSES, SENDER_SILENT, Loss, LossReason
 from .total_loss import localize_forward_loss, localize_return_loss
@@ -104,22 +104,22 @@ def localize_by_counters(forward_paths: Sequence[Measurements], return_paths: Se
     if dropped := _find_dropped_connections(forward):
         return dropped
 
-    pending = forward.measured.sent_packets or count_packets(flows_with_source(forward.measured.arrived_flows))
+    pending = forward.measured.sent_packets or count_packets(flows_with_specific_source(forward.measured.arrived_flows))
     back = choose_uplink([trace_by_flows(replace(path, service=service, pending_requests=pending)) for path in return_paths])
     caveats = forward.caveats + back.caveats
     traces = _TracePair(replace(forward, caveats=caveats), replace(back, caveats=caveats))
 
-    delivery = _check_request_delivery(traces)
-    if delivery.loss:
-        return lost(traces.forward.extend(delivery), delivery.loss)
-    traces = traces.with_caveats(*delivery.caveats)
+    receiver_tap = _check_request_delivery(traces)
+    if receiver_tap.loss:
+        return lost(traces.forward.extend(receiver_tap), receiver_tap.loss)
+    traces = traces.with_caveats(*receiver_tap.caveats)
     if back.loss:
         return localize_return_loss(traces.forward, traces.back, back.loss)
 
-    delivery = _check_reply_delivery(traces)
-    if delivery.loss:
-        return lost(traces.back.extend(delivery), delivery.loss, traces.observations + delivery.observations)
-    traces = traces.with_caveats(*delivery.caveats)
+    sender_tap = _check_reply_delivery(traces)
+    if sender_tap.loss:
+        return lost(traces.back.extend(sender_tap), sender_tap.loss, traces.observations + sender_tap.observations)
+    traces = traces.with_caveats(*sender_tap.caveats)
 
     # A ping that works must not hide a connection that fails.
     for busy_service in _busiest_services(traces):
@@ -138,7 +138,8 @@ def _check_request_delivery(traces: _TracePair) -> HopResult:
     only ICMP errors come back.
     """
     requests, replies = traces.requests, traces.replies
-    if traces.back.reason in SENDER_SILENT and requests.wrong_destination_mac:
+    receiver_is_silent = traces.back.reason in SENDER_SILENT  # the receiver is the sender of the return path
+    if receiver_is_silent and requests.wrong_destination_mac:
         return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=requests.wrong_destination_mac))
     hop = taps.check_delivery(requests, answered=bool(replies.entering_flows) or not traces.back.loss)
     if not hop.loss and frame_sizes.gets_only_icmp_errors(requests, replies):
@@ -153,6 +154,7 @@ def _check_reply_delivery(traces: _TracePair) -> HopResult:
     sender_macs = {flow["from_mac"] for flow in traces.requests.sent_flows}
     if wrong_mac and wrong_mac not in sender_macs:
         return HopResult(loss=Loss(LossReason.WRONG_DESTINATION_MAC, address=wrong_mac))
+    # Replies need no answer, so the lack of one must not count as evidence of drops.
     return taps.check_delivery(traces.replies, answered=True)
 
 
@@ -168,11 +170,11 @@ def _find_dropped_connections(forward: Trace) -> Lost | None:
     working_ports = {flow["to_port"] for flow in measured.sent_flows}
     attempts = filter(frame_sizes.is_connection_attempt, measured.active_sender_flows)
     dropped = [flow for flow in attempts if not flow["out_ports"] and flow["to_port"] in working_ports]
-    if count_min_packets(dropped) < 2:
+    if count_packets_at_least_one_per_flow(dropped) < 2:
         return None
     measured = replace(measured, service=Service(TCP, dropped[0]["to_port"]))
     loss = agent_drops.explain_agent_drop(measured)
-    up_to_tap = Trace(measured, forward.observations[:TAP_OBSERVATIONS])
+    up_to_tap = Trace(measured, forward.observations[:SENDER_TAP_OBSERVATION_COUNT])
     trace = up_to_tap.extend(missed(measured, measured.sender, phrase("hop.new_connections"), FLOWS, loss))
     return replace(lost(trace, loss), only_new_connections=True)
 
@@ -184,11 +186,11 @@ def _has_unanswered_connections(requests: Measurements, replies: Measurements) -
     """
     answered_ports = {flow["to_port"] for flow in replies.sender_flows}
     has_wildcard_port = None in answered_ports  # such a flow may carry the replies of any connection
-    if has_wildcard_port or replies.sender.flows is None or requests.receiver.outside:
+    if has_wildcard_port or replies.sender.flows is None or requests.receiver.is_external:
         return False
     attempts = list(filter(frame_sizes.is_connection_attempt, requests.sent_flows))
     unanswered = [flow for flow in attempts if flow["from_port"] not in answered_ports]
-    return count_min_packets(unanswered) >= MIN_COUNTED_PACKETS and 2 * len(unanswered) > len(attempts)
+    return count_packets_at_least_one_per_flow(unanswered) >= MIN_COUNTED_PACKETS and 2 * len(unanswered) > len(attempts)
 
 
 # One service among several
@@ -205,7 +207,7 @@ def _busiest_services(traces: _TracePair) -> list[Service]:
     packets: Counter[Service] = Counter()
     for flow in requests.active_sender_flows:
         if flow["protocol"]:
-            packets[narrow_service(ANY, flow)] += count_min_packets([flow])
+            packets[narrow_service(ANY, flow)] += count_packets_at_least_one_per_flow([flow])
     # The sender's ICMP packets may be errors about the receiver's traffic rather than pings. Errors get no reply.
     if frame_sizes.gets_icmp_errors(requests=replies, replies=requests):
         del packets[PING]
@@ -232,6 +234,7 @@ def _caveat_for_uncertain_loss(service: Service, reason: LossReason | None) -> T
 
 def _look_for_partial_loss(traces: _TracePair) -> Localization:
     """Check for partial loss and failing connections once no hop has lost all packets; report a delivery if there are none."""
+    # The caveats are handed from one trace to the other, so that each ends up with the caveats of both directions.
     forward = check_drops_at_sender_tap(traces.forward, all_missing=False)
     if forward.loss:
         return lost(forward, forward.loss)
@@ -266,7 +269,7 @@ def _find_lossy_tunnel(traces: _TracePair) -> Lost | None:
     loss = Loss(
         LossReason.PATH_MTU_EXCEEDED if large_pings_fail else LossReason.SOME_LOST_IN_TUNNEL,
         is_large=lost_are_large and arriving_byte_share < arriving_packet_share / 2,
-        percent=min(90, 10 * lost_tenths),
+        percent=min(90, 10 * lost_tenths),  # a rough figure; never 100, since some packets arrive
         sample=count_packets(sent),
     )
     return lost(lossier_trace, loss, _mark_tunnel_exit_missed(traces.observations, lossier_trace))
@@ -279,7 +282,7 @@ def _flows_to_receiver(measured: Measurements) -> Flows:
     receiver is a VM, or if none of them tunnels to this gateway.
     """
     tunnelled = [flow for flow in measured.sent_flows if set(flow["tunnel_to"]).intersection(measured.receiver.tunnel_addresses)]
-    return tunnelled if tunnelled and measured.receiver.outside else measured.sent_flows
+    return tunnelled if tunnelled and measured.receiver.is_external else measured.sent_flows
 
 
 def _tunnel_counts_are_comparable(requests: Measurements, replies: Measurements) -> bool:
@@ -300,7 +303,7 @@ def _was_counted_for_whole_interval(measured: Measurements) -> bool:
 def _arriving_share(trace: Trace) -> float:
     """Return the packet rate on the receiver's host divided by the rate on the sender's host; 1 means no loss."""
     measured = trace.measured
-    return measured.arrived_packets / count_packets(_flows_to_receiver(measured)) * measured.sender.seconds / measured.receiver.seconds
+    return measured.arrived_packets / count_packets(_flows_to_receiver(measured)) * measured.sender.flow_interval_s / measured.receiver.flow_interval_s
 
 
 def _mark_tunnel_exit_missed(observations: Observations, lossy_trace: Trace) -> Observations:
@@ -333,7 +336,7 @@ def _find_lost_pings(traces: _TracePair) -> Lost | None:
         return None
     if taps.count_undelivered(requests):
         return lost(traces.forward, Loss(LossReason.RECEIVER_TAP_DROPS, detail=taps.describe_undelivered(requests)))
-    reason = LossReason.LOST_OUTSIDE if requests.receiver.outside else LossReason.VM_REPLIES_TO_SOME
+    reason = LossReason.LOST_OUTSIDE if requests.receiver.is_external else LossReason.VM_REPLIES_TO_SOME
     return lost(traces.forward, Loss(reason, sample=at_receiver.requests, answered=at_receiver.replies))
 
 
@@ -361,7 +364,7 @@ def _find_failed_connections(traces: _TracePair) -> Lost | None:
 
 def _connections_are_refused(requests: Measurements, replies: Measurements) -> bool:
     """Return whether all TCP replies are resets, and the requests are either injected probes or nothing but SYNs."""
-    only_tries_to_connect = requests.context.probed or frame_sizes.may_send_only_syns(requests)
+    only_tries_to_connect = requests.context.probes_requested or frame_sizes.may_send_only_syns(requests)
     return only_tries_to_connect and frame_sizes.sends_only_resets(replies)
 
 
@@ -394,9 +397,9 @@ def _report_delivery(traces: _TracePair) -> Delivered:
     reply_flows_match_any_port = {flow["from_port"] for flow in replies.sent_flows} == {None}
     if requests.service.port and reply_flows_match_any_port and not only_probes:
         caveats.append(phrase("trace_answer.any_port", traffic=str(requests.service)))
-    if requests.context.probed:
-        return delivered(traces.forward, back, caveats, "works_probes_only" if only_probes else "works_probed")
-    return delivered(traces.forward, back, caveats, "works" if replies.tap_confirms_delivery else "works_busy")
+    if requests.context.probes_requested:
+        return delivered(traces.forward, back, caveats, answer_key="works_probes_only" if only_probes else "works_probed")
+    return delivered(traces.forward, back, caveats, answer_key="works" if replies.tap_confirms_delivery else "works_busy")
 
 
 def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Text]:
@@ -417,7 +420,7 @@ def _icmp_caveats(requests: Measurements, replies: Measurements) -> Iterator[Tex
     # Both VMs reply to probes and every ping has one reply, so as many ICMP packets should leave the sender as reach it.
     icmp_out = count_packets(flows_of_protocol(requests.sent_flows, ICMP))
     icmp_in = count_packets(flows_of_protocol(replies.arrived_flows, ICMP))
-    if requests.context.probed and 0 < icmp_out <= icmp_in - MIN_LOST_PACKETS:
+    if requests.context.probes_requested and 0 < icmp_out <= icmp_in - MIN_LOST_PACKETS:
         yield phrase("trace_answer.deaf_sender", **names)
 
 

@@ -30,6 +30,7 @@ from .trace import HopResult, Trace
 MIN_CAPTURED_PACKETS = 2
 MIN_CAPTURED_SHARE = 0.02
 _ETHERNET_HEADER = 14  # bytes
+_SIZE_BELOW_ANY_MTU = SMALL_BYTES // 2  # bytes; the loss of packets up to this size is never attributed to their size
 
 # The loss reasons that datapath flows can prove, for each part of the path.
 _REASONS_AT_SENDER = (
@@ -77,12 +78,12 @@ class PacketSample(Struct, frozen=True, dict=True):
         Args:
             min_failures: Services with fewer failed packets are ignored. If that leaves none, the result is 0.
         """
-        failed = self._count_by_kind(self.failed)
-        passed = self._count_by_kind(self.passed)
+        failed = self._count_by_service_and_syn(self.failed)
+        passed = self._count_by_service_and_syn(self.passed)
         shares = [count / (count + passed[kind]) for kind, count in failed.items() if count >= min_failures]
         return max(shares, default=0)
 
-    def _count_by_kind(self, packets: Sequence[CapturedPacket]) -> Counter[tuple[Service, bool]]:
+    def _count_by_service_and_syn(self, packets: Sequence[CapturedPacket]) -> Counter[tuple[Service, bool]]:
         """Count the packets by (service, whether the packet is a SYN)."""
         return Counter((service_of(packet, self.measured), packet.is_syn) for packet in packets)
 
@@ -98,7 +99,7 @@ class PacketSample(Struct, frozen=True, dict=True):
         return bool(self.passed_of_same_service)
 
     @property
-    def size(self) -> int:
+    def failing_services_packet_count(self) -> int:
         """The number of packets in the services that have failures."""
         return len(self.failed) + len(self.passed_of_same_service)
 
@@ -119,7 +120,7 @@ class PacketSample(Struct, frozen=True, dict=True):
     @property
     def only_large_fail(self) -> bool:
         """Whether only large packets fail: each exceeds all that passed in the failing services, and could hit an MTU."""
-        return self.is_partial_loss and self._smallest_failed_size > max(SMALL_BYTES // 2, self._largest_passed_size)
+        return self.is_partial_loss and self._smallest_failed_size > max(_SIZE_BELOW_ANY_MTU, self._largest_passed_size)
 
     @property
     def only_syns_fail(self) -> bool:
@@ -134,7 +135,7 @@ class PacketSample(Struct, frozen=True, dict=True):
         if self.only_syns_fail:
             return (phrase("trace_answer.only_openings"),)
         if self.is_partial_loss:
-            return (phrase("trace_answer.share", n=len(self.failed), total=self.size),)
+            return (phrase("trace_answer.share", n=len(self.failed), total=self.failing_services_packet_count),)
         return ()
 
     def limit_to_failing_service(self, located: Localization) -> Localization:
@@ -182,7 +183,7 @@ def summarize_packet_traces(
             # Packets were captured on the tap, so it works: keep only the checks of its state that passed.
             observations += seen_observations(taps.check_tap(measured, attachment).observations)
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
-        observation = Observation(measured.direction, attachment.host_label, _describe_point(point, measured), True, TOOL_OUTPUT, packets)
+        observation = Observation(measured.direction, attachment.host_label, _describe_point(point, measured), seen=True, evidence=TOOL_OUTPUT, packets=packets)
         if point == missed_at:
             return Trace(measured, (*observations, replace(observation, seen=False)))
         if point > last_seen:
@@ -235,9 +236,9 @@ def _localize_segment_loss(segment: _LossySegment, captured: Trace, forward_obse
     """
     measured = segment.measured
     trace, loss = _explain_segment_loss(segment, captured)
-    replies = tap_capture_or_empty(measured, measured.sender).find_replies(measured.lost_packets, measured.sender.window)
+    replies = tap_capture_or_empty(measured, measured.sender).find_replies(measured.lost_packets, measured.sender.sampling_window)
     trace = trace.with_caveats(*describe_icmp_error(replies))
-    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
+    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:  # not a fault, so this gives an inconclusive result
         return localize_forward_loss(trace, loss)
     return segment.sample.limit_to_failing_service(lost(trace, loss, forward_observations + trace.observations))
 
@@ -302,7 +303,7 @@ def _loss_from_capture_points(segment: _LossySegment, flow_trace: Trace) -> Loss
         return Loss(LossReason.NOT_ON_WIRE if sender_flow_forwards else LossReason.LOST_IN_SENDER_HOST)
     if segment.points == (Point.TUNNEL_EXIT, Point.RECEIVER_TAP):
         return Loss(LossReason.RECEIVER_TAP_DROPS if _flows_output_to_tap(flow_trace) else LossReason.LOST_IN_RECEIVER_HOST)
-    return Loss(LossReason.UNLOCATED)
+    return Loss(LossReason.UNLOCATED)  # the points are not adjacent, so the loss may be on a host or in the tunnel
 
 
 def _loses_only_asymmetric_connections(sample: PacketSample) -> bool:
@@ -312,11 +313,11 @@ def _loses_only_asymmetric_connections(sample: PacketSample) -> bool:
     its outgoing packets. At least one symmetric connection must work, and each failing one must lose all its replies.
     """
     measured = sample.measured
-    if measured.is_forward or not measured.sender.outside:
+    if measured.is_forward or not measured.sender.is_external:
         return False
-    symmetric_flows = {packet.reverse_flow for packet in tap_capture_or_empty(measured, measured.sender).packets}
-    failed = {packet.flow for packet in sample.failed}
-    passed = {packet.flow for packet in sample.passed_of_same_service}
+    symmetric_flows = {packet.reverse_flow_key for packet in tap_capture_or_empty(measured, measured.sender).packets}
+    failed = {packet.flow_key for packet in sample.failed}
+    passed = {packet.flow_key for packet in sample.passed_of_same_service}
     return bool(passed & symmetric_flows) and failed.isdisjoint(symmetric_flows | passed)
 
 
@@ -327,8 +328,8 @@ def _classify_tunnel_loss(sample: PacketSample) -> Loss:
     if sample.only_large_fail or (is_large and measured.sender.underlay_drops_large_pings_to(measured.receiver)):
         return Loss(LossReason.PATH_MTU_EXCEEDED, is_large=is_large)
     if sample.is_partial_loss:
-        percent = round(100 * len(sample.failed) / sample.size)
-        return Loss(LossReason.SOME_LOST_IN_TUNNEL, is_large=is_large, percent=percent, sample=sample.size)
+        percent = round(100 * len(sample.failed) / sample.failing_services_packet_count)
+        return Loss(LossReason.SOME_LOST_IN_TUNNEL, is_large=is_large, percent=percent, sample=sample.failing_services_packet_count)
     return Loss(LossReason.ALL_LOST_IN_TUNNEL, is_large=is_large)
 
 
@@ -379,7 +380,7 @@ def _captured_tunnel_destinations(measured: Measurements) -> set[str]:
     """Return the tunnel addresses to which the sender's host sent the lost packets, according to its underlay capture."""
     sender = measured.sender
     capture = tunnel_capture(measured, sender) or Capture()
-    copies = found_packets(capture.find_copies(measured.lost_packets, sender.window))
+    copies = found_packets(capture.find_copies(measured.lost_packets, sender.sampling_window))
     return {packet.tunnel_to for packet in copies if packet.tunnel_from in sender.tunnel_addresses}
 
 
@@ -392,6 +393,7 @@ def _find_loss_on_sender_host(measured: Measurements, is_partial_loss: bool) -> 
         is_partial_loss: Some packets of the service get through. The forwarding flows may then be theirs, and do not clear the agent.
     """
     # With segmentation offload, TCP packets may exceed the MTU.
+    # They count as size 0, so that the MTU is not blamed if any lost packet is TCP.
     smallest_size = min(0 if packet.protocol == TCP else packet.size for packet in measured.lost_packets)
     if not measured.is_same_host and (mtu_loss := tunnels.check_underlay_mtu(measured, smallest_size + _ETHERNET_HEADER)):
         return mtu_loss

@@ -43,6 +43,7 @@ class _RequestAndReply(Struct, frozen=True):
 
     @property
     def is_reset(self) -> bool:
+        """Whether the request was answered with a TCP reset."""
         return self.reply is not None and self.reply.is_reset
 
     def is_accepted(self, any_reset_refuses: bool) -> bool:
@@ -107,10 +108,11 @@ def _pair_with_replies(packet_traces: Sequence[PacketTrace], return_paths: Seque
     for receiver, requests in by_receiver.items():
         as_delivered = packets_at(requests, Point.RECEIVER_TAP)
         # The outside may reply through any uplink.
-        replies_by_uplink = [_find_replies(path, as_delivered, receiver.window) for path in return_paths]
+        replies_by_uplink = [_find_replies(path, as_delivered, receiver.sampling_window) for path in return_paths]
         for request, *matches in zip(requests, *replies_by_uplink, strict=True):
             reply = next(filter(None, matches), None)
-            if reply or None not in matches:  # a match is False if there was provably no reply, and None if unknown
+            provably_unanswered = all(match is False for match in matches)  # None would mean that a capture may have missed the reply
+            if reply or provably_unanswered:
                 pairs.append(_RequestAndReply(request, reply))
     return pairs
 
@@ -155,7 +157,7 @@ def _localize_refusal(trace: Trace, sample: PacketSample, refusals: Sequence[Cap
     trace = trace.with_caveats(*icmp_error, *sample.describe_affected())
     if not icmp_error:
         return lost(trace, Loss(LossReason.REFUSED_BY_RESET))
-    return lost(trace, Loss(LossReason.REJECTED_OUTSIDE if trace.measured.receiver.outside else LossReason.REJECTED_BY_ICMP))
+    return lost(trace, Loss(LossReason.REJECTED_OUTSIDE if trace.measured.receiver.is_external else LossReason.REJECTED_BY_ICMP))
 
 
 def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths: Sequence[Measurements]) -> Localization:
@@ -169,7 +171,7 @@ def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths:
         sample: The failed and the accepted requests.
     """
     measured = trace.measured
-    is_outside = measured.receiver.outside
+    is_outside = measured.receiver.is_external
     if measured.wrong_destination_mac:
         return lost(trace, Loss(LossReason.WRONG_DESTINATION_MAC, address=measured.wrong_destination_mac))
     queue_hop = check_tap_queue_drops(measured, unanswered=len(sample.failed))
@@ -184,14 +186,14 @@ def _localize_ignored_requests(trace: Trace, sample: PacketSample, return_paths:
         trace = trace.with_caveats(*sample.describe_affected())
     reason_in_vm = LossReason.VM_REPLIES_TO_SOME if sample.is_partial_loss else LossReason.VM_DOES_NOT_REPLY
     reason = LossReason.LOST_OUTSIDE if is_outside else reason_in_vm
-    return lost(trace, Loss(reason, sample=sample.size, answered=len(sample.passed_of_same_service)))
+    return lost(trace, Loss(reason, sample=sample.failing_services_packet_count, answered=len(sample.passed_of_same_service)))
 
 
 def check_tap_queue_drops(measured: Measurements, unanswered: int) -> HopResult:
     """Check whether the receiver's tap dropped packets after tcpdump saw them, as it does when the VM is not reading.
 
     Args:
-        unanswered: The number of packets that got no reply. The tap's drop counter must account for at least half of them.
+        unanswered: The number of packets that got no reply, or 0 if none is due. The tap's drop counter must account for at least half.
 
     Returns:
         A hop with a loss, or NOT_APPLICABLE if the tap has no counters, dropped too few packets, or delivered nearly all.

@@ -55,7 +55,8 @@ def localize_loss(forward_paths: Sequence[Measurements], return_paths: Sequence[
     if vm_down and vm_down.loss:
         return lost(Trace(forward).extend(vm_down), vm_down.loss)
     located = _choose_captures_or_counters(forward_paths, return_paths)
-    return _add_receiver_fault(located, forward) if len(forward_paths) == 1 else located
+    has_several_uplinks = len(forward_paths) > 1
+    return located if has_several_uplinks else _add_receiver_fault(located, forward)
 
 
 def _choose_captures_or_counters(forward_paths: Sequence[Measurements], return_paths: Sequence[Measurements]) -> Localization:

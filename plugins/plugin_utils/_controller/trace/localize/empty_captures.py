@@ -77,7 +77,7 @@ def _trace_silent_direction(paths: Sequence[Measurements], service: Service) -> 
     """
     trace = choose_uplink([trace_by_flows(replace(path, proven_silent=True, service=service)) for path in paths])
     measured = trace.measured
-    if trace.reason not in (*SENDER_SILENT, LossReason.SENDER_TAP_DROPS) or measured.sender.outside:
+    if trace.reason not in (*SENDER_SILENT, LossReason.SENDER_TAP_DROPS) or measured.sender.is_external:
         return trace
     if address := _find_unanswered_arp(measured):
         return trace.with_loss(Loss(LossReason.ARP_UNANSWERED, address=address))

@@ -29,7 +29,7 @@ _TAP_FILTER_SYMPTOMS = (
     LossReason.SENDER_AGENT_DROPS,
     LossReason.ALL_LOST_IN_TUNNEL,
 )
-TAP_OBSERVATIONS = 2  # a trace begins with two observations of the sender's tap: the interface, and its datapath port
+SENDER_TAP_OBSERVATION_COUNT = 2  # a trace begins with two observations of the sender's tap: the interface, and its datapath port
 
 
 def _check_vm_sends(measured: Measurements) -> HopResult:
@@ -38,17 +38,17 @@ def _check_vm_sends(measured: Measurements) -> HopResult:
     The hop is skipped for an uplink, and for a tap whose datapath port is unknown.
     """
     sender = measured.sender
-    if sender.port is None or sender.outside:
+    if sender.datapath_port is None or sender.is_external:
         return NOT_APPLICABLE
     component = phrase("hop.from", vm=sender.name)
     if sender.counters is None:
         # Fall back on the datapath port's counter in the two collection rounds. They can be just a second apart, so 0 proves nothing.
-        delta = sender.port["delta"]
+        delta = sender.datapath_port["delta"]
         packets = delta["rx_packets"] if delta else None
         return passed(measured, sender, component, DATAPATH, packets) if packets else NOT_APPLICABLE
     if sender.counters[FROM_VM] > 0:
         return passed(measured, sender, component, FLOWS, sender.counters[FROM_VM])
-    return missed(measured, sender, component, FLOWS, Loss(LossReason.VM_SENDS_NOTHING), 0)
+    return missed(measured, sender, component, FLOWS, Loss(LossReason.VM_SENDS_NOTHING), packets=0)
 
 
 def _check_datapath_entry(measured: Measurements) -> HopResult:
@@ -65,21 +65,21 @@ def _check_datapath_entry(measured: Measurements) -> HopResult:
     component = phrase("hop.datapath_for", vm=measured.receiver.name)
     if measured.entering_flows:
         return passed(measured, sender, component, FLOWS, count_packets(measured.entering_flows))
-    return missed(measured, sender, component, FLOWS, _explain_missing_flow(measured), 0)
+    return missed(measured, sender, component, FLOWS, _explain_missing_flow(measured), packets=0)
 
 
 def _explain_unchecked_entry(measured: Measurements) -> Text:
     """Explain why the sender's flows cannot show the packets: the flows were not read, or the traffic may be pings that create none."""
     if not measured.may_be_flowless_pings:
         return measured.sender.why_no_flows()
-    return phrase("unseen.no_flow_or_capture" if measured.context.captured else "unseen.no_flow")
+    return phrase("unseen.no_flow_or_capture" if measured.context.capture_requested else "unseen.no_flow")
 
 
 def _explain_missing_flow(measured: Measurements) -> Loss:
     """Return the most likely reason why the sender's host has no active flow for the traced packets."""
-    if measured.sender.outside:
+    if measured.sender.is_external:
         return Loss(LossReason.NOTHING_FROM_OUTSIDE)
-    if measured.asks_by_arp:
+    if measured.sends_arp_for_receiver:
         return Loss(LossReason.ARP_UNANSWERED)
     if measured.foreign_source_ip:
         return Loss(LossReason.WRONG_SOURCE_IP, address=measured.foreign_source_ip)
@@ -103,7 +103,7 @@ def _check_sender_forwards(measured: Measurements) -> HopResult:
     # The agent also drops packets for a port that is not active.
     if hop := taps.find_receiver_fault(measured):
         return hop
-    return missed(measured, measured.sender, component, FLOWS, agent_drops.explain_agent_drop(measured), 0)
+    return missed(measured, measured.sender, component, FLOWS, agent_drops.explain_agent_drop(measured), packets=0)
 
 
 def _check_receiver_forwards(measured: Measurements) -> HopResult:
@@ -113,18 +113,18 @@ def _check_receiver_forwards(measured: Measurements) -> HopResult:
     component = phrase("hop.datapath_out")
     if flows := forwarding_flows(measured.arrived_flows):
         return passed(measured, measured.receiver, component, FLOWS, count_packets(flows))
-    return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.RECEIVER_AGENT_DROPS), 0)
+    return missed(measured, measured.receiver, component, FLOWS, Loss(LossReason.RECEIVER_AGENT_DROPS), packets=0)
 
 
 def _check_output_port(measured: Measurements) -> HopResult:
     """Check that the flows on the receiver's host output the packets to the receiver's tap, and not to another port."""
     receiver = measured.receiver
-    if not measured.arrived_flows or receiver.port is None:
+    if not measured.arrived_flows or receiver.datapath_port is None:
         return NOT_APPLICABLE
     component = phrase("hop.to", vm=receiver.name)
     if flows := receiver.flows_to_tap(measured.arrived_flows):
         return passed(measured, receiver, component, FLOWS, count_packets(flows))
-    return missed(measured, receiver, component, FLOWS, Loss(LossReason.OUTPUT_TO_WRONG_PORT), 0)
+    return missed(measured, receiver, component, FLOWS, Loss(LossReason.OUTPUT_TO_WRONG_PORT), packets=0)
 
 
 _HOP_CHECKS: tuple[Callable[[Measurements], HopResult], ...] = (
@@ -179,11 +179,11 @@ def check_drops_at_sender_tap(trace: Trace, all_missing: bool) -> Trace:
     if trace.measured.sender.tap_count_minus_flows(FROM_VM) < min_unexplained:
         return trace
     hop = taps.check_ingress_filter(trace.measured, all_missing)
-    return trace.truncate(TAP_OBSERVATIONS).extend(hop) if hop.loss else trace.extend(hop)
+    return trace.truncate(SENDER_TAP_OBSERVATION_COUNT).extend(hop) if hop.loss else trace.extend(hop)
 
 
 def _check_uplink_drops(trace: Trace) -> Trace:
-    """Move the trace's loss to the uplink if the uplink's counters show dropped incoming packets.
+    """Return the trace with the uplink blamed for the loss if it counts incoming drops or errors ("refused"), else unchanged.
 
     This is called when nothing seems to arrive from outside, so that the external network is not blamed by mistake.
     """

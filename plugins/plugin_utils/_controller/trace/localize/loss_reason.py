@@ -115,12 +115,16 @@ class LossReason(Enum):
     UNLOCATED_EITHER_DIRECTION = "no_replies", TUNNEL_CHECKS
 
     def __init__(self, key: str, checks: tuple[str, ...]) -> None:
+        """Unpack an enum member's value: its message key in en.yml, and the ID prefixes of the checks that can explain the loss."""
         self.key = key
         self.checks = checks
 
     @property
     def is_between_hosts(self) -> bool:
-        """Whether the packets may be lost in the tunnel, so that the fault can be on either host."""
+        """Whether the packets may be lost in the tunnel, so that the fault can be on either host.
+
+        Such reasons are recognised by their checks: the tunnel checks, and no others, can explain them.
+        """
         return self.checks == TUNNEL_CHECKS
 
 

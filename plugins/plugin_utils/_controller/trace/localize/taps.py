@@ -26,6 +26,14 @@ class _DropEvidence(Struct, frozen=True):
     detail: Text = ""
     proven: bool = False
 
+    @property
+    def exists(self) -> bool:
+        """Whether anything at all suggests that the tap drops the packets."""
+        return bool(self.detail)
+
+
+_NO_EVIDENCE = _DropEvidence()
+
 
 def check_sender_tap(measured: Measurements) -> HopResult:
     """Check that the sender's tap or uplink is bound, up and in the datapath."""
@@ -43,7 +51,7 @@ def find_receiver_fault(measured: Measurements) -> HopResult | None:
     Such a fault also explains drops on the sender's host, whose agent then has nowhere to send the packets.
     """
     hop = check_receiver_tap(measured)
-    return hop if hop.loss and not measured.receiver.outside else None
+    return hop if hop.loss and not measured.receiver.is_external else None
 
 
 def find_vm_down(measured: Measurements, attachment: Attachment) -> HopResult | None:
@@ -74,7 +82,7 @@ def check_tap(measured: Measurements, attachment: Attachment) -> HopResult:
     hop = _check_bound_up_and_plugged(measured, attachment)
     if hop.loss is None:
         return hop
-    reason = LossReason.UPLINK_DOWN if attachment.outside else hop.loss.reason
+    reason = LossReason.UPLINK_DOWN if attachment.is_external else hop.loss.reason
     return replace(hop, loss=Loss(reason, at_receiver=attachment is measured.receiver))
 
 
@@ -91,7 +99,7 @@ def _check_bound_up_and_plugged(measured: Measurements, attachment: Attachment) 
         return unchecked(measured, attachment, attachment.interface, LINKS, attachment.why_unknown("links"))
     if attachment.link is None:
         return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_MISSING))
-    if False in (attachment.link["admin_up"], attachment.link["carrier"]):
+    if False in (attachment.link["admin_up"], attachment.link["carrier"]):  # None means unknown
         return missed(measured, attachment, attachment.interface, LINKS, Loss(LossReason.TAP_DOWN))
     link_hop = passed(measured, attachment, attachment.interface, LINKS)
     datapath_hop = _check_datapath_port(measured, attachment)
@@ -104,7 +112,7 @@ def _check_datapath_port(measured: Measurements, attachment: Attachment) -> HopR
     datapath = attachment.facts["datapath"] if attachment.facts else None
     if not datapath or (datapath["exists"] and datapath["ports"] is None):
         return unchecked(measured, attachment, component, DATAPATH, attachment.why_unknown("datapath"))
-    if attachment.port is None:
+    if attachment.datapath_port is None:  # also if the host has no datapath at all
         return missed(measured, attachment, component, DATAPATH, Loss(LossReason.TAP_NOT_IN_DATAPATH))
     return passed(measured, attachment, component, DATAPATH)
 
@@ -146,14 +154,14 @@ def check_egress_filter(measured: Measurements, all_missing: bool) -> HopResult:
 
 def _choose_drop_evidence(from_rule: _DropEvidence, from_counters: _DropEvidence) -> _DropEvidence:
     """Return the stronger evidence: a firewall rule that certainly drops, else the drop counters, else a rule that may drop."""
-    return from_counters if from_counters.detail and not from_rule.proven else from_rule
+    return from_counters if from_counters.exists and not from_rule.proven else from_rule
 
 
 def _loss_or_caveat(measured: Measurements, attachment: Attachment, drops: _DropEvidence, reason: LossReason) -> HopResult:
     """Turn evidence of drops on a tap into a hop result: a loss if proven, a caveat if possible, else NOT_APPLICABLE."""
     if drops.proven:
         return missed_at_tap(measured, attachment, Loss(reason, detail=drops.detail))
-    return _possible_tap_drops(attachment, drops.detail) if drops.detail else NOT_APPLICABLE
+    return _possible_tap_drops(attachment, drops.detail) if drops.exists else NOT_APPLICABLE
 
 
 def _possible_tap_drops(attachment: Attachment, detail: Text) -> HopResult:
@@ -168,35 +176,37 @@ def _find_tap_rule(measured: Measurements, attachment: Attachment, hook: str) ->
         hook: "ingress" or "egress".
 
     Returns:
-        Evidence that names the first such rule, or empty evidence. It is proven only if every protocol that the traffic may use is certain
+        Evidence that names the first such rule, or _NO_EVIDENCE. It is proven only if every protocol that the traffic may use is certain
         to be dropped.
     """
     firewall = attachment.facts["firewall"] if attachment.facts else None
-    link_rule = measured.context.link_rule
-    if not firewall or link_rule is None:
-        return _DropEvidence()
+    find_dropping_rule = measured.context.link_rule
+    if not firewall or find_dropping_rule is None:
+        return _NO_EVIDENCE
     packet = {
         "link": attachment.interface,
         "source": _address_seen_on_tap(measured, measured.sender, attachment),
         "destination": _address_seen_on_tap(measured, measured.receiver, attachment),
         "port": measured.service.port if measured.is_forward else None,
     }
+    # None among the measured protocols means that the traffic may use any.
     protocols = [name for number, name in PROTOCOL_NAMES.items() if measured.protocols & {number, None}]
-    matches = [link_rule(firewall, hook, {**packet, "protocol": protocol}) for protocol in protocols]
+    matches = [find_dropping_rule(firewall, hook, {**packet, "protocol": protocol}) for protocol in protocols]
     first_rule = next((rule for rule, _certain in matches if rule), None)
     if first_rule is None:
-        return _DropEvidence()
+        return _NO_EVIDENCE
     return _DropEvidence(phrase("drop.rule", rule=first_rule), proven=all(certain for _rule, certain in matches))
 
 
-def _address_seen_on_tap(measured: Measurements, endpoint: Attachment, tap: Attachment) -> str:
-    """Return the IP address that `endpoint` has in the packets that pass `tap`, which may be an uplink.
+def _address_seen_on_tap(measured: Measurements, address_owner: Attachment, tap: Attachment) -> str:
+    """Return the IP address that `address_owner` (the sender or the receiver) has in the packets that pass `tap`, which may be an uplink.
 
     On an uplink, a VM appears with its floating IP. The result is empty if NAT or multiple addresses make the address uncertain.
     """
-    if endpoint is tap or endpoint.outside or measured.is_bridged:
-        return _sole_address(endpoint.endpoint["addresses"])
-    return _sole_address(endpoint.endpoint["floating"]) if tap.outside else ""
+    is_untranslated = address_owner is tap or address_owner.is_external or measured.is_bridged
+    if is_untranslated:
+        return _sole_address(address_owner.endpoint["addresses"])
+    return _sole_address(address_owner.endpoint["floating"]) if tap.is_external else ""
 
 
 def _sole_address(addresses: list[str]) -> str:
@@ -208,7 +218,7 @@ def _ingress_drop_evidence(measured: Measurements) -> _DropEvidence:
     """Return the evidence in the qdisc counters of the sender's tap that packets from the VM are dropped."""
     attachment = measured.sender
     if attachment.counters is None:
-        return _DropEvidence()
+        return _NO_EVIDENCE
     # The clsact qdisc ("filtered") counts drops in both directions, so cap the sum at the number of packets missing from the flows.
     not_in_flows = attachment.tap_count_minus_flows(FROM_VM)
     dropped = min(attachment.counters["dropped_in"] + attachment.counters["filtered"], not_in_flows)
@@ -224,11 +234,11 @@ def _egress_drop_evidence(measured: Measurements, all_missing: bool) -> _DropEvi
     """
     counters = measured.receiver.counters
     if counters is None:
-        return _DropEvidence()
+        return _NO_EVIDENCE
     dropped = counters["dropped_out"]
     drops = _evidence_from_drop_count(measured, dropped, dropped + counters[TO_VM])
     covers_all_traced_packets = all_missing and 0 < measured.arrived_packets <= dropped
-    return replace(drops, proven=True) if drops.detail and covers_all_traced_packets else drops
+    return replace(drops, proven=True) if drops.exists and covers_all_traced_packets else drops
 
 
 def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int) -> _DropEvidence:
@@ -238,7 +248,7 @@ def _evidence_from_drop_count(measured: Measurements, dropped: int, offered: int
     tap, is proof. Anything in between is unproven evidence.
     """
     if dropped < max(MIN_COUNTED_PACKETS, MIN_PING_LOSS_SHARE * measured.sent_packets):
-        return _DropEvidence()
+        return _NO_EVIDENCE
     return _DropEvidence(phrase("drop.counted", n=dropped, total=offered), proven=dropped >= MIN_LOSS_SHARE * offered)
 
 
@@ -248,7 +258,7 @@ def count_undelivered(measured: Measurements) -> int:
     Returns:
         The count over all traffic to the VM. It is 0 for an uplink, if no traced packets arrived, or if it is small compared with them.
     """
-    if measured.receiver.outside or not measured.arrived_flows:
+    if measured.receiver.is_external or not measured.arrived_flows:
         return 0
     undelivered = -measured.receiver.tap_count_minus_flows(TO_VM)
     return undelivered if undelivered >= max(MIN_COUNTED_PACKETS, MIN_LOSS_SHARE * measured.arrived_packets) else 0
@@ -263,20 +273,22 @@ def check_delivery(measured: Measurements, answered: bool) -> HopResult:
     """Check that the packets which flows output to the receiver's tap get through it, using its counter, filters and MTU.
 
     Args:
-        answered: Replies to the packets were seen, so at least some got through.
+        answered: False if the packets are requests and no replies were seen, which makes drops more likely.
 
     Returns:
         A failed hop if the tap drops the packets. Otherwise a result with no observations, but possibly with caveats.
     """
     receiver = measured.receiver
-    if receiver.port is None:
+    if receiver.datapath_port is None:
         return NOT_APPLICABLE
     offered = count_packets(receiver.flows_to_tap(measured.arrived_flows))
     by_counter, packets_passed = _compare_tap_counter(measured, offered, answered)
-    by_filter = check_egress_filter(measured, all_missing=not answered) if offered or measured.is_same_host else NOT_APPLICABLE
+    packets_may_reach_tap = bool(offered) or measured.is_same_host
+    by_filter = check_egress_filter(measured, all_missing=not answered) if packets_may_reach_tap else NOT_APPLICABLE
     caveats = by_counter.caveats + by_filter.caveats
     loss = by_filter.loss or by_counter.loss
-    if (by_counter.loss or not answered) and _exceeds_tap_mtu(measured):
+    packets_seem_lost = by_counter.loss is not None or not answered
+    if packets_seem_lost and _exceeds_tap_mtu(measured):  # the most specific explanation, so it overrides the others
         loss = Loss(LossReason.TAP_MTU_EXCEEDED, mtu=receiver.mtu_of(receiver.interface))
     if loss is None:
         return HopResult(caveats=caveats)
@@ -288,7 +300,7 @@ def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -
 
     Args:
         offered: The number of traced packets that flows output to the tap.
-        answered: Replies to the traced packets were seen.
+        answered: False if the traced packets are requests and no replies were seen.
 
     Returns:
         The hop result, and how many traced packets can have passed the tap (None without counters). The number is not exact, because the
@@ -300,7 +312,7 @@ def _compare_tap_counter(measured: Measurements, offered: int, answered: bool) -
         return NOT_APPLICABLE, None
     counted = receiver.counters[TO_VM]
     # The network card of an uplink may update its counters only every two seconds.
-    lowest_normal_share = 0.5 if receiver.outside else 1 - MIN_LOSS_SHARE
+    lowest_normal_share = 0.5 if receiver.is_external else 1 - MIN_LOSS_SHARE
     if counted <= min(offered - MIN_COUNTED_PACKETS, offered * lowest_normal_share):
         return tap_drops, counted
     undelivered = count_undelivered(measured)

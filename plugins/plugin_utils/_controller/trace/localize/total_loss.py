@@ -7,7 +7,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ..observe.attachment import FROM_VM, TO_VM
-from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_source, narrow_service
+from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_specific_source, narrow_service
 from ..observe.measurements import Measurements
 from ..observe.observation import LINKS, Observations, all_seen, unchecked_observations
 from ..phrases import phrase
@@ -34,7 +34,7 @@ def localize_forward_loss(trace: Trace, loss: Loss) -> Localization:
     """
     if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
         return _inconclusive_after_detour(trace.measured, loss, trace.observations)
-    if loss.reason in SENDER_SILENT and trace.measured.context.probed:
+    if loss.reason in SENDER_SILENT and trace.measured.context.probes_requested:
         # A sender that ignores our probes may still be able to reach the receiver.
         return _inconclusive_without_probe_replies(trace, trace.observations)
     if loss.reason in _INFERRED_FROM_ABSENCE and _may_be_lost_at_unchecked_hop(trace, trace.observations):
@@ -80,10 +80,10 @@ def _inconclusive_without_probe_replies(trace: Trace, observations: Observations
 
 def _may_be_lost_at_unchecked_hop(trace: Trace, observations: Observations) -> bool:
     """Return whether the observations include an unchecked hop that may be the real place of the trace's loss."""
-    missing_evidence = {observation.evidence for observation in unchecked_observations(observations)}
+    missing_evidence = {observation.evidence for observation in unchecked_observations(observations)}  # command IDs
     # Once flows show packets entering the tunnel, the state of the taps no longer matters.
     if trace.reason is LossReason.ALL_LOST_IN_TUNNEL and trace.measured.sent_flows:
-        missing_evidence.discard(LINKS)
+        missing_evidence.discard(LINKS)  # the command that lists the interfaces
     return bool(missing_evidence)
 
 
@@ -113,7 +113,7 @@ def _requests_provably_arrive(requests: Measurements) -> bool:
     """
     if requests.some_flowless_pings_arrive:
         return True
-    return bool(flows_with_source(requests.arrived_flows)) and requests.tap_confirms_delivery
+    return bool(flows_with_specific_source(requests.arrived_flows)) and requests.tap_confirms_delivery
 
 
 def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
@@ -123,7 +123,7 @@ def _localize_missing_replies(forward: Trace, back: Trace) -> Localization:
     up as packets that the tap counted but no flow did. Without probes, the receiver is blamed unless an unchecked hop may have lost the
     packets.
     """
-    if forward.measured.context.probed:
+    if forward.measured.context.probes_requested:
         observations = forward.observations + back.observations
         probes_were_delivered = back.measured.sender.tap_count_minus_flows(TO_VM) >= MIN_LOST_PACKETS
         if probes_were_delivered:
@@ -149,8 +149,8 @@ def _blame_silent_receiver(forward: Trace, observations: Observations) -> Lost:
 def _some_seem_lost_in_tunnel(measured: Measurements) -> bool:
     """Return whether the receiver's host counted clearly fewer packets, and fewer bytes per second, than the sender's host."""
     packets_are_missing = measured.sent_packets - measured.arrived_packets >= MIN_LOST_PACKETS
-    arrival_rate = measured.arrived_bytes / measured.receiver.seconds
-    lowest_normal_rate = (1 - MIN_LOSS_SHARE) * measured.sent_bytes / measured.sender.seconds
+    arrival_rate = measured.arrived_bytes / measured.receiver.flow_interval_s
+    lowest_normal_rate = (1 - MIN_LOSS_SHARE) * measured.sent_bytes / measured.sender.flow_interval_s
     return packets_are_missing and arrival_rate < lowest_normal_rate
 
 

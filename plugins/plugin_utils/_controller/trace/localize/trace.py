@@ -37,7 +37,7 @@ def passed(measured: Measurements, attachment: Attachment, component: Text, evid
         evidence: The ID of the command whose output shows this.
         packets: The number of packets, or None if the hop does not count them.
     """
-    return HopResult((Observation(measured.direction, attachment.host_label, component, True, evidence, packets),))
+    return HopResult((Observation(measured.direction, attachment.host_label, component, seen=True, evidence=evidence, packets=packets),))
 
 
 def missed(
@@ -50,7 +50,7 @@ def missed(
         evidence: The ID of the command whose output shows this.
         packets: The number of packets that did get through, or None if that is unknown.
     """
-    return HopResult((Observation(measured.direction, attachment.host_label, component, False, evidence, packets),), loss)
+    return HopResult((Observation(measured.direction, attachment.host_label, component, seen=False, evidence=evidence, packets=packets),), loss)
 
 
 def unchecked(measured: Measurements, attachment: Attachment, component: Text, evidence: str, why: Text) -> HopResult:
@@ -61,7 +61,7 @@ def unchecked(measured: Measurements, attachment: Attachment, component: Text, e
         evidence: The ID of the command whose output is missing or insufficient.
         why: The explanation for the user.
     """
-    return HopResult((Observation(measured.direction, attachment.host_label, component, None, evidence, why_unchecked=why),))
+    return HopResult((Observation(measured.direction, attachment.host_label, component, seen=None, evidence=evidence, why_unchecked=why),))
 
 
 def suspected(caveat: Text) -> HopResult:

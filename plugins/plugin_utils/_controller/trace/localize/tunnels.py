@@ -73,7 +73,7 @@ def _find_detour_gateway(measured: Measurements, destinations: set[str]) -> str:
     Args:
         destinations: The tunnel addresses to which the packets were sent.
     """
-    if measured.is_bridged or measured.sender.outside or measured.receiver.outside:
+    if measured.is_bridged or measured.sender.is_external or measured.receiver.is_external:
         return ""
     context = measured.context
     return min(map(context.host_with_address, destinations & context.gateway_addresses), default="")
@@ -82,7 +82,8 @@ def _find_detour_gateway(measured: Measurements, destinations: set[str]) -> str:
 def check_tunnel_exit(measured: Measurements) -> HopResult:
     """Check that a flow on the receiver's host picks up the packets from the tunnel.
 
-    The hop is skipped if the receiver's port is unbound or on the sender's host, and is unchecked if the host's flows are unknown.
+    The hop is skipped if the receiver's port is unbound. Otherwise it is unchecked if the host's flows are unknown, and skipped if there is
+    no tunnel because both endpoints share a host.
     """
     sender, receiver = measured.sender, measured.receiver
     if not receiver.endpoint["host_id"]:
@@ -105,7 +106,7 @@ def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:
     """
     sender, receiver = measured.sender, measured.receiver
     # Without a floating IP, SNAT hides which of the gateway's flows belong to this VM.
-    if receiver.outside and not sender.endpoint["floating"]:
+    if receiver.is_external and not sender.endpoint["floating"]:
         return unchecked(measured, receiver, phrase("hop.tunnel_out"), FLOWS, phrase("unseen.nat", vm=sender.name))
     # Unless packets were seen to leave, a broken tap is the better explanation.
     if not measured.entering_flows and taps.check_receiver_tap(measured).loss:
@@ -114,6 +115,7 @@ def _check_tunnel_exit_without_flow(measured: Measurements) -> HopResult:
     if measured.sent_flows and sender.was_sampled_apart_from(receiver):
         return unchecked(measured, receiver, component, FLOWS, phrase("unseen.apart", host=receiver.host_label))
     # The hosts don't sample at the same instant: the receiver may have counted these packets earlier, or just after.
+    # The lifetime totals of the two hosts' flows then agree to within one packet.
     if measured.sent_flows and abs(count_lifetime_packets(measured.sent_flows) - count_lifetime_packets(measured.receiver_flows)) <= 1:
         return unchecked(measured, receiver, component, FLOWS, phrase("unseen.sparse"))
     loss = replace(_explain_tunnel_loss(measured), is_large=measured.sends_only_large)
@@ -158,7 +160,7 @@ def check_tunnel_mtu_loss(measured: Measurements) -> HopResult:
         A failed hop if that is proven, a caveat if it is only likely, and otherwise NOT_APPLICABLE.
     """
     sender, receiver = measured.sender, measured.receiver
-    if measured.is_same_host or not largest_frame_size(measured.arrived_flows):
+    if measured.is_same_host or not largest_frame_size(measured.arrived_flows):  # no tunnel, or no arriving frames to compare
         return NOT_APPLICABLE
     is_likely = _missing_bytes_suggest_mtu_loss(measured)
     is_confirmed = is_likely and (sender.underlay_drops_large_pings_to(receiver) or _missing_packets_are_large(measured))
@@ -213,6 +215,7 @@ def mark_shared_flows_unchecked(trace: Trace) -> Trace:
     host = trace.measured.receiver.host_label
 
     def as_unchecked(observation: Observation) -> Observation:
+        """Return the observation marked as unchecked if it comes from the flows on the receiver's host, else unchanged."""
         if (observation.host, observation.evidence) != (host, FLOWS):
             return observation
         return replace(observation, seen=None, why_unchecked=phrase("unseen.shared", host=host))
@@ -260,7 +263,7 @@ def _host_totals_agree(measured: Measurements) -> bool:
     total_sent = sender.packets_to_same_virtual_port(measured.sent_flows)
     if total_sent is None or traced_packets < max(MIN_COUNTED_PACKETS, _NOTICEABLE_SHARE * total_sent):
         return False
-    arrived_in_same_time = measured.arrived_packets * sender.seconds / measured.receiver.seconds
+    arrived_in_same_time = measured.arrived_packets * sender.flow_interval_s / measured.receiver.flow_interval_s
     # Packets that the agent forwards itself leave no flow on the sender's host, and could make up for lost ones in the total.
     uncertainty = abs(total_sent - arrived_in_same_time) + sender.estimate_flowless_on_host()
     return uncertainty <= traced_packets / 2

@@ -58,7 +58,7 @@ def choose_uplink(traces: Sequence[Trace]) -> Trace:
         traces: One trace per uplink, or a single trace for traffic between two VMs.
     """
     trace = max(traces, key=_rank_uplink)
-    return _add_inbound_evidence(trace, traces) if trace.measured.sender.outside else trace
+    return _add_inbound_evidence(trace, traces) if trace.measured.sender.is_external else trace
 
 
 def _rank_uplink(trace: Trace) -> _UplinkRank:
@@ -111,11 +111,13 @@ def _check_announcement(trace: Trace, gateways: Sequence[Attachment], nothing_en
     address = measured.receiver.endpoint["floating"][0]
     component = phrase("hop.announced", address=address)
     announced = {_gateway_announces(gateway, address) for gateway in gateways}  # None: unknown
-    if nothing_enters and True not in announced:
+    some_gateway_announces = True in announced
+    certainly_unannounced = announced == {False}
+    if nothing_enters and not some_gateway_announces:
         trace = trace.with_caveats(*_describe_bgp_blockers(gateways))
-    if nothing_enters and announced == {False} and trace.reason in _NOTHING_ARRIVES_REASONS:
+    if nothing_enters and certainly_unannounced and trace.reason in _NOTHING_ARRIVES_REASONS:
         hop = missed(measured, measured.sender, component, BGP, Loss(LossReason.NOT_ANNOUNCED, address=address))
-        return trace.truncate(0).extend(hop)
+        return trace.truncate(length=0).extend(hop)
     if _gateway_announces(measured.sender, address):
         return replace(trace, observations=passed(measured, measured.sender, component, BGP).observations + trace.observations)
     return trace
@@ -127,7 +129,7 @@ def refine_reason_at_uplink(loss: Loss, receiver: Attachment, routes: Iterable[R
     The hop checks treat an uplink as the receiver's tap, so drops at that "tap" are relabelled. A loss without a known cause (`detail`) is
     attributed to BGP if the gateway has learnt no routes, and the virtual `routes` include no static default route through the uplink.
     """
-    if not receiver.outside or loss.reason not in _LOST_ON_HOST_REASONS:
+    if not receiver.is_external or loss.reason not in _LOST_ON_HOST_REASONS:
         return loss.reason
     at_uplink = loss.reason is LossReason.RECEIVER_TAP_DROPS
     if loss.detail:
@@ -161,6 +163,7 @@ def _router_announces(router: Router, address: str) -> bool | None:
     routes, peers = router["routes"], router["peers"]
     if routes is None or peers is None or not routes["complete"]:
         return None
+    # An unknown prefix count (None) is taken to mean that prefixes are sent.
     sends_prefixes = any(peer["state"] == "established" and peer["prefixes_sent"] != 0 for peer in peers)
     originates_route = any(route["best"] and is_in_network(route["network"], address) for route in routes["own"])
     if not (sends_prefixes and originates_route):

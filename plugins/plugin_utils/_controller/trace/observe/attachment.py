@@ -59,7 +59,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         return self.host or self.endpoint["host"] or t("hop.unknown_host")
 
     @property
-    def outside(self) -> bool:
+    def is_external(self) -> bool:
         """Whether the endpoint is outside the cloud, so that this attachment is an uplink."""
         return self.endpoint["outside"]
 
@@ -114,7 +114,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         return {port["name"]: port for port in datapath["ports"] or ()}
 
     @property
-    def port(self) -> DatapathPort | None:
+    def datapath_port(self) -> DatapathPort | None:
         """The tap's port in the kernel datapath; None if it is missing or the ports are unknown."""
         return self.datapath_ports.get(self.interface)
 
@@ -128,15 +128,15 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
 
         If the tap's port number is unknown, any flow whose packets do not come from a tunnel is accepted.
         """
-        if self.port:
-            return flow["in_port"] == self.port["number"]
+        if self.datapath_port:
+            return flow["in_port"] == self.datapath_port["number"]
         return not flow["tunnel_from"]
 
     def flows_to_tap(self, flows: Iterable[PathFlow]) -> Flows:
         """Return the flows that output to this tap; an empty list if its datapath port is unknown."""
-        if self.port is None:
+        if self.datapath_port is None:
             return []
-        return [flow for flow in flows if self.port["number"] in flow["out_ports"]]
+        return [flow for flow in flows if self.datapath_port["number"] in flow["out_ports"]]
 
     # Flows and counters
 
@@ -152,12 +152,12 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         return self.flow_sample["flows"]
 
     @property
-    def seconds(self) -> float:
+    def flow_interval_s(self) -> float:
         """The time between the two samples of the host's flows, in seconds; at least 1."""
         return max(1.0, self.flow_sample["seconds"])
 
     @property
-    def window(self) -> list[float]:
+    def sampling_window(self) -> list[float]:
         """The [start, end] times at which the interface counters were sampled; empty if they are unknown.
 
         The times are seconds since 1970 by the host's clock. All captures were running between them.
@@ -166,10 +166,10 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
 
     def was_sampled_apart_from(self, other: Attachment) -> bool:
         """Return whether the two hosts' sampling windows do not overlap, after correcting for clock skew; False if unknown."""
-        if not self.window or not other.window:
+        if not self.sampling_window or not other.sampling_window:
             return False
-        start, end = (time - self._skew_s for time in self.window)
-        other_start, other_end = (time - other._skew_s for time in other.window)
+        start, end = (time - self._skew_s for time in self.sampling_window)
+        other_start, other_end = (time - other._skew_s for time in other.sampling_window)
         return end < other_start or other_end < start
 
     @property
@@ -184,7 +184,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         Raises:
             ValueError: The sampling window is unknown.
         """
-        start, end = self.window
+        start, end = self.sampling_window
         return start <= time <= end
 
     @cached_property
@@ -214,11 +214,11 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         Args:
             side: The direction, FROM_VM or TO_VM.
         """
-        if self.port is None:
+        if self.datapath_port is None:
             return 0
         flows = self.flows or []
         endpoint_flows = self.flows_to_tap(flows) if side == TO_VM else filter(self.is_flow_from_tap, flows)
-        return max(self._flow_packets_of_port(self.port, side), count_packets(endpoint_flows))
+        return max(self._flow_packets_of_port(self.datapath_port, side), count_packets(endpoint_flows))
 
     def tap_count_minus_flows(self, side: Side) -> int:
         """Return an upper bound on how many more packets the tap's interface counter saw than its datapath flows.
@@ -248,22 +248,22 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
 
     def received_on_other_taps(self) -> int:
         """Return how many packets the host received from its other VMs and uplinks during the sampling window."""
-        return sum(self._packets_received_on(tap) for tap in self.taps if tap is not self.port)
+        return sum(self._packets_received_on(tap) for tap in self.taps if tap is not self.datapath_port)
 
     def _scale_to_flow_interval(self, packets: int) -> float:
         """Scale down the delta of an interface counter so that it can be compared with flow counters.
 
         Interface counters are read before the first flow sample and after the second, so they cover a longer time.
         """
-        if not self.window:
+        if not self.sampling_window:
             return packets
-        start, stop = self.window
-        return packets / max(1, (stop - start) / self.seconds)
+        start, stop = self.sampling_window
+        return packets / max(1, (stop - start) / self.flow_interval_s)
 
     def packets_to_same_virtual_port(self, flows: Flows) -> int | None:
         """Count the packets that all flows on this host sent to the same virtual ports as the given flows.
 
-        A tunnel key identifies the destination's virtual port. If the record has no totals by tunnel key, the count includes everything
+        A tunnel key identifies the destination's virtual port. If the sample has no totals by tunnel key, the count includes everything
         that went into the same tunnel port, whatever its destination.
 
         Returns:
@@ -312,7 +312,8 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         routes = self._routes_to(other)
         if self.facts is None or not routes or len(other.tunnel_addresses) != 1:
             return None
-        if not all(rule["usual"] for rule in self.facts["routing_rules"] or ()):
+        has_custom_policy_rules = not all(rule["usual"] for rule in self.facts["routing_rules"] or ())
+        if has_custom_policy_rules:
             return None
         best = max(routes, key=_route_precedence)
         return best if best["type"] == "unicast" else None
@@ -350,11 +351,11 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         The host may not have responded or may not be in the inventory, or the fact's collection status may give a reason.
         """
         if self.facts is None:
-            should_have_responded = bool(self.host) or self.outside
+            should_have_responded = bool(self.host) or self.is_external
             return phrase("unseen.silent" if should_have_responded else "unseen.inventory", host=self.host_label)
-        status = self.facts["about"].get(subsystem)
-        if status and status["reason"]:
-            return f"{self.host_label}: {with_labels(status['reason'])}"
+        collection_status = self.facts["about"].get(subsystem)
+        if collection_status and collection_status["reason"]:
+            return f"{self.host_label}: {with_labels(collection_status['reason'])}"
         return phrase("unseen.other", host=self.host_label)
 
     def why_no_flows(self) -> Text:
@@ -365,11 +366,12 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         """
         if self.facts is None or self.facts["datapath"] is None:
             return self.why_unknown("datapath")
-        if self.flow_sample["unread"]:
-            return f"{self.host_label}: {self.flow_sample['unread']}"
-        status = self.facts["about"].get("path_flows")
-        was_skipped = status is not None and status["state"] == "not_applicable"
-        if was_skipped or self.flow_sample is not _UNSAMPLED:
+        if read_error := self.flow_sample["unread"]:
+            return f"{self.host_label}: {read_error}"
+        collection_status = self.facts["about"].get("path_flows")
+        was_skipped = collection_status is not None and collection_status["state"] == "not_applicable"
+        was_sampled_without_flows = self.flow_sample is not _UNSAMPLED
+        if was_skipped or was_sampled_without_flows:
             return phrase("unseen.flows", n=self.facts["datapath"]["flows"] or 0, host=self.host_label)
         return self.why_unknown("path_flows")
 
@@ -423,7 +425,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
     Args:
         facts: The facts of all hosts by inventory name, which show whether the VM runs on another host.
     """
-    if attachment.outside or attachment.facts is None or attachment.facts["libvirt"] is None:
+    if attachment.is_external or attachment.facts is None or attachment.facts["libvirt"] is None:
         return None
     link = attachment.link
     hosts_with_known_vms = {name: host for name, host in facts.items() if host["about"]["libvirt"]["state"] in ("known", "not_applicable")}

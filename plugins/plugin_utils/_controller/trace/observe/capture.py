@@ -51,7 +51,7 @@ class CapturedPacket(Struct, frozen=True):
     size: int  # bytes, without the Ethernet header
     ip_id: int
     later_fragment: bool  # an IP fragment other than the first, which has no transport header
-    words: tuple[int, ...]  # the first seven 16-bit words of the transport header; only the properties below read them
+    header_words: tuple[int, ...]  # the first seven 16-bit words of the transport header; only the properties below read them
     tunnel_from: str = ""
     tunnel_to: str = ""
     outer_fragmented: bool = False  # the encapsulating tunnel packet is fragmented
@@ -63,19 +63,24 @@ class CapturedPacket(Struct, frozen=True):
         return self.protocol == ARP
 
     @property
+    def _arp_operation(self) -> int:
+        """The operation code of an ARP packet, which the collector puts into the first header word."""
+        return self.header_words[0]
+
+    @property
     def is_arp_request(self) -> bool:
-        return self.is_arp and self.words[0] == ARP_REQUEST
+        return self.is_arp and self._arp_operation == ARP_REQUEST
 
     @property
     def is_arp_reply(self) -> bool:
-        return self.is_arp and self.words[0] == ARP_REPLY
+        return self.is_arp and self._arp_operation == ARP_REPLY
 
     # ICMP (RFC 792)
 
     @property
     def icmp_type_and_code(self) -> tuple[int, int]:
         """The first two bytes of the transport header, which are the type and code if the packet is ICMP."""
-        return divmod(self.words[0], 256)
+        return divmod(self.header_words[0], 256)
 
     @property
     def icmp_type(self) -> int | None:
@@ -97,22 +102,22 @@ class CapturedPacket(Struct, frozen=True):
     @property
     def echo_id(self) -> int:
         """The identifier of an ICMP echo request or reply: the third 16-bit word of the header."""
-        return self.words[2]
+        return self.header_words[2]
 
     @property
     def echo_sequence(self) -> int:
         """The sequence number of an ICMP echo request or reply: the fourth 16-bit word of the header."""
-        return self.words[3]
+        return self.header_words[3]
 
     @property
     def next_hop_mtu(self) -> int:
         """The MTU in bytes that an ICMP "fragmentation needed" error reports (RFC 1191)."""
-        return self.words[3]
+        return self.header_words[3]
 
     @property
     def quoted_ip_id(self) -> int:
         """The IP identification of the packet that an ICMP error is about. The collector puts it into the fifth word."""
-        return self.words[4]
+        return self.header_words[4]
 
     # TCP (RFC 9293) and UDP (RFC 768)
 
@@ -121,7 +126,7 @@ class CapturedPacket(Struct, frozen=True):
         """The (source, destination) ports of TCP, UDP or SCTP. A ping has its identifier as both, and other packets have (0, 0)."""
         if self.is_echo_request or self.is_echo_reply:
             return self.echo_id, self.echo_id
-        return (self.words[0], self.words[1]) if self.protocol in PROTOCOLS_WITH_PORTS else (0, 0)
+        return (self.header_words[0], self.header_words[1]) if self.protocol in PROTOCOLS_WITH_PORTS else (0, 0)
 
     @property
     def reverse_ports(self) -> tuple[int, int]:
@@ -131,7 +136,7 @@ class CapturedPacket(Struct, frozen=True):
     @property
     def udp_length(self) -> int:
         """The length field of a UDP header: its third 16-bit word."""
-        return self.words[2]
+        return self.header_words[2]
 
     @property
     def _has_tcp_header(self) -> bool:
@@ -140,7 +145,7 @@ class CapturedPacket(Struct, frozen=True):
     @property
     def tcp_flags(self) -> int:
         """The six TCP flags from FIN to URG as a bit mask; 0 without a TCP header."""
-        return self.words[6] & 0x3F if self._has_tcp_header else 0
+        return self.header_words[6] & 0x3F if self._has_tcp_header else 0
 
     @property
     def has_syn_flag(self) -> bool:
@@ -159,19 +164,20 @@ class CapturedPacket(Struct, frozen=True):
     @property
     def sequence_number(self) -> int:
         """The TCP sequence number, assembled from two 16-bit words of the header."""
-        return self.words[2] << 16 | self.words[3]
+        return self.header_words[2] << 16 | self.header_words[3]
 
     @property
     def ack_number(self) -> int:
         """The TCP acknowledgement number, assembled from two 16-bit words of the header."""
-        return self.words[4] << 16 | self.words[5]
+        return self.header_words[4] << 16 | self.header_words[5]
 
     @property
     def payload_size(self) -> int:
         """The size of the TCP payload in bytes; 0 without a TCP header."""
         if not self._has_tcp_header:
             return 0
-        tcp_header = 4 * (self.words[6] >> 12)
+        data_offset = self.header_words[6] >> 12  # the length of the TCP header in 32-bit words
+        tcp_header = 4 * data_offset
         return max(0, self.size - _IP_HEADER - tcp_header)
 
     def contains_start_of(self, other: CapturedPacket) -> bool:
@@ -206,13 +212,13 @@ class CapturedPacket(Struct, frozen=True):
         return PROBE_ID in self.ports
 
     @property
-    def flow(self) -> Hashable:
+    def flow_key(self) -> Hashable:
         """The key that identifies one direction of the packet's connection."""
         return self.protocol, self.source, self.destination, self.ports
 
     @property
-    def reverse_flow(self) -> Hashable:
-        """The `flow` key that replies to this packet have."""
+    def reverse_flow_key(self) -> Hashable:
+        """The `flow_key` that replies to this packet have."""
         return self.protocol, self.destination, self.source, self.reverse_ports
 
     @property
@@ -221,6 +227,7 @@ class CapturedPacket(Struct, frozen=True):
         if self.later_fragment:
             return self.protocol, self.ip_id
         if self.protocol == TCP:
+            # ACKs without data share a sequence number, so they are told apart by what they acknowledge.
             bare_ack = 0 if self.payload_size else self.ack_number
             return self.protocol, self.ip_id, self.sequence_number, self.has_syn_flag, self.is_reset, bare_ack
         sequence_or_length = self.echo_sequence if self.protocol == ICMP else self.udp_length
@@ -250,7 +257,7 @@ class Capture(Struct, frozen=True):
     def select_with_fragments(self, is_wanted: Callable[[CapturedPacket], bool]) -> list[CapturedPacket]:
         """Return the packets that satisfy `is_wanted`, together with their remaining IP fragments.
 
-        Fragments after the first have no ports, so they are given the transport header (`words`) of the first.
+        Fragments after the first have no ports, so they are given the transport header (`header_words`) of the first.
         """
         first_fragments: dict[Hashable, CapturedPacket] = {}
         selected = []
@@ -260,7 +267,7 @@ class Capture(Struct, frozen=True):
                 first_fragments[datagram] = packet
                 selected.append(packet)
             elif packet.later_fragment and datagram in first_fragments:
-                selected.append(replace(packet, words=first_fragments[datagram].words))
+                selected.append(replace(packet, header_words=first_fragments[datagram].header_words))
         return selected
 
     def find_copies(self, packets: Sequence[CapturedPacket], window: Sequence[float]) -> list[Match]:
@@ -299,11 +306,12 @@ class Capture(Struct, frozen=True):
         Returns:
             For each packet: the reply or error, False if there provably was none, or None if this capture may not have been running.
         """
-        by_answered_flow = group_by(self.packets, lambda captured: captured.reverse_flow)
+        by_answered_flow = group_by(self.packets, lambda captured: captured.reverse_flow_key)
         errors = {(captured.destination, captured.quoted_ip_id): captured for captured in self.packets if captured.is_icmp_error}
 
         def find_reply(packet: CapturedPacket) -> CapturedPacket | None:
-            replies = (captured for captured in by_answered_flow.get(packet.flow, ()) if _is_reply_to(captured, packet))
+            """Return the first captured reply to a packet, else an ICMP error that quotes it, else None."""
+            replies = (captured for captured in by_answered_flow.get(packet.flow_key, ()) if _is_reply_to(captured, packet))
             return next(replies, None) or errors.get((packet.source, packet.ip_id))
 
         return self._match_each(packets, window, find_reply)
@@ -348,6 +356,7 @@ class Capture(Struct, frozen=True):
         times_sent = Counter(packet.identity for packet in sent)
         proven_times = [packet.time for packet in matched if times_sent[packet.identity] == 1]
         if self.hit_limit:  # the capture may have stopped before the end of the window
+            # Without a match, the end is 0, which makes the interval empty.
             return min([start, *proven_times]), max(proven_times, default=0)
         return min([start, *proven_times]), max([end, *proven_times])
 
@@ -401,7 +410,7 @@ def _parse_packet(row: re.Match[str]) -> CapturedPacket:
         size=int(row["size"]),
         ip_id=int(row["ip_id"]),
         later_fragment=bool(int(row["fragment"]) & _FRAGMENT_OFFSET),
-        words=tuple(words + [0] * (_HEADER_WORDS - len(words))),
+        header_words=tuple(words + [0] * (_HEADER_WORDS - len(words))),
         tunnel_from=row["tunnel_from"] or "",
         tunnel_to=row["tunnel_to"] or "",
         outer_fragmented=bool(int(row["tunnel_fragment"] or 0) & _MORE_FRAGMENTS),

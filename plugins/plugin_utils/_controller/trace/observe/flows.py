@@ -44,14 +44,14 @@ def flows_of_protocol(flows: Iterable[PathFlow], protocol: int) -> Flows:
     return [flow for flow in flows if flow["protocol"] == protocol]
 
 
-def flows_with_source(flows: Iterable[PathFlow]) -> Flows:
+def flows_with_specific_source(flows: Iterable[PathFlow]) -> Flows:
     """Return the flows that match a specific source address, and so do not count the packets of other VMs."""
     return [flow for flow in flows if flow["sources"]]
 
 
 def any_wildcard_source(flows: Flows) -> bool:
     """Return whether one of the flows matches any source address, and so also counts the packets of other VMs."""
-    return len(flows_with_source(flows)) < len(flows)
+    return len(flows_with_specific_source(flows)) < len(flows)
 
 
 def protocols_in(flows: Iterable[PathFlow]) -> set[int | None]:
@@ -77,7 +77,7 @@ def count_lifetime_packets(flows: Iterable[PathFlow]) -> int:
     return sum(max(1, flow["packets"]) for flow in flows if not flow["arp"])
 
 
-def count_min_packets(flows: Iterable[PathFlow]) -> int:
+def count_packets_at_least_one_per_flow(flows: Iterable[PathFlow]) -> int:
     """Count the packets between the two samples for flows that are known to have been used, so at least one per flow."""
     return sum(max(1, flow["more"]) for flow in flows)
 

@@ -68,7 +68,7 @@ def sends_only_resets(measured: Measurements) -> bool:
 def sends_only_probe_replies(measured: Measurements) -> bool:
     """Return whether probes were injected and, going by protocol and size, the sender's only traffic is its replies to them."""
     protocols_and_sizes = {(flow["protocol"], flow["mean_bytes"]) for flow in measured.sent_flows}
-    return measured.context.probed and bool(protocols_and_sizes) and protocols_and_sizes <= _PROBE_REPLIES
+    return measured.context.probes_requested and bool(protocols_and_sizes) and protocols_and_sizes <= _PROBE_REPLIES
 
 
 def icmp_sizes(measured: Measurements) -> set[int]:

@@ -56,14 +56,14 @@ class TraceContext(Struct, frozen=True, eq=False, dict=True):
     link_rule: LinkRule | None
 
     @property
-    def probed(self) -> bool:
+    def probes_requested(self) -> bool:
         """Whether probe injection was requested on any host."""
-        return any(results.probed for results in self.tools.values())
+        return any(results.probes_requested for results in self.tools.values())
 
     @property
-    def captured(self) -> bool:
+    def capture_requested(self) -> bool:
         """Whether a packet capture was requested on any host."""
-        return any(results.captured for results in self.tools.values())
+        return any(results.capture_requested for results in self.tools.values())
 
     def tools_at(self, attachment: Attachment) -> ToolResults:
         """Return the results of the opt-in tools (captures, mm-trace, probes) on the attachment's host; empty if none ran there."""
@@ -74,7 +74,7 @@ class TraceContext(Struct, frozen=True, eq=False, dict=True):
         return subnets_of(self.topology)
 
     @cached_property
-    def own_networks(self) -> Networks:
+    def internal_networks(self) -> Networks:
         """The IPv4 networks that are not external: the cloud's subnets, and special ranges such as multicast and link-local."""
         return Networks(filter(is_ipv4, [*_LOCAL_NETWORKS, *(subnet.network for subnet in self.subnets)]))
 
@@ -123,8 +123,10 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
     @property
     def is_same_host(self) -> bool:
         """Whether both endpoints are on one host."""
-        sender, receiver = (end.host or end.endpoint["host_id"] for end in (self.sender, self.receiver))
-        return sender == receiver
+        # A host that is not in the inventory has no name, and is identified by its UUID.
+        sender_host = self.sender.host or self.sender.endpoint["host_id"]
+        receiver_host = self.receiver.host or self.receiver.endpoint["host_id"]
+        return sender_host == receiver_host
 
     @property
     def is_bridged(self) -> bool:
@@ -155,11 +157,11 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         """
         if attachment.addresses:
             return not addresses or not attachment.addresses.isdisjoint(addresses)
-        if not attachment.outside:  # a VM whose addresses are unknown may have any
+        if not attachment.is_external:  # a VM whose addresses are unknown may have any
             return True
         # An external endpoint without a specific address matches every address that is not the cloud's.
         floating = {*self.sender.endpoint["floating"], *self.receiver.endpoint["floating"]}
-        return floating.isdisjoint(addresses) and not any(address in self.context.own_networks for address in addresses)
+        return floating.isdisjoint(addresses) and not any(address in self.context.internal_networks for address in addresses)
 
     def is_between_endpoints(self, sources: list[str], destinations: list[str]) -> bool:
         """Return whether a flow or packet with these IP addresses may go from the sender to the receiver. Empty lists match any."""
@@ -219,14 +221,14 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         return min((flow["mean_bytes"] for flow in self.sent_flows), default=0) >= LARGE_BYTES
 
     @property
-    def asks_by_arp(self) -> bool:
+    def sends_arp_for_receiver(self) -> bool:
         """Whether the sender sent ARP for the receiver between the two samples."""
         return any(flow["active"] and flow["arp"] for flow in self.sender_flows)
 
     @cached_property
     def foreign_source_ip(self) -> str:
         """A source IP address that the sending VM uses towards the receiver but that is not its own; empty if there is none."""
-        if self.sender.outside:
+        if self.sender.is_external:
             return ""
         for flow in filter(self.sender.is_flow_from_tap, active_ip_flows(self.sender.flows or ())):
             is_foreign = bool(flow["sources"]) and self.sender.addresses.isdisjoint(flow["sources"])
@@ -282,6 +284,7 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         """
         if self.lost_packets:
             return self._traffic_with_addresses(self.service, [self.lost_packets[0].source], [self.lost_packets[0].destination])
+        # If no flow forwards the packets, use the flows that drop them.
         flows = filter(self._may_carry_requests, self.sent_flows) if self.sent_flows else self.entering_flows
         busiest = max(flows, key=itemgetter("more"), default=None)  # "more": packets between the two samples
         if busiest is None or self.service.is_narrower_than_port:
@@ -305,9 +308,9 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
             sources: The source address as it was sent and, after NAT, as it was translated. Empty if a flow matches any.
             destinations: The same for the destination address.
         """
-        if self.sender.outside:
+        if self.sender.is_external:
             return Traffic(service, outside=sources[0] if sources else "")
-        if self.receiver.outside:
+        if self.receiver.is_external:
             return Traffic(service, outside=destinations[0] if destinations else "")
         if not self.is_forward or not destinations:
             return Traffic(service)
@@ -386,10 +389,10 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         """
         from_sender_host = flow["tunnel_from"] in self.sender.tunnel_addresses
         if flow["sources"] or flow["destinations"]:
-            return from_sender_host if self.sender.outside else flow["tunnel_from"] is not None
+            return from_sender_host if self.sender.is_external else flow["tunnel_from"] is not None
         # A flow that matches no addresses is identified by the sending host and the output port.
-        if self.receiver.port and flow["out_ports"] and not self.receiver.flows_to_tap([flow]):
-            return False
+        if self.receiver.datapath_port and flow["out_ports"] and not self.receiver.flows_to_tap([flow]):
+            return False  # it delivers to another port
         return from_sender_host
 
     @cached_property
@@ -447,7 +450,7 @@ class Measurements(Struct, frozen=True, eq=False, dict=True):
         """
         if not any_wildcard_source(self._active_receiver_flows):
             return True
-        if not (self.sender.datapath_ports and self.sender.counters) or self.sender.outside:
+        if not (self.sender.datapath_ports and self.sender.counters) or self.sender.is_external:
             return False
         return 2 * self.sender.received_on_other_taps() < count_packets(self._active_receiver_flows)
 

@@ -26,7 +26,7 @@ class _LogPattern(Struct, frozen=True):
 
     stage: str
     pattern: str  # a regular expression for the message; its group, if any, captures the object concerned
-    text: str  # the key of the explanation under agent_trace in en.yml
+    text_key: str  # the key of the explanation under agent_trace in en.yml
     drops: bool
 
 
@@ -44,21 +44,21 @@ _UUID = r"([0-9a-f-]{36})"
 # The messages are those in the sources of MidoNet 2015.06 and 5.6: Coordinator,
 # Port, Filters, Bridge, RouterBase, FlowTranslator, PacketWorkflow.
 _LOG_PATTERNS = (
-    _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", False),
-    _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", True),
-    _LogPattern("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", False),
-    _LogPattern("filter", r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)", "refused", True),
-    _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", True),
-    _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", False),
-    _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", False),
-    _LogPattern("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", True),
-    _LogPattern("router", r"No route to network\D+([0-9.]+)", "no_route", True),
-    _LogPattern("router", r"(BLACKHOLE|REJECT) route", "dead_route", True),
-    _LogPattern("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", True),
-    _LogPattern("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", False),
-    _LogPattern("output", r"towards local dp port (\d+)", "local", False),
-    _LogPattern("output", r"towards remote host (\S+)", "remote", False),
-    _LogPattern("flow", r"skipping flow creation", "no_flow", False),
+    _LogPattern("port", rf"(?:ingresses port: |ingressing \w*Port \[id=){_UUID}", "enters", drops=False),
+    _LogPattern("port", rf"gressing \w*Port \[id={_UUID} active=\w+ adminStateUp=false", "port_down", drops=True),
+    _LogPattern("filter", r"(?:Filters|chain|on port \S+) returned:? ACCEPT", "accepted", drops=False),
+    _LogPattern("filter", r"returned:? (?:DROP|REJECT)|due to egress filter|PostRouting (?:DROP|REJECT)", "refused", drops=True),
+    _LogPattern("bridge", rf"Bridge {_UUID} is (?:administratively )?down", "bridge_down", drops=True),
+    _LogPattern("bridge", r"MAC (\S+), VLAN \S+ is not learned", "flooded", drops=False),
+    _LogPattern("bridge", rf"on port {_UUID}: [Ff]orward", "forwarded", drops=False),
+    _LogPattern("router", rf"Router {_UUID} (?:state is|is administratively) down", "router_down", drops=True),
+    _LogPattern("router", r"No route to network\D+([0-9.]+)", "no_route", drops=True),
+    _LogPattern("router", r"(BLACKHOLE|REJECT) route", "dead_route", drops=True),
+    _LogPattern("router", r"(?:mac|MAC) unknown|ARP timeout at router", "no_arp", drops=True),
+    _LogPattern("router", r"(?:routing packet to|Forwarding packet to MAC) (\S+)", "routed", drops=False),
+    _LogPattern("output", r"towards local dp port (\d+)", "local", drops=False),
+    _LogPattern("output", r"towards remote host (\S+)", "remote", drops=False),
+    _LogPattern("flow", r"skipping flow creation", "no_flow", drops=False),
 )
 # In these two patterns, the first wording is that of MidoNet 5.x and the second that of 2015.06.
 _CHAIN = re.compile(rf"(?:Testing against Chain \[name=|Processing chain with name )(.{{1,200}}?) (?:id=|and ID ){_UUID}")
@@ -135,10 +135,10 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
             rule_is_known = True
         for log_pattern in _LOG_PATTERNS:
             match = re.search(log_pattern.pattern, message)
-            repeats_rule = log_pattern.text == "refused" and rule_is_known
+            repeats_rule = log_pattern.text_key == "refused" and rule_is_known
             if match and not repeats_rule:
                 subject = "".join(match.groups())
-                yield _LogStep(log_pattern.stage, t(f"agent_trace.{log_pattern.text}", what=names.get(subject, subject)), log_pattern.drops)
+                yield _LogStep(log_pattern.stage, t(f"agent_trace.{log_pattern.text_key}", what=names.get(subject, subject)), log_pattern.drops)
 
 
 def _describe_rule(chain_id: str, chain_name: str, rule: str, names: Mapping[str, str]) -> _LogStep:

@@ -114,7 +114,7 @@ def _find_capture(measured: Measurements, attachment: Attachment, is_wanted: Cal
     Args:
         is_wanted: Called with the two parts of a label, such as "from:tap0" or "tunnel:192.0.2.1".
     """
-    if not attachment.window:  # a capture proves no loss unless it is known when it ran
+    if not attachment.sampling_window:  # a capture proves no loss unless it is known when it ran
         return None
     for label, capture in measured.context.tools_at(attachment).captures.items():
         kind, _colon, name = label.partition(":")
@@ -151,7 +151,7 @@ def captured_at_sender(measured: Measurements, is_wanted: PacketFilter) -> list[
     """
     sender = measured.sender
     sent = tap_capture_or_empty(measured, sender).select_with_fragments(partial(is_wanted, measured))
-    source_is_anyone = measured.is_forward and sender.outside and not sender.addresses
+    source_is_anyone = measured.is_forward and sender.is_external and not sender.addresses
     if not source_is_anyone:
         return sent
     packets_by_source = Counter(packet.source for packet in sent)
@@ -171,6 +171,7 @@ def trace_packets(paths: Sequence[Measurements], is_wanted: PacketFilter) -> lis
     packet_traces = []
     for sender_paths in group_by(paths, lambda path: path.sender).values():
         packet_traces += _trace_along_best_path(sender_paths, captured_at_sender(sender_paths[0], is_wanted))
+    # The floor of TUNNEL_ENTRY keeps packets that were seen only on the sender's tap from counting as the furthest.
     furthest = max([Point.TUNNEL_ENTRY, *(traced.last_seen for traced in packet_traces)])
     return [traced for traced in packet_traces if traced.last_seen == furthest or traced.is_lost]
 
@@ -198,7 +199,7 @@ def _find_at_later_points(measured: Measurements, sent: Sequence[CapturedPacket]
         """Return the match for each sent packet in a capture, or None (unknown) for each if there is no capture."""
         if capture is None or not sent:
             return [None] * len(sent)
-        return capture.filter(is_traced_direction).find_copies(sent, sender.window)
+        return capture.filter(is_traced_direction).find_copies(sent, sender.sampling_window)
 
     def find_in_tunnel(attachment: Attachment) -> Sequence[Match]:
         """Return the match for each sent packet in the underlay capture of the attachment's host."""

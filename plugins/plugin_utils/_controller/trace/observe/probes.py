@@ -123,7 +123,7 @@ class VmProbe(Struct, frozen=True):
 
     Attributes:
         service: "arp", "icmp" or "tcp/PORT".
-        taken: The number of frames of any kind that the VM read from its tap in the meantime.
+        frames_read_by_vm: The number of frames of any kind that the VM read from its tap in the meantime.
         answer: A MAC address, "accepted", "refused" (TCP reset), "rejected" (ICMP error), "forwarded" (to a container, for example), or
             None if there was no reply.
     """
@@ -133,7 +133,7 @@ class VmProbe(Struct, frozen=True):
     destination: str
     service: str
     sent: int
-    taken: int
+    frames_read_by_vm: int
     answer: str | None
 
 

@@ -54,7 +54,7 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
     Raises:
         ValueError: An enabled tool needs IPv4, and a VM has no IPv4 address. The message is one line for the user.
     """
-    vms = [attachment for attachment in chain.from_iterable(endpoints) if not attachment.outside]
+    vms = [attachment for attachment in chain.from_iterable(endpoints) if not attachment.is_external]
     tasks = []
     minutes = options["debug_minutes"]
     if minutes and vms:
@@ -64,7 +64,8 @@ def plan_tools(endpoints: Sequence[Sequence[Attachment]], service: Service, opti
         if options[name] and is_trace:
             if not all(ipv4_addresses(attachment.endpoint) for attachment in vms):
                 raise ValueError(t("tool.needs_ipv4", tool=name))
-            tasks += planner(endpoints[0], endpoints[1], service)
+            senders, receivers = endpoints
+            tasks += planner(senders, receivers, service)
     return [task for task in tasks if task.host]
 
 
@@ -76,14 +77,15 @@ def plan_vm_probes(topology: Topology, ports: Sequence[Attachment], service: Ser
     """
     probes_by_host: dict[str, list[tuple[str, str]]] = defaultdict(list)
     for port in ports:
-        # An inactive port, such as a stopped VM's, fails at an earlier stage and often has no tap.
-        may_have_vm = not port.outside and port.endpoint["active"] is not False
+        # An inactive port, such as a stopped VM's, is reported as a problem without any probe, and often has no tap.
+        may_have_vm = not port.is_external and port.endpoint["active"] is not False
         if port.host and may_have_vm and is_word(port.interface):
             prerequisites = simulate_prerequisites(topology, port.endpoint, service, NullExplainer(topology))
             for frame in build_vm_probes(port.endpoint, prerequisites):
                 probes_by_host[port.host].append((port.interface, frame))
     for host, probes in probes_by_host.items():
-        description = t("tool.ask", n=len(probes), taps=", ".join(dict(probes)))
+        distinct_taps = dict.fromkeys(tap for tap, _frame in probes)
+        description = t("tool.ask", n=len(probes), taps=", ".join(distinct_taps))
         yield ToolTask(host, "vm.ask", {"probe_packets": list(chain.from_iterable(probes))}, description)
 
 
@@ -140,7 +142,7 @@ def _capture_points(role: str, attachment: Attachment, peers: Sequence[Attachmen
         role: "from" for the source of the trace, or "to" for its destination.
         peers: The attachments of the other endpoint.
     """
-    if attachment.outside:
+    if attachment.is_external:
         yield f"uplink:{attachment.interface}"
         yield f"bgp:{attachment.interface}"
     else:

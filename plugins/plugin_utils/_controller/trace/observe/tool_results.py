@@ -37,8 +37,8 @@ class ToolResults(Struct):
     captures: dict[str, Capture] = field(default_factory=dict)  # by point, which is KIND:INTERFACE or tunnel:PEER
     drop_reason: str = ""  # why the agent dropped the traced packets
     fix: str = ""  # the remedy for the drop, if the tracer's log shows it
-    captured: bool = False  # captures were requested
-    probed: bool = False  # probes were requested
+    capture_requested: bool = False  # captures were requested
+    probes_requested: bool = False  # probes were requested
     vm_probes: list[VmProbe] = field(default_factory=list)
 
     @property
@@ -65,14 +65,14 @@ def read_tool_results(
         for (command_id, round_number), output in sorted(outputs.items())
         if round_number == START_ROUND
     }
-    results = ToolResults(captured="capture" in started_tools, probed="probe" in started_tools)
+    results = ToolResults(capture_requested="capture" in started_tools, probes_requested="probe" in started_tools)
     leftovers = _parse_leftovers(sections, started_tools)
     for tool, output in started_tools.items():
         if output.state != "ok":
             lines = [t("tool.not_started", why=_first_error(output))]
         elif tool == "debug":
             lines = [_describe_debug_logging(leftovers)]
-        elif tool == "ask":
+        elif tool == "ask":  # probes whether VMs respond; it prints its results at once and leaves nothing to undo
             results.vm_probes = parse_vm_probes(output.stdout)
             lines = []
         elif tool not in sections:
@@ -109,7 +109,7 @@ def _parse_leftovers(sections: Mapping[str, str], started_tools: Collection[str]
         The leftovers by tool name, or None if the output was cut off, so that they are unknown.
     """
     if "end" not in sections:
-        # Older records only confirm that the other tools were undone.
+        # Output stored by older versions has "undone" in place of "end". It confirms the cleanup of every tool except debug logging.
         return {} if "undone" in sections and "debug" not in started_tools else None
     lines = re.findall(r"^(timer|abandoned) (\S+\.(\w+))$", sections.get("left", ""), flags=re.MULTILINE)
     return {tool: _Leftover(directory, state == "timer") for state, directory, tool in lines if tool in started_tools}

@@ -61,7 +61,7 @@ class HostedPort(Struct, frozen=True):
         Evidence from the host overrides Nova, which reports a crashed VM as SHUTOFF and may report a running VM as ERROR. If Nova reports a
         problem that the host does not explain, only the Nova stage is returned. A port in a transitional state also gets a single stage.
         """
-        if provisional := self.faults.provisional():
+        if provisional := self.faults.transitional_stage():
             return [provisional]
         in_nova = nova_stage(self.topology, self.vm)
         if in_nova is None:
@@ -69,7 +69,8 @@ class HostedPort(Struct, frozen=True):
         if in_nova.status is Status.WORKS:
             return [in_nova, *self._host_stages()]
         libvirt_outcome = self.vm_state.outcome if self.vm_state else "unknown"
-        if libvirt_outcome == "pass" or self.faults.of_port("binding"):
+        is_running = libvirt_outcome == "pass"
+        if is_running or self.faults.port_problem_stages("binding"):
             return [replace(in_nova, status=Status.WARNING), *self._host_stages()]
         # For a stopped VM, prefer the libvirt stage: only its fix takes into account whether starting the VM through Nova would work.
         is_plainly_stopped = (
@@ -96,17 +97,17 @@ class HostedPort(Struct, frozen=True):
             return [libvirt, *agent, *tap, *self._disabled_port_stages()]
         return [libvirt, *agent, *tap, *self._binding_stages()]
 
-    def tunnels(self) -> list[Stage]:
+    def tunnel_stages(self) -> list[Stage]:
         """Return the "tunnels" stages, which cover the tunnels of the port's host and of its gateways.
 
         The list is empty if the host has no facts and no root cause is known to break its tunnels.
         """
-        problems = self.faults.broken_stages("tunnels", "tunnels")
+        problems = self.faults.broken_stages(stage_name="tunnels", function="tunnels")
         if problems or self.facts is None:
             return problems
         if not self.faults.has_remote_gateway:
             return [Stage("tunnels", Status.SKIPPED, t("stage_text.no_tunnels"))]
-        return self.faults.doubts_or_working(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), "tunnels")
+        return self.faults.doubts_or_working(Stage("tunnels", Status.WORKS, t("stage_text.tunnels")), function="tunnels")
 
     def _libvirt_stage(self) -> Stage:
         """Return the "guest" stage, which shows the VM's state in libvirt.
@@ -136,19 +137,19 @@ class HostedPort(Struct, frozen=True):
     def _agent_stages(self) -> list[Stage]:
         """Return at least one "agent" stage, which shows whether the MidoNet agent on the port's host can set up new connections."""
         host = self.vm["host"] or self.vm["host_id"]
-        causes = self.faults.broken_stages("agent", "connections")
+        causes = self.faults.broken_stages(stage_name="agent", function="connections")
         if causes:
             return causes
         if self.vm["alive"] is False:
             text = t("stage_text.no_session", host=host)
-            return [Stage("agent", Status.BROKEN, text, "operator", t("stage_fix.no_session", host=host))]
+            return [Stage("agent", Status.BROKEN, text, owner="operator", fix=t("stage_fix.no_session", host=host))]
         if self.facts is None:
             return [Stage("agent", Status.UNKNOWN, t("stage_text.no_host", host=host), fix=t("stage_fix.no_host"))]
-        return self.faults.doubts_or_working(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), "connections")
+        return self.faults.doubts_or_working(Stage("agent", Status.WORKS, t("stage_text.agent", host=host)), function="connections")
 
     def _tap_stages(self) -> list[Stage]:
         """Return a "tap" stage for each diagnosed problem, or else a working stage if the host lists the tap."""
-        problems = self.faults.of_port("tap")
+        problems = self.faults.port_problem_stages("tap")
         if problems or self.link is None:
             return problems
         return [Stage("tap", Status.WORKS, t("stage_text.tap", tap=self.vm["interface"]))]
@@ -159,8 +160,8 @@ class HostedPort(Struct, frozen=True):
         Problems that were noticed while looking up the port are only added if no broken stage already explains them.
         """
         fix = t("stage_fix.troubleshoot")
-        endpoint_problems = [Stage("binding", Status.BROKEN, problem, "operator", fix) for problem in self.vm["troubles"]]
-        diagnosed = self._disabled_port_stages() or self.faults.of_port("binding")
+        endpoint_problems = [Stage("binding", Status.BROKEN, problem, owner="operator", fix=fix) for problem in self.vm["troubles"]]
+        diagnosed = self._disabled_port_stages() or self.faults.port_problem_stages("binding")
         is_explained = any(stage.status is Status.BROKEN for stage in diagnosed)
         problems = diagnosed if is_explained else [*endpoint_problems, *diagnosed]
         return problems or [Stage("binding", Status.WORKS, t("stage_text.binding", host=self.vm["host"]))]
@@ -175,9 +176,9 @@ class HostedPort(Struct, frozen=True):
                 "binding",
                 Status.BROKEN,
                 explanation.text,
-                drop_owner(self.topology, self.vm, explanation),
-                explanation.fix,
-                self.vm["port"],
+                owner=drop_owner(self.topology, self.vm, explanation),
+                fix=explanation.fix,
+                subject=self.vm["port"],
             )
         ]
 
@@ -186,21 +187,23 @@ class HostedPort(Struct, frozen=True):
 
         That is normal for a shelved VM, so the operator is only blamed if the diagnosis found a fault or Nova has the VM running.
         """
-        faults = [stage for stage in self.faults.of_port("binding") if stage.status is Status.BROKEN]
+        faults = [stage for stage in self.faults.port_problem_stages("binding") if stage.status is Status.BROKEN]
         if faults:
             return faults
         kind = "server" if self.vm["server"] else "port"
         fix = t(f"stage_fix.unbound_{kind}", command=remedy("`openstack {} show {}`", kind, self.vm["server"] or self.vm["port"]))
-        if self.vm["server"] in self.topology.directory.states:  # stages() has already dealt with VMs that Nova reports as stopped
-            return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), "operator", t("stage_fix.troubleshoot"))]
+        nova_state_is_known = self.vm["server"] in self.topology.directory.states
+        if nova_state_is_known:  # the VM should be running, since stages() has already dealt with VMs that Nova reports as stopped
+            return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), owner="operator", fix=t("stage_fix.troubleshoot"))]
         if self._looks_shelved():
-            return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), "tenant", fix)]
+            return [Stage("binding", Status.SUSPECT, t("stage_text.shelved"), owner="tenant", fix=fix)]
         return [Stage("binding", Status.BROKEN, t("stage_text.unbound"), fix=fix)]
 
     def _looks_shelved(self) -> bool:
         """Return whether the VM is probably shelved: no host has it, and its port is not a new one that is still waiting to be bound."""
         hosts_without_vm = self.topology.directory.absent.get(self.vm["server"] or "")
         change = self.topology.last_changes.get(self.vm["port"])
+        # Shelving unbinds the port, so a recent change suggests a new port only if it was not a change of the binding.
         may_be_new = change is None or (change.writer != "binding" and change.age_s <= PLUG_LIMIT_S)
         is_on_no_host = hosts_without_vm is not None and not uncollected_hosts(self.topology, hosts_without_vm)
         return is_on_no_host and not may_be_new
@@ -215,10 +218,10 @@ def nova_stage(topology: Topology, vm: ResolvedEndpoint) -> Stage | None:
     if activity_of(state.task) or state.status == "BUILD":
         return _transitional_stage(state, text)
     if state.status == "ERROR":
-        return Stage("server", Status.BROKEN, text, "operator", t("stage_fix.error", vm=vm["server"]))
+        return Stage("server", Status.BROKEN, text, owner="operator", fix=t("stage_fix.error", vm=vm["server"]))
     if state.status in _START_COMMANDS:
         command = remedy("`openstack server {} {}`", _START_COMMANDS[state.status], vm["server"])
-        return Stage("server", Status.BROKEN, text, "tenant", t("stage_fix.at_rest", command=command))
+        return Stage("server", Status.BROKEN, text, owner="tenant", fix=t("stage_fix.at_rest", command=command))
     return Stage("server", Status.WORKS, text)
 
 
@@ -231,4 +234,4 @@ def _transitional_stage(state: NovaState, text: str) -> Stage:
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
         return Stage("server", Status.PROVISIONAL, text, fix=t("confirmation.again"))
-    return Stage("server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), "operator", t("stage_fix.stuck"))
+    return Stage("server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), owner="operator", fix=t("stage_fix.stuck"))

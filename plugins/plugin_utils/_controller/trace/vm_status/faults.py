@@ -37,7 +37,7 @@ class Faults:
     def __init__(self, topology: Topology, diagnosis: Diagnosis, vm: ResolvedEndpoint, host: str | None, gateways: Collection[str]) -> None:
         self._topology = topology
         self._diagnosis = diagnosis
-        self._details = CheckDetails.of(diagnosis)
+        self._check_details = CheckDetails.of(diagnosis)
         self._functions = {function["name"]: function for function in diagnosis["functions"]}
         self._vm = vm
         self._host = host
@@ -54,10 +54,10 @@ class Faults:
 
     def broken_stages(self, stage_name: str, function: Function) -> list[Stage]:
         """Return a broken stage for each root cause on the providing hosts that breaks a function, such as "dhcp", for this port."""
-        causes = [cause for cause in self._causes_on_providers(function) if self._has_lost(function, cause)]
-        return [Stage(stage_name, Status.BROKEN, cause["description"], "operator", cause["remedy"]) for cause in causes]
+        causes = [cause for cause in self._causes_on_providers(function) if self._is_broken_for_port(function, cause)]
+        return [Stage(stage_name, Status.BROKEN, cause["description"], owner="operator", fix=cause["remedy"]) for cause in causes]
 
-    def _has_lost(self, function: Function, cause: NumberedCause) -> bool:
+    def _is_broken_for_port(self, function: Function, cause: NumberedCause) -> bool:
         """Return whether a root cause breaks a cloud function, such as "dhcp", for this port.
 
         If the cause's affected VMs are not known, it is assumed to affect every port.
@@ -72,10 +72,13 @@ class Faults:
         return doubts or [working]
 
     def _unchecked_stages(self, stage_name: str, function: Function) -> list[Stage]:
-        """Return one UNKNOWN stage if a check that the function depends on could not run on a providing host, or an empty list."""
+        """Return one UNKNOWN stage if a check that confirms a cloud function, such as "dhcp", could not run.
+
+        Only the hosts that provide the function to this port count. The list is empty if all such checks ran there.
+        """
         for gap in self._diagnosis["unknown"]:
-            hosts = sorted(self._providers(function).intersection(gap["hosts"]))
-            needed_checks = [check for check in gap["checks"] if function in self._details[check].needed_for]
+            hosts = sorted(self._hosts_providing(function).intersection(gap["hosts"]))
+            needed_checks = [check for check in gap["checks"] if function in self._check_details[check].needed_for]
             if hosts and needed_checks:
                 text = t("stage_text.unchecked", check=needed_checks[0], hosts=", ".join(hosts), reason=gap["reason"])
                 return [Stage(stage_name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
@@ -86,41 +89,43 @@ class Faults:
 
         A warning only counts if its check is needed to confirm the function, or detects faults that can break it.
         """
-        hosts = self._providers(function)
+        hosts = self._hosts_providing(function)
         stages = []
         for group in self._diagnosis["warnings"]:
-            functions = {*self._details[group["check"]].broken_functions, *self._details[group["check"]].needed_for}
+            functions = {*self._check_details[group["check"]].broken_functions, *self._check_details[group["check"]].needed_for}
             finding = next((finding for finding in group["findings"] if self._concerns_hosts(hosts, function, finding)), None)
             if finding and function in functions:
-                stages.append(Stage(stage_name, Status.WARNING, finding["message"], "operator", finding["remedy"]))
+                stages.append(Stage(stage_name, Status.WARNING, finding["message"], owner="operator", fix=finding["remedy"]))
         return stages
 
-    def provisional(self) -> Stage | None:
+    def transitional_stage(self) -> Stage | None:
         """Return a "server" stage if the port is in a transitional state or changed during the run, or None if it is stable.
 
-        The usual stages cannot be checked for such a port, so this one replaces them.
+        The usual stages cannot be checked for such a port, so this one replaces them. Its status follows the finding: BROKEN for "fail",
+        PROVISIONAL for "info", and otherwise UNKNOWN. Differences between Neutron and MidoNet are ignored here.
         """
         for finding in self._diagnosis["in_flux"]:
             if finding["subject"]["key"] != self._vm["port"] or finding["check"] == NEUTRON_SYNC_CHECK:
                 continue
             if finding["status"] == "fail":
-                return Stage("server", Status.BROKEN, finding["message"], "operator", finding["remedy"])
+                return Stage("server", Status.BROKEN, finding["message"], owner="operator", fix=finding["remedy"])
             status = Status.PROVISIONAL if finding["status"] == "info" else Status.UNKNOWN
             return Stage("server", status, finding["message"], fix=finding["remedy"])
         return None
 
-    def of_host(self) -> list[Stage]:
+    def host_problem_stages(self) -> list[Stage]:
         """Return a broken "host" stage for each host-level cause that affects the port, and a warning for other causes on its host."""
-        causes_on_host = self._causes_on_providers("connections")
+        causes_on_host = self._causes_on_providers(function="connections")  # provided by the port's own host alone
         stages = []
         for cause in self._diagnosis["causes"]:
-            is_affected = self._vm["port"] in affected_ports(cause) and not self._root_for_port(cause)
+            # A cause with a finding about the port itself is not host-level: port_problem_stages() reports it.
+            is_affected = self._vm["port"] in affected_ports(cause) and not self._finding_concerning_port(cause)
             if is_affected or cause in causes_on_host:
                 status = Status.BROKEN if is_affected else Status.WARNING
-                stages.append(Stage("host", status, cause["description"], "operator", cause["remedy"]))
+                stages.append(Stage("host", status, cause["description"], owner="operator", fix=cause["remedy"]))
         return stages
 
-    def of_port(self, stage_name: str) -> list[Stage]:
+    def port_problem_stages(self, stage_name: str) -> list[Stage]:
         """Return stages for the root causes and warnings about the port itself or the virtual objects that it uses.
 
         Args:
@@ -129,7 +134,7 @@ class Faults:
         stages = []
         for status, groups in ((Status.BROKEN, self._diagnosis["causes"]), (Status.WARNING, self._diagnosis["warnings"])):
             for group in groups:
-                finding = self._root_for_port(group)
+                finding = self._finding_concerning_port(group)
                 if finding and finding["check"] not in _CHECKS_COVERED_BY_STAGES and _stage_name_for(finding) == stage_name:
                     stages.append(self._as_stage(stage_name, status, finding))
         return stages
@@ -157,27 +162,28 @@ class Faults:
             return object_owner(self._topology, self._vm, uuid)
         return None if check == "topology.dead_ends" else "operator"
 
-    def _root_for_port(self, group: NumberedCause | WarningGroup) -> FindingEntry | None:
+    def _finding_concerning_port(self, group: NumberedCause | WarningGroup) -> FindingEntry | None:
         """Return the finding through which a root cause or a group of warnings concerns this port, or None if it does not.
 
         A finding about the port itself is preferred. If the port only appears among a cause's symptoms, the cause's first finding is used.
         """
         port_finding = next(filter(self._is_about_port, group["findings"]), None)
-        if port_finding or "symptoms" not in group:
+        is_warning_group = "symptoms" not in group
+        if port_finding or is_warning_group:
             return port_finding
         port_symptoms = (symptom for symptom in symptoms_of(cast("NumberedCause", group)) if symptom["subject"]["kind"] == "port")
         return group["findings"][0] if any(map(self._is_about_port, port_symptoms)) else None
 
     def _causes_on_providers(self, function: Function) -> list[NumberedCause]:
         """Return the root causes that have a failure on a host that provides this cloud function to the port."""
-        hosts = self._providers(function)
+        hosts = self._hosts_providing(function)
 
         def fails_on_provider(cause: NumberedCause) -> bool:
             return any(self._concerns_hosts(hosts, function, finding) for finding in _failures(cause))
 
         return [cause for cause in self._diagnosis["causes"] if fails_on_provider(cause)]
 
-    def _providers(self, function: Function) -> set[str]:
+    def _hosts_providing(self, function: Function) -> set[str]:
         """Return the hosts that provide a cloud function to this port: its own host, plus its gateways for "outside" and "tunnels"."""
         port_host = {self._host} if self._host else set()
         return port_host.union(self._gateways) if function in ("outside", "tunnels") else port_host
@@ -189,7 +195,7 @@ class Faults:
         hosts counts if the port's host is one of the two.
         """
         subject = finding["subject"]
-        if self._details[finding["check"]].impact in ("gateway", "outside"):
+        if self._check_details[finding["check"]].impact in ("gateway", "outside"):
             return function == "outside"
         if subject["kind"] == "object" or (subject["kind"] == "port" and subject["key"]):
             return False
@@ -205,6 +211,7 @@ class Faults:
         if is_about_tap or vm["port"] in (subject["key"], subject["name"], *(finding["values"].get(AFFECTED_PORTS) or ())):
             return True
         neutron_objects = {*vm["floating"], *(vm["security_groups"] or ()), *vm["security_group_names"]}
+        # The last word of a sync finding's subject is the object's address, name or UUID.
         return finding["check"] == NEUTRON_SYNC_CHECK and subject["name"].split()[-1] in neutron_objects
 
 

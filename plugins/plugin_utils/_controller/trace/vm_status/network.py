@@ -31,33 +31,33 @@ class Network(Struct, frozen=True):
     """A VM's port together with the simulation of its traffic through the virtual topology.
 
     Attributes:
-        needs: The simulation results for DHCP, metadata, egress and ingress.
+        prerequisites: The simulation results for DHCP, metadata, egress and ingress.
         service: The service that the user expects to be reachable on the VM, or ANY.
     """
 
     topology: Topology
     vm: ResolvedEndpoint
     faults: Faults
-    needs: VmPrerequisites
+    prerequisites: VmPrerequisites
     service: Service
 
-    def dhcp(self) -> list[Stage]:
+    def dhcp_stages(self) -> list[Stage]:
         """Return the "dhcp" stages, which show whether the VM can get a lease, or an empty list if DHCP does not apply to the port."""
-        if self.needs.dhcp is None:
+        if self.prerequisites.dhcp is None:
             return []
         subnet = self._subnet()
         if subnet and subnet.dhcp is False:
             fix = t("stage_fix.no_dhcp", command=remedy("`openstack subnet set --dhcp {}`", subnet.id))
             return [Stage("dhcp", Status.LIMITED, t("stage_text.no_dhcp", subnet=subnet.prefix), self._subnet_owner(subnet), fix)]
-        failure = self._failure_stage("dhcp", self.needs.dhcp)
+        failure = self._failure_stage("dhcp", self.prerequisites.dhcp)
         return self._with_host_faults("dhcp", failure or Stage("dhcp", Status.WORKS, t("stage_text.dhcp")))
 
-    def gateway(self) -> list[Stage]:
+    def gateway_stages(self) -> list[Stage]:
         """Return the "gateway" stage, which shows whether an enabled router has the VM's gateway address.
 
-        The list is empty if the VM has no gateway. egress() covers that case.
+        The list is empty if the VM has no gateway. egress_stages() covers that case.
         """
-        address = self.needs.gateway
+        address = self.prerequisites.gateway
         if address is None:
             return []
         bridge = self.topology.bridges.resolve(self.vm["network"])
@@ -68,31 +68,32 @@ class Network(Struct, frozen=True):
             return [self._drop_stage("gateway", drops.disabled_device(self.topology, router))]
         return [Stage("gateway", Status.WORKS, t("stage_text.gateway", address=address, router=names.device(self.topology, router)))]
 
-    def egress(self) -> list[Stage]:
+    def egress_stages(self) -> list[Stage]:
         """Return the "egress" stages, which show whether the VM can reach the outside.
 
         Faults on hosts are irrelevant, and left out, if the tenant's own settings block egress and the VM has no public address.
         """
-        simulated = self._outside_stage("egress", self.needs.egress, "egress")
-        is_isolated_by_tenant = simulated.owner == "tenant" and not self.needs.ingress
+        simulated = self._outside_stage("egress", self.prerequisites.egress)
+        has_public_address = bool(self.prerequisites.ingress)
+        is_isolated_by_tenant = simulated.owner == "tenant" and not has_public_address
         return [simulated] if is_isolated_by_tenant else self._with_host_faults("outside", simulated)
 
-    def ingress(self) -> list[Stage]:
+    def ingress_stages(self) -> list[Stage]:
         """Return the "ingress" stages, which show whether each of the VM's public addresses can be reached from outside.
 
         A restriction that may be deliberate counts as broken if it blocks the service that the user asked about.
         """
-        if not self.needs.ingress:
+        if not self.prerequisites.ingress:
             return [self._no_public_address_stage()]
         stages = []
-        for address, answers in self.needs.ingress.items():
-            simulated = self._outside_stage("ingress", answers, "ingress", address)
+        for address, answers in self.prerequisites.ingress.items():
+            simulated = self._outside_stage("ingress", answers, address)
             if simulated.status is Status.LIMITED and self.service != ANY:
                 simulated = replace(simulated, status=Status.BROKEN)
             stages += self._with_host_faults("outside", simulated)
         return stages
 
-    def groups(self) -> list[Stage]:
+    def security_group_stages(self) -> list[Stage]:
         """Return the "groups" stage, which shows what the port's security groups let in, or an empty list for a port not in Neutron."""
         if self.vm["port"] not in self.topology.neutron.ports:
             return []
@@ -103,14 +104,14 @@ class Network(Struct, frozen=True):
         text = t("stage_text.groups", allowed="; ".join(allowed))
         if self.service != ANY and not any(security_groups.covers(rule, self.service) for rule in rules):
             text = t("stage_text.not_allowed", groups=text, service=self.service)
-            return [Stage("groups", Status.BROKEN, text, "tenant", self._fix_to_allow("ingress"))]
+            return [Stage("groups", Status.BROKEN, text, owner="tenant", fix=self._fix_to_allow("ingress"))]
         if not rules:
-            return [Stage("groups", Status.LIMITED, text, "tenant", self._fix_to_allow("ingress"))]
+            return [Stage("groups", Status.LIMITED, text, owner="tenant", fix=self._fix_to_allow("ingress"))]
         return [Stage("groups", Status.WORKS, text)]
 
-    def metadata(self) -> list[Stage]:
+    def metadata_stages(self) -> list[Stage]:
         """Return the "metadata" stages, which show whether the VM can reach the metadata service."""
-        answer = self.needs.metadata
+        answer = self.prerequisites.metadata
         if answer is None or not self.faults.is_offered("metadata"):
             return [Stage("metadata", Status.SKIPPED, t("stage_text.no_metadata"))]
         # The topology does not show whether agents serve metadata themselves, so any simulated path will do. The host's checks cover that.
@@ -131,15 +132,15 @@ class Network(Struct, frozen=True):
             return [simulated]
         return self.faults.doubts_or_working(simulated, function)
 
-    def _outside_stage(self, name: str, answers: Mapping[Service, Answer], direction: str, address: str = "") -> Stage:
+    def _outside_stage(self, name: str, answers: Mapping[Service, Answer], address: str = "") -> Stage:
         """Return the "egress" or "ingress" stage for the worst simulation result among the services.
 
-        A filter that lets at least one service through is assumed to be deliberate.
+        A filter that lets at least one service through is assumed to be deliberate. If the security groups deny every service, the fix
+        suggests a rule to add.
 
         Args:
-            name: The name of the stage.
+            name: "egress" or "ingress".
             answers: The simulation result for each service.
-            direction: The direction of the security group rule to suggest if the groups deny every service.
             address: For ingress, the public address that was simulated.
         """
         passing_services = [str(service) for service, answer in answers.items() if answer.verdict is Reachability.REACHES]
@@ -147,10 +148,10 @@ class Network(Struct, frozen=True):
         failures = [stage for stage in stages if stage is not None]
         if not failures:
             return Stage(name, Status.WORKS, t(f"stage_text.{name}", address=address, services=", ".join(passing_services)))
-        worst = min(failures, key=lambda stage: list(Status).index(stage.status))
+        worst = min(failures, key=lambda stage: list(Status).index(stage.status))  # Status is ordered from worst to best
         if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
-            return replace(worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction))
+            return replace(worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction=name))
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
@@ -189,7 +190,7 @@ class Network(Struct, frozen=True):
         """Return the "gateway" stage for a gateway address that no router has.
 
         If it is the subnet's gateway and no other port has the address either, the subnet lacks a router, and the stage is LIMITED.
-        Otherwise the stage is skipped, and egress() shows whether traffic gets out.
+        Otherwise the stage is skipped, and egress_stages() shows whether traffic gets out.
         """
         text = t("stage_text.no_router", address=address)
         subnet = self._subnet()
@@ -204,7 +205,7 @@ class Network(Struct, frozen=True):
         if self.vm["port"] not in self.topology.neutron.ports:
             return Stage("ingress", Status.SKIPPED, t("stage_text.no_elastic_address"))
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
-        return Stage("ingress", Status.LIMITED, t("stage_text.no_floating_ip"), "tenant", t("stage_fix.no_floating_ip", command=command))
+        return Stage("ingress", Status.LIMITED, t("stage_text.no_floating_ip"), owner="tenant", fix=t("stage_fix.no_floating_ip", command=command))
 
     def _fix_to_allow(self, direction: str) -> str:
         """Return advice on allowing "ingress" or "egress" traffic: add a security group rule, or a group if the port has none."""

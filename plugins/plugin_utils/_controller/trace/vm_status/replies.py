@@ -28,20 +28,21 @@ def reply_stage(network: Network, probes: Sequence[VmProbe]) -> Stage | None:
         probes: The results of the probes on the port's tap.
     """
     requests = [probe for probe in probes if probe.service != "arp" and probe.answer in _ANSWERS]
-    from_outside = [probe for probe in requests if probe.source != network.needs.gateway]
+    from_outside = [probe for probe in requests if probe.source != network.prerequisites.gateway]
     if not from_outside:
         return None
     if any(probe.answer for probe in from_outside):
         return _services_stage(network, from_outside)
     arp_targets = _unanswered_neighbours(network, probes)
-    if network.needs.gateway in arp_targets:
-        text = t("stage_text.gateway_silent", address=network.needs.gateway)
-        return Stage("replies", Status.SUSPECT, text, "operator", t("stage_fix.troubleshoot"))
+    if network.prerequisites.gateway in arp_targets:
+        text = t("stage_text.gateway_silent", address=network.prerequisites.gateway)
+        return Stage("replies", Status.SUSPECT, text, owner="operator", fix=t("stage_fix.troubleshoot"))
     if any(probe.answer for probe in requests):
         # A port without a public address may be the VM's secondary port, which is not supposed to have a default route.
-        status = Status.SUSPECT if network.needs.ingress else Status.LIMITED
+        has_public_address = bool(network.prerequisites.ingress)
+        status = Status.SUSPECT if has_public_address else Status.LIMITED
         text = t("stage_text.only_local", arp_targets=", ".join(arp_targets[:2]))
-        return Stage("replies", status, text, "guest", t("stage_fix.only_local", gateway=network.needs.gateway))
+        return Stage("replies", status, text, owner="guest", fix=t("stage_fix.only_local", gateway=network.prerequisites.gateway))
     return _services_stage(network, from_outside)
 
 
@@ -57,17 +58,18 @@ def _unanswered_neighbours(network: Network, probes: Sequence[VmProbe]) -> list[
 def _services_stage(network: Network, probes: Sequence[VmProbe]) -> Stage:
     """Return the "replies" stage for the VM's answers to probes from outside.
 
-    Only the services that its security groups open to the outside are expected to answer.
+    Only the services that its security groups open to the outside are expected to answer. The stage is skipped if no probe was
+    expected to get an answer and none did.
     """
     text = t("stage_text.replies", results="; ".join(t(f"vm_answer.{probe.answer or 'none'}", service=probe.service) for probe in probes))
-    published = {(address, str(service)) for address, service in network.needs.published}
+    published = {(address, str(service)) for address, service in network.prerequisites.published}
     expected = [probe for probe in probes if (probe.destination, probe.service) in published]
     # Many VMs ignore pings, so ping only counts if no TCP port is open to the outside.
     expected = [probe for probe in expected if probe.service != "icmp"] or expected
     failing = [probe for probe in expected if probe.answer not in _SUCCESSFUL_ANSWERS]
     if not failing:
         return Stage("replies", Status.WORKS if any(probe.answer for probe in probes) else Status.SKIPPED, text)
-    return Stage("replies", _failure_status(network, failing, expected), text, "guest", t("stage_fix.replies"))
+    return Stage("replies", _failure_status(network, failing, expected), text, owner="guest", fix=t("stage_fix.replies"))
 
 
 def _failure_status(network: Network, failing: Sequence[VmProbe], expected: Sequence[VmProbe]) -> Status:

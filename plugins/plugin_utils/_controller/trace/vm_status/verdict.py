@@ -23,7 +23,7 @@ from ..observe.probes import VmProbe
 from ..vm_prerequisites import simulate_prerequisites
 from .attachment import HostedPort, nova_stage
 from .faults import Faults
-from .liveness import address_stages, with_late_binding
+from .liveness import address_stages, with_late_binding_hint
 from .network import Network
 from .replies import reply_stage
 from .stage import Stage, Status
@@ -79,7 +79,7 @@ class Verdict(Struct, frozen=True):
 
     @property
     def summary(self) -> str:
-        """The last line of a run. It only names the deciding stage, because that stage's text is printed just above."""
+        """The final line of the output: who has to act, and the name of the deciding stage, whose full text is printed just above."""
         name = self.deciding[0].name if self.deciding else ""
         label = t(f"stage_name.{name}") if name else ""
         return t("action.summary", action=self.action, stage=label)
@@ -117,9 +117,9 @@ def evaluate_vm_status(topology: Topology, diagnosis: Diagnosis, ports: Sequence
     stages_by_port = []
     for port in ports:
         faults = Faults(topology, diagnosis, port.vm, port.host, port.gateways)
-        hosted = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
+        hosted_port = HostedPort(topology, port.vm, faults, port.facts, port.vm_state)
         network = Network(topology, port.vm, faults, simulate_prerequisites(topology, port.vm, service, explainer), service)
-        stages_by_port.append(_without_repeats(_port_stages(hosted, network, port.probes)))
+        stages_by_port.append(_without_repeats(_port_stages(hosted_port, network, port.probes)))
     return VmStatus(stages_by_port, decide(list(chain.from_iterable(stages_by_port))))
 
 
@@ -128,7 +128,7 @@ def _non_vm_status(endpoint: ResolvedEndpoint) -> VmStatus:
     endpoint_problems = [Stage("address", Status.BROKEN, problem) for problem in endpoint["troubles"]]
     outcome: Outcome = "faults" if endpoint_problems else "healthy"
     verdict = Verdict(outcome, None, t("action.not_a_vm", role=endpoint["role"]), endpoint_problems)
-    return VmStatus([[]], verdict)
+    return VmStatus(stages=[[]], verdict=verdict)
 
 
 def _portless_vm_status(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
@@ -139,26 +139,26 @@ def _portless_vm_status(topology: Topology, vm: ResolvedEndpoint) -> VmStatus:
     return VmStatus([[stage]], decide([stage]))
 
 
-def _port_stages(hosted: HostedPort, network: Network, probes: Sequence[VmProbe]) -> list[Stage]:
+def _port_stages(hosted_port: HostedPort, network: Network, probes: Sequence[VmProbe]) -> list[Stage]:
     """Return all stages of one port, in the order in which decide() should consider them.
 
     A stage comes before the stages that depend on it, and those that cut the VM off come before those that only impair it. If a stage on
     the host has failed, only the security groups are evaluated in addition.
     """
-    on_host = hosted.stages()
+    on_host = hosted_port.stages()
     if any(stage.status in _FAILED for stage in on_host):
-        return [*on_host, *network.groups()]
-    dhcp = network.dhcp()
-    address = [_attribute_to_dhcp(with_late_binding(hosted, stage), dhcp) for stage in address_stages(hosted, probes)]
-    gateway = network.gateway()
-    paths = [*gateway, *hosted.tunnels(), *network.egress(), *network.ingress(), *network.groups(), *network.metadata()]
+        return [*on_host, *network.security_group_stages()]
+    dhcp = network.dhcp_stages()
+    address = [_attribute_to_dhcp(with_late_binding_hint(hosted_port, stage), dhcp) for stage in address_stages(hosted_port, probes)]
+    gateway = network.gateway_stages()
+    paths = [*gateway, *hosted_port.tunnel_stages(), *network.egress_stages(), *network.ingress_stages(), *network.security_group_stages(), *network.metadata_stages()]
     # Do not report a virtual object again if a broken stage already blames it.
-    blamed_ids = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN}
-    object_stages = [stage for stage in network.faults.of_port("topology") if stage.subject not in blamed_ids - {""}]
+    blamed_ids = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN and stage.subject}
+    object_stages = [stage for stage in network.faults.port_problem_stages("topology") if stage.subject not in blamed_ids]
     # Without its address or a router, a VM cannot reply, whatever services it runs.
     can_reply = all(stage.status in (Status.WORKS, Status.WARNING) for stage in (*address, *gateway))
     replies = reply_stage(network, probes) if can_reply else None
-    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *object_stages, *network.faults.of_host()]
+    return [*on_host, *dhcp, *address, *paths, *filter(None, [replies]), *object_stages, *network.faults.host_problem_stages()]
 
 
 def _attribute_to_dhcp(address: Stage, dhcp: Sequence[Stage]) -> Stage:

@@ -50,8 +50,8 @@ def test_without_its_port_every_local_flow_may_be_from_the_tap():
 
 def test_the_window_includes_its_ends_and_needs_both():
     assert [tap().is_in_window(time) for time in (99.9, 100, 105, 105.1)] == [False, True, True, False]
-    assert tap(window=[100.0]).window == []
-    assert tap(seconds=0.2).seconds == 1
+    assert tap(window=[100.0]).sampling_window == []
+    assert tap(seconds=0.2).flow_interval_s == 1
 
 
 def test_flows_of_the_tap_are_counted_by_the_larger_of_list_and_totals():
@@ -147,7 +147,7 @@ def test_the_outside_is_attached_at_each_uplink_of_a_known_host():
 
 def test_a_host_without_facts_raises_nothing():
     for one in (tap(facts=None), tap(routes=None, neighbours=None, datapath=None, path_flows=None)):
-        assert (one.port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (None, None, None, "", [])
+        assert (one.datapath_port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (None, None, None, "", [])
         assert (one.drops_by_reverse_path, one.sent_full_size_pings, one.estimate_flowless_packets()) == (False, False, 0)
     assert phrase_keys(tap(facts=None).why_no_flows()) == ["silent"]
     assert (tap(counters=[]).received_on_other_taps(), tap(routes=[route()], routing_rules=None).route_to(PEER)) == (0, route())

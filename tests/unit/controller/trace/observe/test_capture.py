@@ -122,10 +122,10 @@ def test_identity_survives_nat_and_tells_packets_apart():
 def test_later_fragments_follow_their_first():
     later = packet(1, UDP, later_fragment=True)
     strangers = [replace(later, **change) for change in ({"ip_id": 2}, {"source": REMOTE}, {"destination": REMOTE}, {"protocol": TCP})]
-    capture = Capture([DATAGRAM, ECHO, *strangers, later, replace(DATAGRAM, words=(1,) * 7)])
+    capture = Capture([DATAGRAM, ECHO, *strangers, later, replace(DATAGRAM, header_words=(1,) * 7)])
     assert capture.select_with_fragments(lambda one: one.later_fragment or one == DATAGRAM) == [
         DATAGRAM,
-        replace(later, words=DATAGRAM.words),
+        replace(later, header_words=DATAGRAM.header_words),
     ]
     assert Capture([ECHO], hit_limit=True).filter(lambda one: False) == Capture([], hit_limit=True)
 

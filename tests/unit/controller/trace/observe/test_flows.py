@@ -22,7 +22,7 @@ def gets_errors(*evidence, **options):
 
 def test_sums_allow_for_the_packet_that_created_a_flow():
     some = [sent(4, 100, packets=9).flow, sent(0, 700, packets=0).flow, sent(2, 42, arp=True).flow]
-    assert (flows.count_packets(some), flows.count_min_packets(some), flows.count_lifetime_packets(some)) == (6, 7, 10)
+    assert (flows.count_packets(some), flows.count_packets_at_least_one_per_flow(some), flows.count_lifetime_packets(some)) == (6, 7, 10)
     assert (flows.count_bytes(some), flows.mean_frame_sizes(some), flows.largest_frame_size(some)) == (484, {100, 42}, 700)
     assert flows.active_ip_flows([*some, sent(active=False).flow]) == some[:2]
 

@@ -90,7 +90,7 @@ def test_only_large_means_every_flow():
 
 
 def test_arp_counts_only_while_it_is_active():
-    assert [forward(one).asks_by_arp for one in (sent(arp=True), sent(arp=True, active=False), sent())] == [True, False, False]
+    assert [forward(one).sends_arp_for_receiver for one in (sent(arp=True), sent(arp=True, active=False), sent())] == [True, False, False]
 
 
 def test_a_foreign_source_is_one_that_the_tap_sends_to_the_receiver():
