@@ -103,7 +103,7 @@ def test_a_dead_route_is_the_tenants_if_neutron_has_it(is_in_neutron, owner):
     subject = {"kind": "object", "host": "", "name": "route", "key": route.id}
     finding = {"check": "topology.promises", "subject": subject, "values": {"vm_ports": [vm["port"]]}, "message": "", "remedy": ""}
     diagnosis = {"functions": [], "causes": [{"findings": [finding]}], "warnings": [], "unknown": [], "in_flux": []}
-    [stage] = Faults(topology, diagnosis, vm, None, []).of_port("topology")
+    [stage] = Faults(topology, diagnosis, vm, None, []).port_problem_stages("topology")
     assert (stage.status, stage.owner) == (Status.BROKEN, owner)
 
 
