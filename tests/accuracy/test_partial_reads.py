@@ -110,7 +110,7 @@ def test_the_part_gives_the_answer_of_the_whole(state: str, most_read_whole: int
     read_whole = 0
     for user_query in answered + refused:
         part = read(tree, user_query.names)
-        assert part.is_part
+        assert part.is_partial_read
         if needs_whole(part, [user_query]):
             read_whole += 1
             continue

@@ -75,7 +75,7 @@ def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_vm_is_kept(cl
     screen, record = cloud.locate("t0/web1")
     assert f'VM "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
     assert [host for host in record.hosts() if record.has_output(host, "vm.libvirt")] == ["compute01", "compute02"]
-    assert topology_of(record).is_part
+    assert topology_of(record).is_partial_read
     assert "Callback dispatch" not in screen
 
 

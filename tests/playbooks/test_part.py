@@ -29,4 +29,4 @@ def test_the_whole_is_read_only_for_a_fault(ansible, command):
         ended = ansible.run(*command, "-i", str(inventory), MIDO_ZOOKEEPER_HOSTS=server.address)
         assert "lost a chain" in " ".join(ended.output.split()) and lists_all_rules in server.requests, ended.output
     if command is TRACE:
-        assert [topology_of(Record.open(path)).is_part for path in ansible.records()] == [True, False]
+        assert [topology_of(Record.open(path)).is_partial_read for path in ansible.records()] == [True, False]

@@ -129,7 +129,7 @@ def _caveats_of_answers(topology: Topology) -> Iterator[str]:
     """
     if current_outages := outages(topology):
         yield t("matrix.real_state", outages=", ".join(current_outages))
-    if not topology.is_part and not topology.ports.is_intact:
+    if not topology.is_partial_read and not topology.ports.is_intact:
         yield t("matrix.unread", names=topology.ports.label)
 
 

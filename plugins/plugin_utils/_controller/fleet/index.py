@@ -117,12 +117,12 @@ class Fleet(Struct, dict=True):
 
         They are if the output of these commands is complete, or if a deliberately partial read of NSDB ran to its end.
         """
-        return self.is_complete(*command_ids) or self.topology.is_finished_part
+        return self.is_complete(*command_ids) or self.topology.is_finished_partial_read
 
     @cached_property
     def knows_bindings(self) -> bool:
         """Whether all port bindings are known, or at least all bindings of the hosts that a confirmation round searched NSDB for."""
-        covers_searched_hosts = self.topology.is_finished_part and bool(self.topology.searched_hosts)
+        covers_searched_hosts = self.topology.is_finished_partial_read and bool(self.topology.searched_hosts)
         return covers_searched_hosts or self.is_complete(_REST_COMMAND, "topology.rest_details")
 
     def knows_zones(self, *command_ids: str) -> bool:
@@ -132,7 +132,7 @@ class Fleet(Struct, dict=True):
 
     def knows_routers(self, *command_ids: str) -> bool:
         """Return whether these commands read all routers and their ports, and none of them is malformed."""
-        if self.topology.is_finished_part:  # a finished partial read includes every router with an uplink
+        if self.topology.is_finished_partial_read:  # a finished partial read includes every router with an uplink
             return not self.topology.broken
         routers = self.topology.routers
         return self.is_complete(*command_ids) and not routers.malformed and all(router.ports.is_whole for router in routers.values())

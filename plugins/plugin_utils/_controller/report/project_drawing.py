@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from ..texts import t
 from ..texts.plain import natural
 from ..topology.explain import names
-from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutrons_own
+from ..topology.model import Bridge, Device, PoolMember, Port, Router, Topology, Vip, group_by, is_neutron_service_port
 
 Kind = Literal["network", "router", "balancer", "vm", "port"]
 Broken = Mapping[str, str]  # a description of each fault, by the UUID of a port, VM, network, router or floating IP
@@ -139,7 +139,7 @@ class Drawings:
         """Return whether ports, devices or Neutron's objects may be missing because the topology was not read completely."""
         topology = self._topology
         is_intact = all(objects.is_intact for objects in (topology.ports, topology.bridges, topology.routers))
-        return topology.is_part or topology.neutron_copy_failed or not is_intact
+        return topology.is_partial_read or topology.neutron_copy_failed or not is_intact
 
     def _is_for_a_vm(self, port: Port) -> bool:
         """Return whether a port is meant for a VM: a bridge port that is bound to a host or known to Neutron.
@@ -148,7 +148,7 @@ class Drawings:
         """
         neutron_port = self._topology.neutron.ports.get(port.id)
         is_in_use = port.is_bound or neutron_port is not None
-        return port.kind == "bridge" and is_in_use and not port.peer_id and not is_neutrons_own(neutron_port)
+        return port.kind == "bridge" and is_in_use and not port.peer_id and not is_neutron_service_port(neutron_port)
 
     # Choosing and arranging the devices
 

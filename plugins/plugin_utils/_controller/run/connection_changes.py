@@ -107,7 +107,7 @@ def _compare_topologies(earlier: Topology, later: Topology, context: _Context) -
 
 def _is_comparable(topology: Topology) -> bool:
     """Return whether the topology was read for the whole cloud, including its ports and rules."""
-    return not topology.is_part and topology.ports.was_read and topology.rules.was_read
+    return not topology.is_partial_read and topology.ports.was_read and topology.rules.was_read
 
 
 def _should_have_topology(record: Record) -> bool:

@@ -12,7 +12,7 @@ from msgspec import Struct
 from ..network.endpoint import Endpoint
 from ..network.ip import is_ipv4
 from .explain import names
-from .model import MacEntry, Port, Topology, group_by, is_neutrons_own
+from .model import MacEntry, Port, Topology, group_by, is_neutron_service_port
 
 
 class RunningVm(Struct, frozen=True, order=True):
@@ -34,7 +34,7 @@ class RunningVm(Struct, frozen=True, order=True):
 
 def has_running_vm(topology: Topology, port: Port) -> bool:
     """Return whether a VM runs on a port: it is an active bridge port, and not one of Neutron's service ports."""
-    return port.kind == "bridge" and port.is_active and not is_neutrons_own(topology.neutron.ports.get(port.id))
+    return port.kind == "bridge" and port.is_active and not is_neutron_service_port(topology.neutron.ports.get(port.id))
 
 
 class RunningVms:

@@ -42,9 +42,9 @@ def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
     It does if the partial read did not finish, if a packet leaves the part that was read, or if a fault shows up, because explaining a
     fault takes the whole topology.
     """
-    if not topology.is_part:
+    if not topology.is_partial_read:
         return False
-    if not topology.is_finished_part:
+    if not topology.is_finished_partial_read:
         return True
     explainer = DropExplainer(topology)
     return not all(_is_part_sufficient(topology, user_query, explainer) for user_query in user_queries)

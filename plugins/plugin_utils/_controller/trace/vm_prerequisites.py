@@ -13,7 +13,7 @@ from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import ANY, PING, Service
 from ..topology.explain import security_groups
-from ..topology.model import GroupRule, NotSimulated, Topology, is_neutrons_own
+from ..topology.model import GroupRule, NotSimulated, Topology, is_neutron_service_port
 from ..topology.traceroute import Answer, DropExplainer, Question, ask
 from ..topology.traceroute.next_hop import next_hop
 from .endpoints.resolve import ResolvedEndpoint, resolve_endpoint
@@ -76,7 +76,7 @@ def simulate_prerequisites(topology: Topology, vm: ResolvedEndpoint, service: Se
         return ask(topology, question, explainer=explainer)
 
     is_shared_address = bool(vm["role"])
-    has_no_lease = is_shared_address or is_neutrons_own(topology.neutron.ports.get(vm["port"]))  # such as a DHCP agent's port
+    has_no_lease = is_shared_address or is_neutron_service_port(topology.neutron.ports.get(vm["port"]))  # such as a DHCP agent's port
     outbound = _open_services(topology, vm, "egress")
     inbound = _open_services(topology, vm, "ingress") if service == ANY else [Traffic(service).simulated]
     return VmPrerequisites(

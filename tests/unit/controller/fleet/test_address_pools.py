@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.topology.address_pools import _full_networks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import model
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.neutron import neutron_object
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.neutron import decode_neutron_object
 
 
 def pool(end: object) -> list[dict[str, object]]:
@@ -22,7 +22,7 @@ def full(*pools_by_subnet: object, owner: str = "compute:nova", networks: str = 
         for number, pools in enumerate(pools_by_subnet)
     ]
     neutron = model.NeutronObjects()
-    neutron.subnets.fill([neutron_object(model.NeutronSubnet, "api", subnet) for subnet in subnets])
+    neutron.subnets.fill([decode_neutron_object(model.NeutronSubnet, "api", subnet) for subnet in subnets])
     neutron.ports.fill([model.NeutronPort(id=network, network_id=network, kind=owner, addresses=["10.0.0.2"]) for network in networks])
     return [entry.kind for entry in _full_networks(neutron) if entry.networks]
 

@@ -67,7 +67,7 @@ def test_an_inactive_port_is_marked_but_not_as_broken():
 
 
 def test_a_long_list_is_folded_but_not_what_is_chosen_or_broken():
-    topology = Topology(is_part=True)
+    topology = Topology(is_partial_read=True)
     topology.bridges.fill([Bridge("net")])
     topology.ports.fill(Port(f"p{number}", "bridge", "net", host_id="host", interface=f"tap{number}") for number in range(80))
     topology.link()

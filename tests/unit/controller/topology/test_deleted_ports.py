@@ -121,15 +121,15 @@ def test_a_missing_member_is_a_fault_beside_a_leftover():
 
 def test_an_entry_with_a_port_is_no_leftover():
     topology = topology_of(with_extra("10.0.1.77"))
-    topology.address_groups[WEB].claimed = frozenset(["10.0.1.77"])
+    topology.address_groups[WEB].addresses_with_port = frozenset(["10.0.1.77"])
     assert list(found(topology)) == [Kind.TOO_OPEN]
 
 
 def test_nsdb_names_the_ports_of_real_members():
     snapshot = recorded_nsdb.output_of(recorded_nsdb.recording("5.6.0-neutron-tree"))
     groups = recorded_cloud.from_outputs(recorded_nsdb.redacted(snapshot)).address_groups.values()
-    assert any(group.claimed for group in groups)
-    assert all(group.claimed == group.member_set for group in groups)
+    assert any(group.addresses_with_port for group in groups)
+    assert all(group.addresses_with_port == group.member_set for group in groups)
 
 
 def test_midonet_before_5_0_leaves_nothing():

@@ -50,7 +50,7 @@ def test_a_part_gives_the_answer_of_the_whole(name):
 
 def test_a_fault_on_the_path_needs_the_whole(tree):
     part = read(tree, OUTWARDS.names)
-    assert part.is_part and not needs_whole(part, [OUTWARDS])
+    assert part.is_partial_read and not needs_whole(part, [OUTWARDS])
     port = part.ports[resolve_endpoint(part, "10.0.0.11")["port"]]
     del tree[f"{MODELS}/Chain/{port.in_filter}"]
     assert needs_whole(read(tree, OUTWARDS.names), [OUTWARDS])

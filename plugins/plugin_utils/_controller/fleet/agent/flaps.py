@@ -64,8 +64,8 @@ def _deletion_times_ms(history: History[Topology], kind: str) -> dict[str, list[
     """
     times = defaultdict(list)
     for transaction in history.transactions:
-        ends_session = bool(transaction.ending)
-        if (ends_session and kind == "PortActive") or transaction.time_ms < history.time_of(LAST_HOUR):
+        ends_session = bool(transaction.session_end)
+        if (ends_session and kind == "PortActive") or transaction.time_ms < history.to_epoch_ms(LAST_HOUR):
             continue
         deleted_paths = [write.node["at"] for write in transaction.writes if write.kind == kind and write.new is None]
         for uuid in {component for path in deleted_paths for component in path}:

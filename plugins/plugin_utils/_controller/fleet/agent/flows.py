@@ -292,7 +292,7 @@ def _outdated_at(recent_window: HistoryWindow | None, replay: FlowReplay, path: 
     Args:
         path: The UUIDs of the topology objects that decide what happens to the flow's packet.
     """
-    write_times_s = map(replay.revalidator.topology.versions.get, path)
+    write_times_s = map(replay.revalidator.topology.write_times_s.get, path)
     written_at = max(filter(None, write_times_s), default=0)
     if recent_window is None or written_at * 1000 > recent_window.history.until_ms:
         return written_at or None

@@ -178,7 +178,7 @@ def _binding_age_s(topology: Topology, port: Port, at_least_s: int = 0) -> int |
         ages_s.append(topology.last_changes.get(port.host_id, last_write).age_s)
     history = topology.history
     # ZooKeeper's transaction log helps only if it reaches the port's last write.
-    if history and topology.versions.get(port.id, 0) * 1000 <= history.until_ms:
+    if history and topology.write_times_s.get(port.id, 0) * 1000 <= history.until_ms:
         bound_ms = max(history.binding_times_ms(port.id), default=history.since_ms)
         ages_s.append((history.until_ms - bound_ms) // 1000)
     return max(ages_s)

@@ -198,7 +198,7 @@ class ProbeNetwork(Struct, kw_only=True):
 def build_test_networks(fleet: Fleet) -> Built[list[ProbeNetwork] | None]:
     """List the virtual networks of other connectivity tests, running or killed; null if the API did not list its chains."""
     shared = fleet.topology_evidence("topology.rest")
-    if fleet.topology.is_part:
+    if fleet.topology.is_partial_read:
         return None, about("unknown", fleet.topology.origin.reason, shared=shared)
     if not fleet.topology.chains.was_read:
         return None, about("not_applicable", f"{fleet.topology.origin.source_name} did not list its chains", shared=shared)

@@ -297,7 +297,7 @@ def _unreachable_peers(fleet: Fleet, zones_by_host: dict[str, _ZoneIds]) -> tupl
     for host in fleet.agents:
         if host.is_in("gateway"):
             unreachable.setdefault(host.name, set()).update(_unreachable_computes(fleet, host, zones_by_host))
-    return unreachable, is_complete and fleet.topology.ports.was_read and not fleet.topology.is_part
+    return unreachable, is_complete and fleet.topology.ports.was_read and not fleet.topology.is_partial_read
 
 
 def _hosts_on_bridges(fleet: Fleet, zones_by_host: dict[str, _ZoneIds]) -> Iterable[dict[_ZoneIds, set[str]]]:
@@ -349,7 +349,7 @@ def _unreachable_computes(fleet: Fleet, gateway: Host, zones_by_host: dict[str, 
 def _possible_computes_outside_run(fleet: Fleet) -> set[str]:
     """Return the live agents outside the run that have a port on a virtual bridge, or all of them if some ports were not read."""
     agents = agents_outside_run(fleet)
-    if not fleet.topology.ports.was_read or fleet.topology.is_part:
+    if not fleet.topology.ports.was_read or fleet.topology.is_partial_read:
         return set(agents.values())
     return {agents[port.host_id] for port in fleet.topology.ports.values() if port.kind == "bridge" and port.host_id in agents}
 

@@ -37,9 +37,9 @@ def build_full_networks(fleet: Fleet) -> Built[Iterable[FullNetworks] | None]:
     topology = fleet.topology
     if not topology.ports.was_read:
         return None, about("unknown", topology.origin.reason or "the REST API did not list ports")
-    for neutron in (topology.neutrons_own, topology.neutron):  # prefer Neutron's own lists to MidoNet's copy
+    for neutron in (topology.neutron_api_objects, topology.neutron):  # prefer Neutron's own lists to MidoNet's copy
         has_pools = any(subnet.pools for subnet in neutron.subnets.values())
-        if has_pools and neutron.ports.was_read and not topology.is_part:
+        if has_pools and neutron.ports.was_read and not topology.is_partial_read:
             return _full_networks(neutron), about(shared=fleet.topology_evidence("topology.rest"))
     return None, about("not_applicable", "the record has no allocation pools")
 

@@ -100,7 +100,7 @@ def build_neutron_service(fleet: Fleet) -> Built[Iterable[NeutronService] | None
 
 def _has_neutron(topology: Topology) -> bool:
     """Return whether the cloud is known to use Neutron: MidoNet's copy or Neutron's own lists contain a network or a port."""
-    return any(side.networks or side.ports for side in (topology.neutron, topology.neutrons_own))
+    return any(side.networks or side.ports for side in (topology.neutron, topology.neutron_api_objects))
 
 
 def _why_not_comparable(response: NeutronResponse) -> str:

@@ -84,7 +84,7 @@ def build_topology_problems(fleet: Fleet, verifier: Verifier) -> Built[Iterable[
 
     Null if the ports were not read, or only a part of the topology was.
     """
-    if not fleet.topology.ports.was_read or fleet.topology.is_part:
+    if not fleet.topology.ports.was_read or fleet.topology.is_partial_read:
         return None, _about_missing_ports(fleet)
     return verifier(fleet.topology), about(shared=_shared_evidence(fleet))
 
@@ -107,7 +107,7 @@ def build_broken_nodes(fleet: Fleet) -> Built[Iterable[BrokenNode] | None]:
     if not topology.origin.host:  # no host read the topology
         return None, _about_missing_ports(fleet)
     entries = [_broken_node(topology, broken) for broken in topology.all_broken()]
-    if not entries and topology.is_part:
+    if not entries and topology.is_partial_read:
         return None, _about_missing_ports(fleet)
     if not entries and not fleet.has_read_nsdb:
         return None, about("not_applicable", "the topology was not read from NSDB")
@@ -213,7 +213,7 @@ def _why_incomplete(topology: Topology) -> str | None:
     was_read_from_nsdb = bool(snapshot_info)
     if snapshot_info and snapshot_info.unread:
         return f"{snapshot_info.unread:,} of NSDB's {snapshot_info.nodes:,} nodes could not be read"
-    if topology.is_part:
+    if topology.is_partial_read:
         return "only the part that one question needs was read"
     if missing := gaps(topology):
         where = "" if was_read_from_nsdb else " through the API, and no host could read NSDB"

@@ -158,7 +158,7 @@ def _vm_ports(fleet: Fleet) -> Iterator[VmPort]:
 
     For a port that is administratively down, the entry also identifies the VM and explains how to enable the port.
     """
-    neutron_ports = fleet.topology.neutrons_own.ports or fleet.topology.neutron.ports
+    neutron_ports = fleet.topology.neutron_api_objects.ports or fleet.topology.neutron.ports
     for port in fleet.topology.ports.values():
         host = fleet.by_name.get(fleet.name_by_host_id(port.host_id or ""))
         interface = port.interface

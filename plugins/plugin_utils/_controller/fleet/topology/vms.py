@@ -10,7 +10,7 @@ from msgspec.structs import asdict, replace
 
 from ...model import Attachment, Vm
 from ...topology.explain import names
-from ...topology.model import NotSimulated, Port, Topology, is_neutrons_own
+from ...topology.model import NotSimulated, Port, Topology, is_neutron_service_port
 from ...topology.relations import distances_from, floating_ips
 from ...topology.vm_state import has_ended, uncollected_hosts
 from ..agent.bindings import tap_name
@@ -99,7 +99,7 @@ def hosts_with_unknown_vms(fleet: Fleet) -> list[str]:
     whose NSDB ID is unknown, so those hosts are returned.
     """
     topology = fleet.topology
-    if not (topology.ports.is_intact or topology.is_finished_part):
+    if not (topology.ports.is_intact or topology.is_finished_partial_read):
         return [host.name for host in fleet.agents]
     if all(binding.host for binding in fleet.bindings):
         return []
@@ -140,7 +140,7 @@ def _unbound_vms(topology: Topology, ports_in_use: Collection[str]) -> Iterator[
 
     Such a port is unbound or missing in MidoNet, which may be the very fault that is being diagnosed.
     """
-    for port in {**topology.neutron.ports, **topology.neutrons_own.ports}.values():
+    for port in {**topology.neutron.ports, **topology.neutron_api_objects.ports}.values():
         owner = topology.owner(port.id)
         if owner.server and port.id not in ports_in_use:
             network = names.device(topology, port.network_id or "")
@@ -170,7 +170,7 @@ def _vms_in_use(fleet: Fleet, running_ports: Collection[str]) -> list[Vm]:
     vms = []
     for port in topology.ports.values():
         is_in_use = port.host_id or port.id in running_ports
-        if port.kind != "bridge" or not is_in_use or is_neutrons_own(topology.neutron.ports.get(port.id)):
+        if port.kind != "bridge" or not is_in_use or is_neutron_service_port(topology.neutron.ports.get(port.id)):
             continue
         addresses = [floating_ip.address for floating_ip in floating_ips(topology, port.id)]
         is_public = bool(addresses) or port.device_id in topology.neutron.external_networks

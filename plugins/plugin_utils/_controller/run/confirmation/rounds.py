@@ -226,8 +226,8 @@ class ConfirmationRound:
             result_keys = product([finding.check], (finding.subject.host, _ANY), (finding.subject.key, _ANY))
             if not self._blind_spots.isdisjoint(result_keys):
                 return True
-        if self.topology.is_part:
-            return not self.topology.is_finished_part
+        if self.topology.is_partial_read:
+            return not self.topology.is_finished_partial_read
         if problem.kind == "object":
             return not self._has_every_object
         return not self.topology.ports.is_intact
@@ -277,7 +277,7 @@ class Confirmation(Struct):
         unconfirmed = find_unconfirmed(record, check_config, results, confirmation._initial_comparison_findings())
         topology = topology_of(record)
         confirmation.port_states = _port_states(topology)
-        confirmation.oldest_version = min(topology.versions.values(), default=0)
+        confirmation.oldest_version = min(topology.write_times_s.values(), default=0)
         confirmation.plan_resampling(check_config)
         if not unconfirmed and not confirmation.resampling.inconclusive:
             return confirmation
@@ -712,7 +712,7 @@ class Confirmation(Struct):
             The first snapshot has versions only for its newest objects. A partial one also has them for older objects, which must not look
             like a write.
             """
-            return max(topology.versions.get(uuid, 0), self.oldest_version)
+            return max(topology.write_times_s.get(uuid, 0), self.oldest_version)
 
         claims = {claim: list(map(version, UUID.findall(claim))) for finding in findings for claim in self._claims(finding)}
         subjects = [finding.subject for finding in findings]

@@ -154,7 +154,7 @@ def _writes_may_explain_gaps(topology: Topology) -> bool:
 
 def is_consistent_snapshot(topology: Topology) -> bool:
     """Return whether nothing was written to NSDB while the snapshot was read, or in the _QUIET_PERIOD_S seconds before."""
-    ages_s = chain((change.age_s for change in topology.changes), topology.copy_ages_s.values())
+    ages_s = chain((change.age_s for change in topology.changes), topology.neutron_copy_ages_s.values())
     return not topology.overlaps_writes and not topology.changing and all(age_s >= _QUIET_PERIOD_S for age_s in ages_s)
 
 

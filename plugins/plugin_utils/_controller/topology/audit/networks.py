@@ -12,7 +12,7 @@ from ..explain import api_repairs, drops, names
 from ..explain.api_repairs import Request, rebuild, repair, resend
 from ..explain.names import NamedObject
 from ..explain.remedies import midonet_cli, remedy, route_addition
-from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutrons_own
+from ..model import Bridge, NeutronPort, NeutronSubnet, Port, Subnet, Topology, is_neutron_service_port
 from ..relations import subnet_of
 from ..simulation.dhcp import settings_for
 from .cloud import Cloud, Kind, Problem
@@ -112,7 +112,7 @@ def _missing_subnet_fix(cloud: Cloud, neutron_subnet: NeutronSubnet) -> str:
 
     Updating the subnet afterwards restores its metadata route, and updating its ports restores their DHCP entries.
     """
-    ports = [port for port in cloud.neutron_ports_on(neutron_subnet.network_id) if not is_neutrons_own(port)]
+    ports = [port for port in cloud.neutron_ports_on(neutron_subnet.network_id) if not is_neutron_service_port(port)]
     in_subnet = [port for port in ports if any(contains(neutron_subnet.prefix, address) for address in port.addresses or ())]
     requests = [*api_repairs.recreate(api_repairs.SUBNETS, neutron_subnet.id), api_repairs.update(api_repairs.SUBNETS, neutron_subnet.id)]
     requests += [api_repairs.update(api_repairs.PORTS, port.id) for port in in_subnet]

@@ -105,7 +105,7 @@ class Attribution:
                 receivers & headers_in_scope(space, located, witness.connection, [space.client, space.server]),
                 is_for_any_sender=False,
             )
-        sender_devices = self._cloud.home_of(sender.passing.port_id)
+        sender_devices = self._cloud.local_devices(sender.passing.port_id)
         behind_edit = self._receivers_behind(located, witness, sender_devices)
         receivers = behind_edit or self._receivers_as_far_as(witness, sender_devices)
         is_for_any_sender = bool(behind_edit) and not _tests_sender_address(located)
@@ -131,7 +131,7 @@ class Attribution:
             return receiver
         port = self._topology.ports.get(segment.port or "")
         devices = {segment.device, port.peer.device_id} if port and port.peer else {segment.device}
-        receiver_devices = self._cloud.home_of(witness.receiver)
+        receiver_devices = self._cloud.local_devices(witness.receiver)
         if devices.isdisjoint(receiver_devices):
             return self._space.nothing
         # The edit is on the receiver's network or router, so it affects the whole network.

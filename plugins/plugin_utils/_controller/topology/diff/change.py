@@ -100,9 +100,9 @@ class Describer:
         self._space = cloud.space
         self._formatter = SetFormatter(cloud.space)
         # A tenant's private networks hide the same addresses outside the cloud. Listing them as exceptions would only confuse.
-        private = cloud.routed_inside | other.routed_inside
+        private = cloud.internal_prefixes | other.internal_prefixes
         self._outside_clients, self._outside_servers = (
-            (cloud.outside(variable) & other.outside(variable)) - variable.within(private)
+            (cloud.outside_addresses(variable) & other.outside_addresses(variable)) - variable.within(private)
             for variable in (self._space.client, self._space.server)
         )
         self._all_but_outbound_to_tenant_addresses = self._outside_servers | ~self._space.receiver.equal_to(OUTSIDE)

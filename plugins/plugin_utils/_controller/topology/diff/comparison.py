@@ -203,7 +203,7 @@ class _Comparison:
         Args:
             receiver: The UUID of a port or router. The private subnets of its own routers do not count as external.
         """
-        return self._before.outside_for(receiver, variable) & self._after.outside_for(receiver, variable)
+        return self._before.outside_addresses_for(receiver, variable) & self._after.outside_addresses_for(receiver, variable)
 
     def _working_connections(self, reach: SenderReachability) -> Connections:
         """Return a sender's connections that are answered, or that arrive and expect no reply, labelled with their receivers."""
@@ -215,8 +215,8 @@ class _Comparison:
         Returns:
             All of the sender's connections that cannot be computed in one snapshot or both.
         """
-        before = self._space.union(self._before.unknown(old_reach).values())
-        by_reason = self._after.unknown(new_reach)
+        before = self._space.union(self._before.unsimulated_by_reason(old_reach).values())
+        by_reason = self._after.unsimulated_by_reason(new_reach)
         for reason, connections in by_reason.items():
             if newly_unknown := connections - before - self._with_vacated_address(sender, reason):
                 self._newly_unknown[reason][sender] = newly_unknown

@@ -51,31 +51,31 @@ class HistoryWindow:
             raise HistoryUnavailable(t("past.no_history", why=failure or now.origin.reason))
         self.now = now
         self.history = history = now.history
-        self.time_ms = history.time_of(since)
+        self.time_ms = history.to_epoch_ms(since)
         if not history.since_ms <= self.time_ms <= history.until_ms:
             key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
-            oldest = history.clock(history.since_ms + 999)  # rounded up to a whole second
-            raise HistoryUnavailable(t(key, when=self.start_text, oldest=oldest, newest=history.clock(history.until_ms), reach=self.coverage_note))
+            oldest = history.format_time(history.since_ms + 999)  # rounded up to a whole second
+            raise HistoryUnavailable(t(key, when=self.start_text, oldest=oldest, newest=history.format_time(history.until_ms), reach=self.coverage_note))
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
         self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
-        self._topology_before = lru_cache(2)(history.before)
+        self._topology_before = lru_cache(2)(history.topology_before)
         self._describer = TransactionDescriber(now, history)
 
     @cached_property
     def at_start(self) -> Topology:
         """The topology at the start of the window."""
-        return self.history.before(self.transactions[0].zxid) if self.transactions else self.now
+        return self.history.topology_before(self.transactions[0].zxid) if self.transactions else self.now
 
     @property
     def start_text(self) -> str:
         """The start of the window, formatted for display."""
-        return self.history.clock(self.time_ms)
+        return self.history.format_time(self.time_ms)
 
     @property
     def coverage_note(self) -> str:
         """A message that states how far back ZooKeeper's files go."""
         key = "past.reach" if self.history.is_reach_exact else "past.reach_at_least"
-        oldest = self.history.clock(self.history.reach_ms + 999)  # rounded up to a whole second
+        oldest = self.history.format_time(self.history.reach_ms + 999)  # rounded up to a whole second
         return t(key, oldest=oldest, host=self.now.origin.host)
 
     def unbound_vms(self) -> list[RunningVm]:

@@ -86,7 +86,7 @@ def explain_unknown(before: SymbolicCloud, after: SymbolicCloud, sender: Running
         reason: Why the symbolic engine could not compute the connection.
     """
     question = Question(_source(sender, example), address(example.server), example.service)
-    old, new = (worst(round_trips(cloud.topology, question, cloud.undecided, _assumptions(example))) for cloud in (before, after))
+    old, new = (worst(round_trips(cloud.topology, question, cloud.null_explainer, _assumptions(example))) for cloud in (before, after))
     located = find_edit(TopologyVersions(before.topology, after.topology, examined_is_later=False), old.outcomes, new.outcomes)
     edit = Edit(located.edit.object_id, f"{located.edit.text}, and {reason}") if located else Edit(object_id="", text=reason)
     return Cause.with_example(edit, question, example)
@@ -145,7 +145,7 @@ class WitnessSimulator:
             return None
         # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
         # But if both snapshots lack the same state, an edit on the path must have made the reply depend on that state.
-        state_sharing_differs = self.passing.undecided.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
+        state_sharing_differs = self.passing.null_explainer.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
         failed_on_path = [trip for trip in failed if not (trip.lacks_state and state_sharing_differs)]
         located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
         return located or LocatedEdit(self._describe_blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
@@ -212,7 +212,7 @@ def _destination(cloud: SymbolicCloud, witness: Witness) -> Endpoint:
 
 def _simulate(cloud: SymbolicCloud, running_vm: RunningVm | None, witness: Witness) -> list[RoundTrip]:
     """Simulate an example connection from a VM or the outside (None), and return the round trips whose result is known."""
-    trips = round_trips(cloud.topology, _question(cloud, running_vm, witness), cloud.undecided, _assumptions(witness.example))
+    trips = round_trips(cloud.topology, _question(cloud, running_vm, witness), cloud.null_explainer, _assumptions(witness.example))
     return [trip for trip in trips if trip.verdict is not Reachability.UNKNOWN]
 
 

@@ -86,7 +86,7 @@ def _admin_states(topology: Topology, noun: Noun, uuid: str) -> tuple[bool | Non
 
     If Neutron did not list the object, the copy's state is used for both.
     """
-    up_in_neutron = is_up_in(topology.neutrons_own, noun, uuid)
+    up_in_neutron = is_up_in(topology.neutron_api_objects, noun, uuid)
     up_in_copy = is_up_in(topology.neutron, noun, uuid)
     return (up_in_copy if up_in_neutron is None else up_in_neutron), up_in_copy
 

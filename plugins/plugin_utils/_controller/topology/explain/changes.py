@@ -71,7 +71,7 @@ def nodes_dating_missing_rule(topology: Topology, chains: Sequence[str | None], 
     if history is None:
         return chains
     writes = (write for chain in chains for transaction in history.by_object.get(chain, ()) for write in transaction.writes)
-    deleted = (history.rule_of(write.node) for write in writes if write.kind == "Rule" and write.new is None)
+    deleted = (history.decode_rule(write.node) for write in writes if write.kind == "Rule" and write.new is None)
     unlogged = [chain for chain in chains if chain not in history.by_object]
     return [rule.id for rule in deleted if rule and _is_for_service(topology, rule, packet)] + unlogged
 

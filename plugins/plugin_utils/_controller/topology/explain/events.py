@@ -17,7 +17,7 @@ from ...model import UUID
 from ..model import Topology, group_by
 from ..model.history import History, Transaction, Write
 from ..sources.nodes import PERSISTENT, uuid_of
-from ..sources.undo_log import ROWS
+from ..sources.undo_log import TABLE_ROW_KINDS
 from . import names
 from .names import NamedObject
 
@@ -92,7 +92,7 @@ def likeliest_change(topology: Topology, uuids: Sequence[str | None], problem: s
     history = topology.history
     if history is None:
         return None
-    last_writes_ms = (topology.versions.get(uuid or "", 0) * 1000 for uuid in uuids)
+    last_writes_ms = (topology.write_times_s.get(uuid or "", 0) * 1000 for uuid in uuids)
     if any(written_ms > history.until_ms for written_ms in last_writes_ms):
         return None
     describer = TransactionDescriber(topology, history)
@@ -121,7 +121,7 @@ def may_matter(transaction: Transaction) -> bool:
 
 def _is_agent_state_change(transaction: Transaction) -> bool:
     """Return whether a transaction only ends a ZooKeeper session or updates the runtime state that agents report."""
-    return bool(transaction.ending) or all(write.kind in (*_STATE_WORDINGS, "LearnedRoute", "MemberStatus") for write in transaction.writes)
+    return bool(transaction.session_end) or all(write.kind in (*_STATE_WORDINGS, "LearnedRoute", "MemberStatus") for write in transaction.writes)
 
 
 def _is_cosmetic(write: Write) -> bool:
@@ -140,14 +140,14 @@ def is_notable(transaction: Transaction) -> bool:
     is_configured = any(write.node.get("version", PERSISTENT) == PERSISTENT for write in transaction.writes)
     if not is_configured:
         return False
-    if transaction.ending:
+    if transaction.session_end:
         return True
     return not any(has_test_id(str(write.node["at"])) for write in transaction.writes)
 
 
 def _agent_session_ending(transaction: Transaction) -> str:
     """Return "expired" or "closed" if the transaction ends an agent's ZooKeeper session, and "" otherwise."""
-    return transaction.ending if any(write.kind == "HostAlive" for write in transaction.writes) else ""
+    return transaction.session_end if any(write.kind == "HostAlive" for write in transaction.writes) else ""
 
 
 def _group_into_bursts(endings: Sequence[Transaction]) -> list[list[Transaction]]:
@@ -186,7 +186,7 @@ class TransactionDescriber(Struct, frozen=True):
         if _agent_session_ending(transaction):
             return self.session_end_event([transaction])
         write = min(transaction.writes, key=_main_write_first)
-        at_time = f"at {self.history.clock(transaction.time_ms)}"
+        at_time = f"at {self.history.format_time(transaction.time_ms)}"
         if write.kind in _STATE_WORDINGS:
             owner = self._owner_of_state(write)
             if_deleted, if_exists = _STATE_WORDINGS[write.kind]
@@ -216,8 +216,8 @@ class TransactionDescriber(Struct, frozen=True):
         writes = (write for ending in endings for write in ending.writes if write.kind == "HostAlive")
         hosts = list(dict.fromkeys(names.of_kind(self.topology, uuid_of(write.node), "Host") for write in writes))
         subject, was = ("sessions of the agents", "were") if len(hosts) > 1 else ("session of the agent", "was")
-        verb = "expired" if endings[0].ending == "expired" else f"{was} closed"
-        times = " to ".join(dict.fromkeys(self.history.clock(ending.time_ms) for ending in (endings[0], endings[-1])))
+        verb = "expired" if endings[0].session_end == "expired" else f"{was} closed"
+        times = " to ".join(dict.fromkeys(self.history.format_time(ending.time_ms) for ending in (endings[0], endings[-1])))
         return self._build_event(endings[0], hosts[0], f"the {subject} on {names.listing(host.name for host in hosts)} {verb} at {times}")
 
     def _build_event(self, transaction: Transaction, owner: NamedObject, text: str, former: str = "") -> Event:
@@ -319,7 +319,7 @@ class TransactionDescriber(Struct, frozen=True):
 
     def _format_rule(self, node: Node | None) -> str:
         """Describe the rule stored in an NSDB node, or return "" if the node is missing or malformed."""
-        rule = self.history.rule_of(node) if node else None
+        rule = self.history.decode_rule(node) if node else None
         if rule is None:
             return ""
         target = f" to {names.describe_chain(self.topology, rule.jump_chain).phrase}" if rule.jump_chain else ""
@@ -351,7 +351,7 @@ def _label(node: Node) -> str:
 
 def _is_stored_under_owner(write: Write) -> bool:
     """Return whether the written node is stored under another object and has no UUID of its own, like a table entry."""
-    return len(write.node["at"]) > 1 or write.kind in ROWS
+    return len(write.node["at"]) > 1 or write.kind in TABLE_ROW_KINDS
 
 
 def _changes_list_with(write: Write, uuid: str) -> bool:

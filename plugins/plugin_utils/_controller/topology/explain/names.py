@@ -120,7 +120,7 @@ def with_stable_name(topology: Topology, named: NamedObject) -> NamedObject:
 def spellings(topology: Topology, port_id: str) -> list[str]:
     """Return the names by which an operator may refer to the VM on a port: the port's name, and the VM's UUID, NAME and PROJECT/NAME."""
     port_owner = topology.owner(port_id)
-    return list(filter(None, (with_stable_name(topology, port(topology, port_id)).name, port_owner.server, *port_owner.spellings)))
+    return list(filter(None, (with_stable_name(topology, port(topology, port_id)).name, port_owner.server, *port_owner.vm_aliases)))
 
 
 def quoted(*parts: str) -> str:

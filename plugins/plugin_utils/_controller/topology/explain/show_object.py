@@ -21,7 +21,7 @@ def object_by_source(topology: Topology, uuid: str) -> dict[str, Any]:
     return {
         "midonet": _in_midonet(topology, uuid) if topology.ports.was_read else None,
         "midonets_copy": _in_neutron(topology.neutron, uuid),
-        "neutron": _in_neutron(topology.neutrons_own, uuid),
+        "neutron": _in_neutron(topology.neutron_api_objects, uuid),
     }
 
 
@@ -34,7 +34,7 @@ def port_state(topology: Topology, uuid: str) -> dict[str, Any] | None:
     """
     port = topology.ports.get(uuid)
     if port is None:
-        was_queried = topology.ports.is_whole or topology.is_finished_part
+        was_queried = topology.ports.is_whole or topology.is_finished_partial_read
         return {} if was_queried and uuid not in topology.ports.malformed else None
     host = port.host_id
     if host:

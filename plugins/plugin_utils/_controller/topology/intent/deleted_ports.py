@@ -19,7 +19,7 @@ from msgspec.structs import replace
 
 from ..audit import Kind, Problem
 from ..explain import api_repairs, names
-from ..model import Group, Topology, group_by, is_neutrons_own
+from ..model import Group, Topology, group_by, is_neutron_service_port
 from ..relations import floating_ips
 from ..running_vms import RunningVms
 from ..symbolic import Disposition, Engine
@@ -128,7 +128,7 @@ class DeletedPorts:
         gateways_by_realm = group_by(gateways, lambda port: self._realm_by_device.get(port.device_id))
         gateways_by_realm.pop(_PUBLIC_REALM, None)
         holders = defaultdict(set)
-        for port in filterfalse(is_neutrons_own, self._neutron.ports.values()):
+        for port in filterfalse(is_neutron_service_port, self._neutron.ports.values()):
             realm = self._realm_by_device.get(port.network_id, "")
             snat_addresses = [address for gateway in gateways_by_realm.get(realm, ()) for address in gateway.addresses or ()]
             for address in port.addresses or ():

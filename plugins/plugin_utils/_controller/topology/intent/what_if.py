@@ -104,11 +104,11 @@ class Experiments:
         """
         route, rule = step.route, step.rule
         if route and route.type == "normal" and route.gateway and not route.learned:
-            yield _Experiment(replace(assumptions, ignored=route), self._explain_stray_route(route))
+            yield _Experiment(replace(assumptions, treated_as_deleted=route), self._explain_stray_route(route))
         if rule and rule.type == "dnat":
-            yield _Experiment(replace(assumptions, ignored=rule), self._explain_stray_dnat(step.device, rule))
+            yield _Experiment(replace(assumptions, treated_as_deleted=rule), self._explain_stray_dnat(step.device, rule))
         if rule and drops.guards_snat(self._topology, rule):
-            yield _Experiment(replace(assumptions, ignored=rule), self._explain_early_drop(step.device, rule))
+            yield _Experiment(replace(assumptions, treated_as_deleted=rule), self._explain_early_drop(step.device, rule))
 
     def _is_relevant_nat_rule(self, rule: Rule, addresses: set[str]) -> bool:
         """Return whether a NAT rule is relevant to a connection: it has no target, or translates from or to one of these addresses.
@@ -129,7 +129,7 @@ class Experiments:
             if field not in kept_fields:
                 relaxed = replace(rule.condition, **{field: getattr(unset, field)})
                 unmet = replace(unset, inverted=rule.condition.inverted, **{field: value})
-                yield _Experiment(replace(assumptions, conditions={rule: relaxed}), self._explain_narrow_rule(router, rule, unmet))
+                yield _Experiment(replace(assumptions, condition_overrides={rule: relaxed}), self._explain_narrow_rule(router, rule, unmet))
 
     def _has_counterpart(self, router: str, rule: Rule) -> bool:
         """Return whether a NAT rule of another type translates to the address that `rule` matches, which confirms that address."""

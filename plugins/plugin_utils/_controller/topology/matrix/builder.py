@@ -71,7 +71,7 @@ class _MatrixBuilder:
         self._formatter = SetFormatter(self._space)
         self._vms = _by_unique_name(cloud.vms.running)
         self._destinations: dict[tuple[str, Addresses], Destination] = {}
-        self._unknown: dict[tuple[str, Connections], list[str]] = defaultdict(list)
+        self._senders_by_unsimulated: dict[tuple[str, Connections], list[str]] = defaultdict(list)
 
     def matrix(self, assumed_up: list[str]) -> Matrix:
         """Build the matrix, listing first the connections from the outside and then those from each VM.
@@ -95,22 +95,22 @@ class _MatrixBuilder:
             transits=fan_outs,
             not_outside=sorted(set(self._cloud.engine.never_outside)),
             private_networks={router: sorted(networks) for router, networks in self._cloud.private_networks.items()},
-            not_simulated=[self._not_simulated(*unknown, sources) for unknown, sources in self._unknown.items()],
+            not_simulated=[self._not_simulated_entry(reason, connections, senders) for (reason, connections), senders in self._senders_by_unsimulated.items()],
             unaddressed=sorted(names.port(self._topology, port).name for port in self._cloud.vms.unaddressed),
             left_out=_left_out(self._topology),
             assumed_up=assumed_up,
         )
 
-    def _reach_noting_unknown(self, name: str, sender: RunningVm | None) -> SenderReachability:
+    def _reach_recording_unsimulated(self, name: str, sender: RunningVm | None) -> SenderReachability:
         """Return the reachability of a VM, or of the outside for None, and record under `name` any connections that cannot be simulated."""
         reach = self._cloud.reach(sender)
-        for unknown in self._cloud.unknown(reach).items():
-            self._unknown[unknown].append(name)
+        for reason, connections in self._cloud.unsimulated_by_reason(reach).items():
+            self._senders_by_unsimulated[reason, connections].append(name)
         return reach
 
     def _passing_branches(self, vm_name: str, vm: RunningVm) -> list[Branch]:
         """Return the parts of a VM's reachability that succeed: answered connections, and delivered packets that expect no reply."""
-        branches = self._reach_noting_unknown(vm_name, vm).branches
+        branches = self._reach_recording_unsimulated(vm_name, vm).branches
         answered = [branch for branch in branches if branch.disposition is Disposition.ANSWERED]
         arrived = [branch for branch in branches if branch.disposition is Disposition.ARRIVED]
         one_way = [branch.only(self._space.one_way) for branch in arrived]
@@ -141,7 +141,8 @@ class _MatrixBuilder:
         self, disposition: Disposition, by_receiver: Mapping[str, Connections]
     ) -> Iterator[tuple[str, Result, Connections]]:
         """Split each receiver's connections by result, such as "answered", and yield each non-empty (receiver, result, connections)."""
-        # Receivers can only stand in for each other where a random choice picks one, so it is enough to unite those few sets.
+        # A connection can reach several receivers only through a random choice, such as of a pool member. Only the sets that depend
+        # on such a choice are merged: they are the ones that grow when the choice is ignored.
         to_any_receiver = self._space.union(
             connections for connections in by_receiver.values() if connections != self._space.possibly(connections)
         )
@@ -159,7 +160,7 @@ class _MatrixBuilder:
         They cover answered connections, requests that arrive but are not answered on any path, and packets that expect no reply.
         """
         space = self._space
-        reach = self._reach_noting_unknown(THE_OUTSIDE, None)
+        reach = self._reach_recording_unsimulated(THE_OUTSIDE, sender=None)
         answered = _without_outside(reach.by_location(Disposition.ANSWERED))
         arrived = _without_outside(reach.by_location(Disposition.ARRIVED))
         entries = list(self._results_by_receiver(Disposition.ANSWERED, answered))
@@ -168,7 +169,7 @@ class _MatrixBuilder:
             entries.append((receiver, "without_reply", unanswered & (space.valid - space.one_way)))
         entries += self._results_by_receiver(Disposition.ARRIVED, arrived)
         for receiver, result, connections in tracked(entries, "listing what the outside reaches"):
-            for destination, traffic in self._by_client(receiver, result, connections, self._cloud.outside_for(receiver, space.client)):
+            for destination, traffic in self._traffic_by_client(receiver, result, connections, self._cloud.outside_addresses_for(receiver, space.client)):
                 destination["from_outside"].append(traffic)
 
     # From VMs
@@ -181,29 +182,31 @@ class _MatrixBuilder:
             crowded: The fan-outs that _list_fan_out() lists separately. Of the traffic through them, only that to the outside is listed
                 here.
         """
-        # Key: (receiver, result, connections, the addresses that are external to the VM or None for a receiver inside the cloud).
+        # Which addresses are external depends on the VM's own networks, so for traffic to the outside they are part of the key.
         senders: dict[tuple[str, Result, Connections, Connections | None], list[str]] = defaultdict(list)
         for vm_name, vm_branches in tracked(branches.items(), "listing the connections of VMs"):
             reach = SenderReachability(
                 self._space, (self._only_to_outside(branch) if branch.fan_out in crowded else branch for branch in vm_branches)
             )
-            outside = self._cloud.outside_for(self._vms[vm_name].port_id, self._space.server)
+            outside = self._cloud.outside_addresses_for(self._vms[vm_name].port_id, self._space.server)
             for disposition in (Disposition.ANSWERED, Disposition.ARRIVED):
                 for receiver, result, connections in self._results_by_receiver(disposition, reach.by_location(disposition)):
-                    senders[receiver, result, connections, outside if receiver == OUTSIDE else None].append(vm_name)
+                    outside_addresses = outside if receiver == OUTSIDE else None
+                    senders[receiver, result, connections, outside_addresses].append(vm_name)
         for (receiver, result, connections, outside_addresses), vms in senders.items():
             entries = (
-                self._by_destination(receiver, connections)
+                self._services_by_destination(receiver, connections)
                 if outside_addresses is None
-                else self._by_network(connections, outside_addresses)
+                else self._services_by_external_network(connections, outside_addresses)
             )
             for destination, services in entries:
                 _add_senders(destination["from_vms"], FromVms(vms=list(vms), result=result, services=services))
 
     def _only_to_outside(self, branch: Branch) -> Branch:
-        """Restrict a branch to the connections that leave the cloud.
+        """Restrict one part of a VM's reachability (`branch`) to the connections that leave the cloud.
 
-        The outside is a single receiver, so these can be listed for each sender even if they cross a crowded fan-out.
+        The outside is a single receiver, so these can be listed for each VM even on a path that has too many receivers to list pair by
+        pair.
         """
         return Branch(SenderReachability(self._space, [branch]).at(branch.disposition, OUTSIDE), branch.disposition, OUTSIDE)
 
@@ -219,7 +222,7 @@ class _MatrixBuilder:
         sender_addresses = self._space.client.within(frozenset(member.branch.source_after_nat for member in incoming))
         accepted = list(self._results_by_receiver(disposition, _without_outside(fan_out.by_location)))
         for receiver, result, connections in tracked(accepted, "listing what shared networks reach"):
-            for destination, traffic in self._by_client(receiver, result, connections, sender_addresses):
+            for destination, traffic in self._traffic_by_client(receiver, result, connections, sender_addresses):
                 destination["from_transits"].append({"transit": fan_out_id, **traffic})
         destination_addresses = self._space.union(
             self._destination_addresses_of(connections) for _receiver, _result, connections in accepted
@@ -229,22 +232,22 @@ class _MatrixBuilder:
     def _sender_entries(
         self, disposition: Disposition, incoming: Sequence[_VmBranch], destination_addresses: Connections
     ) -> Iterator[ToFanOut]:
-        """Yield the "senders" entries of a fan-out, grouping the VMs that can send the same connections into it.
+        """Yield the "senders" entries of a shared path, such as a public network, grouping the VMs that can send the same traffic into it.
 
-        Only connections to `destination_addresses`, the addresses behind the fan-out, are compared. "seen_as" holds each VM's source
-        address after NAT.
+        Only connections to `destination_addresses`, the addresses behind that path, are compared. "seen_as" holds each VM's source address
+        after NAT.
         """
-        classes: dict[Connections, list[_VmBranch]] = defaultdict(list)
+        senders_by_connections: dict[Connections, list[_VmBranch]] = defaultdict(list)
         for vm_branch in incoming:
-            classes[vm_branch.branch.connections & destination_addresses].append(vm_branch)
-        for connections, members in classes.items():
+            senders_by_connections[vm_branch.branch.connections & destination_addresses].append(vm_branch)
+        for connections, members in senders_by_connections.items():
             vms = [member.vm for member in members]
             seen_as = [str(member.branch.source_after_nat) for member in members]
-            for result, part in self._split_by_result(disposition, connections, connections):
-                for block in self._formatter.blocks(self._without_gaps(part, destination_addresses), all_servers=destination_addresses):
-                    yield {"vms": vms, "seen_as": seen_as, **_traffic(block.servers, result, block.services)}
+            for result, part in self._split_by_result(disposition, connections, to_any_receiver=connections):
+                for block in self._formatter.blocks(self._pad_address_ranges(part, destination_addresses), all_servers=destination_addresses):
+                    yield {"vms": vms, "seen_as": seen_as, **_traffic_entry(block.servers, result, block.services)}
 
-    def _without_gaps(self, connections: Connections, destination_addresses: Connections) -> Connections:
+    def _pad_address_ranges(self, connections: Connections, destination_addresses: Connections) -> Connections:
         """Pad a set with irrelevant addresses, namely those not in `destination_addresses`, so that it prints as fewer ranges.
 
         The set is returned unchanged unless it has the same services for all of its destinations.
@@ -265,7 +268,7 @@ class _MatrixBuilder:
 
     # Converting connection sets to matrix entries
 
-    def _by_client(
+    def _traffic_by_client(
         self, receiver: str, result: Result, connections: Connections, all_clients: Connections
     ) -> Iterator[tuple[Destination, Traffic]]:
         """Yield (destination, traffic entry) for the connections to one receiver, grouped by source address.
@@ -274,28 +277,29 @@ class _MatrixBuilder:
         additional services.
         """
         client = self._space.client
-        open_to_all = ~client.forget(all_clients - connections)
-        classes = {open_to_all: EVERY_ADDRESS}
-        for part, ranges in client.partition(connections - open_to_all).items():
+        closed_to_some = client.forget(all_clients - connections)
+        open_to_all = ~closed_to_some
+        clients_by_access = {open_to_all: EVERY_ADDRESS}
+        for access, ranges in client.partition(connections - open_to_all).items():
             if any(all_clients & client.within(values) for values in ranges):
-                classes[part] = self._formatter.addresses(client, ranges, all_clients)
-        for part, clients in classes.items():
-            for destination, services in self._by_destination(receiver, part):
-                yield destination, _traffic(clients, result, services)
+                clients_by_access[access] = self._formatter.addresses(client, ranges, all_clients)
+        for access, clients in clients_by_access.items():
+            for destination, services in self._services_by_destination(receiver, access):
+                yield destination, _traffic_entry(clients, result, services)
 
-    def _by_destination(self, receiver: str, connections: Connections) -> Iterator[tuple[Destination, list[str]]]:
+    def _services_by_destination(self, receiver: str, connections: Connections) -> Iterator[tuple[Destination, list[str]]]:
         """Yield (destination entry, services such as "tcp/22") for each address at which the connections reach a receiver."""
         server = self._space.server
         for services, ranges in server.partition(connections).items():
             for addresses in each_address(self._formatter, server, ranges):
-                yield self._destination(receiver, addresses), list(self._formatter.services(services))
+                yield self._get_or_add_destination(receiver, addresses), list(self._formatter.services(services))
 
-    def _by_network(self, connections: Connections, outside: Connections) -> Iterator[tuple[Destination, list[str]]]:
+    def _services_by_external_network(self, connections: Connections, outside: Connections) -> Iterator[tuple[Destination, list[str]]]:
         """Yield (destination entry, services) for the connections to `outside` addresses, grouping networks with the same services."""
         for block in self._formatter.blocks(connections & outside, all_servers=outside):
-            yield self._destination(OUTSIDE, block.servers), list(block.services)
+            yield self._get_or_add_destination(OUTSIDE, block.servers), list(block.services)
 
-    def _destination(self, receiver: str, addresses: Addresses) -> Destination:
+    def _get_or_add_destination(self, receiver: str, addresses: Addresses) -> Destination:
         """Return the matrix entry for a receiver at these addresses, creating it without any senders on first use."""
         if (receiver, addresses) not in self._destinations:
             self._destinations[receiver, addresses] = Destination(
@@ -318,16 +322,16 @@ class _MatrixBuilder:
     def _owner_fields(self, receiver: str) -> PortOwner:
         """Return the VM and project that own a port or router, and the UUIDs of its routers that have private networks."""
         router = self._topology.routers.get(receiver)
-        owner = self._topology.directory.owner(None, router.project) if router else self._topology.owner(receiver)
+        owner = self._topology.directory.owner(vm_id=None, project=router.project) if router else self._topology.owner(receiver)
         return PortOwner(
             server=owner.server,
             server_name=owner.server_name,
             project=owner.project,
             project_name=owner.project_name,
-            routers=[device for device in self._cloud.home_of(receiver) if device in self._cloud.private_networks],
+            routers=[device for device in self._cloud.local_devices(receiver) if device in self._cloud.private_networks],
         )
 
-    def _not_simulated(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
+    def _not_simulated_entry(self, reason: str, connections: Connections, sources: list[str]) -> Unknown:
         """Build the matrix entry for connections that could not be simulated. `sources` has the names of their senders."""
         blocks = self._formatter.blocks(connections, all_clients=self._cloud.engine.outside_addresses)
         return Unknown(sources=sources, connections=list(map(str, blocks)), reason=reason)
@@ -369,7 +373,8 @@ def _without_outside(by_receiver: Mapping[str, Connections]) -> dict[str, Connec
     return {receiver: connections for receiver, connections in by_receiver.items() if receiver != OUTSIDE}
 
 
-def _traffic(addresses: Addresses, result: Result, services: Sequence[str]) -> Traffic:
+def _traffic_entry(addresses: Addresses, result: Result, services: Sequence[str]) -> Traffic:
+    """Build the matrix entry for the services, such as "tcp/22", that pass from or to a set of addresses."""
     return Traffic(addresses=list(addresses.prefixes), excepted=list(addresses.excepted), result=result, services=list(services))
 
 

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from ..explain import names
-from ..model import Topology, is_neutrons_own
+from ..model import Topology, is_neutron_service_port
 from ..symbolic import OUTSIDE
 from ..symbolic.set_formatter import Addresses, SetFormatter
 from ..symbolic.sets import AddressVariable
@@ -28,7 +28,7 @@ def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
     if receiver not in topology.ports:  # then it is a router's UUID
         return "router"
     is_on_router = topology.ports[receiver].kind == "router"  # as a service container's port is; VMs are on bridges
-    is_service = is_on_router or is_neutrons_own(topology.neutron.ports.get(receiver))
+    is_service = is_on_router or is_neutron_service_port(topology.neutron.ports.get(receiver))
     return "service" if is_service else "vm"
 
 

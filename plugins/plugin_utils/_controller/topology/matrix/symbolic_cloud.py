@@ -21,19 +21,20 @@ class SymbolicCloud:
     """A topology with its running VMs and the engine that computes sets of connections.
 
     Attributes:
-        undecided: An explainer for simulations that need only a verdict, and not the cause of a drop.
+        null_explainer: An explainer for simulations that need only a verdict, and not the cause of a drop.
         linked_to: A cached function from a device's UUID to the UUIDs of the devices linked to it.
-        outside: A cached version of Engine.outside().
+        outside_addresses: A cached version of Engine.outside().
     """
 
     def __init__(self, topology: Topology, space: Space) -> None:
+        """Set up the symbolic engine for a topology, and the per-instance caches. `space` is the set of all possible packet headers."""
         self.topology = topology
         self.space = space
         self.vms = RunningVms(topology)
         self.engine = Engine(topology, space)
-        self.undecided = NullExplainer(topology)
+        self.null_explainer = NullExplainer(topology)
         self.linked_to = cache(self._linked_to)
-        self.outside = cache(self.engine.outside)
+        self.outside_addresses = cache(self.engine.outside)
 
     def reach(self, sender: RunningVm | None) -> SenderReachability:
         """Compute the reachability of a VM or, for None, of the outside, whose traffic may enter at any edge router."""
@@ -43,12 +44,12 @@ class SymbolicCloud:
             self.space, (branch for edge in self.topology.uplinks for branch in self.engine.reach_from_outside(edge).branches)
         )
 
-    def unknown(self, reach: SenderReachability) -> dict[str, Connections]:
+    def unsimulated_by_reason(self, reach: SenderReachability) -> dict[str, Connections]:
         """Return the sender's connections that could not be simulated on at least one path, keyed by the reason."""
         by_reason = reach.by_location(Disposition.UNKNOWN, self.space.valid)
         return {reason: self.space.possibly(unknown) for reason, unknown in by_reason.items()}
 
-    def home_of(self, receiver: str) -> tuple[str, ...]:
+    def local_devices(self, receiver: str) -> tuple[str, ...]:
         """Return the UUIDs of the devices that are local to a port or router.
 
         The first is the port's device, or the router itself. If that device is a network, its routers follow. They are omitted for an
@@ -58,7 +59,7 @@ class SymbolicCloud:
         is_private_network = device in self.topology.bridges and device not in self.topology.neutron.external_networks
         return (device, *self.linked_to(device)) if is_private_network else (device,)
 
-    def outside_for(self, receiver: str, variable: AddressVariable) -> Connections:
+    def outside_addresses_for(self, receiver: str, variable: AddressVariable) -> Connections:
         """Return the connections whose address is outside the cloud, as seen from the port or router `receiver`.
 
         The private networks of the receiver's own routers are excluded, because they hide external networks with the same addresses.
@@ -66,11 +67,11 @@ class SymbolicCloud:
         Args:
             variable: The address to constrain: Space.client (the source) or Space.server (the destination).
         """
-        local_prefixes = frozenset(prefix for router in self.home_of(receiver) for prefix in self.private_networks.get(router, ()))
-        return self.outside(variable) - variable.within(local_prefixes)
+        local_prefixes = frozenset(prefix for router in self.local_devices(receiver) for prefix in self.private_networks.get(router, ()))
+        return self.outside_addresses(variable) - variable.within(local_prefixes)
 
     @cached_property
-    def routed_inside(self) -> frozenset[str]:
+    def internal_prefixes(self) -> frozenset[str]:
         """The private prefixes that a router is attached to, or routes to a next hop inside the cloud."""
         links = {port.id for port in self.topology.router_ports if port.peer_id}
         routed = {route.destination for route in self.topology.routes.known if route.port_id in links}

@@ -35,7 +35,7 @@ from .neutron import (
     NeutronRouter,
     NeutronSubnet,
     SecurityGroup,
-    is_neutrons_own,
+    is_neutron_service_port,
 )
 from .origin import BrokenObject, Change, Origin, SnapshotInfo
 from .owners import NameDirectory, Owner
@@ -96,5 +96,5 @@ __all__ = [
     "Zone",
     "ZoneMember",
     "group_by",
-    "is_neutrons_own",
+    "is_neutron_service_port",
 ]

@@ -228,7 +228,7 @@ class Group(Struct, eq=False, dict=True):
 
     id: Annotated[str, "UUID.", named("id")]
     members: Annotated[PartialListing[str], "IP addresses, or UUIDs of ports."] = unread("an address group")
-    claimed: frozenset[str] = frozenset()  # the member addresses that NSDB attributes to a port
+    addresses_with_port: frozenset[str] = frozenset()  # the member addresses that NSDB attributes to a port
 
     @cached_property
     def member_set(self) -> frozenset[str]:

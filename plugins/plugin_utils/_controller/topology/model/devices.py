@@ -320,11 +320,12 @@ class Bridge(Device, eq=False, dict=True):
         return self._macs_by_address.get(address)
 
     @cached_property
-    def contested(self) -> set[str]:
+    def conflicting_addresses(self) -> set[str]:
         """The MAC and IP addresses that have conflicting entries in the bridge's MAC or ARP table, as happens after a failover."""
         entries = {(entry.mac, entry.port_id) for entry in self.mac_table.known}
         entries |= {(entry.address, entry.mac) for entry in self.arp_table.known}
-        return {key for key, count in Counter(key for key, _value in entries).items() if count > 1}
+        entry_counts = Counter(address for address, _port_or_mac in entries)
+        return {address for address, count in entry_counts.items() if count > 1}
 
     def router_port_with(self, address: str | None) -> Port | None:
         """Return the first router port linked to this bridge that has the given IP or MAC address, or None.

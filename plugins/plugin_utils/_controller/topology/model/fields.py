@@ -151,7 +151,7 @@ def data_type(hint: Any) -> Any:
     Model classes become TypedDicts, and collections that may be incomplete become optional lists.
     """
     origin = get_origin(hint)
-    list_of: Any = list
+    list_of: Any = list  # mypy rejects list[...] with a type that is computed at run time
     if origin in (PartialListing, PartialCatalog, OwnerCatalog):
         return list_of[data_type(inner_type(hint))] | None
     if origin in (list, Sequence, Collection):

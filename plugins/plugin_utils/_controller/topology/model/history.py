@@ -48,13 +48,13 @@ class Transaction(Struct, frozen=True):
 
     Attributes:
         writer: The MidoNet component that made the change, with the same values as Change.writer.
-        ending: "expired" or "closed" if the nodes were deleted because their session ended.
+        session_end: "expired" or "closed" if the nodes were deleted because their session ended, and otherwise empty.
     """
 
     zxid: int
     time_ms: int
     writer: str | None
-    ending: str
+    session_end: str
     writes: list[Write]
 
 
@@ -66,8 +66,8 @@ class History(Struct, Generic[T], eq=False, dict=True):
     reach_ms: int  # ZooKeeper's files go back at least this far
     is_reach_exact: bool
     transactions: Sequence[Transaction]
-    before: Callable[[int], T]  # builds the topology as it was before a zxid
-    rule_of: Callable[[Node], Rule | None]  # decodes a rule's node, or returns None if it is malformed
+    topology_before: Callable[[int], T]  # builds the topology as it was before a zxid
+    decode_rule: Callable[[Node], Rule | None]  # decodes a rule's node, or returns None if it is malformed
 
     @cached_property
     def by_object(self) -> dict[str | None, list[Transaction]]:
@@ -89,11 +89,12 @@ class History(Struct, Generic[T], eq=False, dict=True):
                     times_ms.append(transaction.time_ms)
         return times_ms
 
-    def time_of(self, since: Since) -> int:
+    def to_epoch_ms(self, since: Since) -> int:
         """Convert `since` to milliseconds since 1970. A relative time counts back from the end of the history."""
-        return int(since.since_s * 1000) or self.until_ms - since.ago_s * 1000
+        absolute_ms = int(since.since_s * 1000)  # 0 if the time is relative
+        return absolute_ms or self.until_ms - since.ago_s * 1000
 
-    def clock(self, time_ms: int) -> str:
+    def format_time(self, time_ms: int) -> str:
         """Format a time as "03:12:40 UTC", preceded by the date if that differs from the snapshot's date."""
         moment = as_datetime(time_ms)
         return f"{moment:%T} UTC" if moment.date() == as_datetime(self.until_ms).date() else f"{moment:%F %T} UTC"

@@ -126,10 +126,10 @@ class NeutronPort(NeutronObject):
         That requires an allowed address pair that covers the address, or disabled port security. A malformed pair allows nothing.
         """
         has_pair = any(is_in_network(prefix, address) for prefix in self.address_pairs or ())
-        return not is_neutrons_own(self) and (has_pair or self.port_security is False)
+        return not is_neutron_service_port(self) and (has_pair or self.port_security is False)
 
 
-def is_neutrons_own(port: NeutronPort | None) -> bool:
+def is_neutron_service_port(port: NeutronPort | None) -> bool:
     """Return whether a port belongs to a Neutron service (DHCP, router or load balancer) rather than to a VM. None gives False."""
     return port is not None and str(port.kind).startswith(("network:", "neutron:"))
 

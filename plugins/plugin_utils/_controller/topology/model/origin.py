@@ -58,7 +58,7 @@ class Origin(Struct):
 
     @property
     def command_ids(self) -> list[str]:
-        """The commands whose output the topology was built from."""
+        """The IDs of the commands whose output the topology was built from. Empty if no host could read the topology."""
         return self.readers[self.host]["evidence"] if self.host in self.readers else []
 
     @property

@@ -23,7 +23,7 @@ class Owner(Struct, frozen=True, array_like=True):
     project_name: str | None = None
 
     @property
-    def spellings(self) -> list[str]:
+    def vm_aliases(self) -> list[str]:
         """The names by which a user can refer to the VM: NAME, PROJECT_ID/NAME and PROJECT_NAME/NAME. Empty if it has no known name."""
         name = self.server_name
         if not name:
@@ -76,11 +76,11 @@ class NameDirectory(Struct):
         """
         if text in self.resolved:
             return self.resolved[text]
-        return sorted(uuid for uuid, vm in self.vms.items() if text in self._spellings(vm))
+        return sorted(uuid for uuid, vm in self.vms.items() if text in self._lower_case_aliases(vm))
 
-    def _spellings(self, vm: Owner) -> list[str]:
+    def _lower_case_aliases(self, vm: Owner) -> list[str]:
         """Return every NAME and PROJECT/NAME by which a user can refer to a VM, in lower case.
 
         libvirt keeps the name that the project had when the VM was created, so both the VM's and the directory's project name are used.
         """
-        return [name.lower() for owner in (vm, self.owner(vm.server)) for name in owner.spellings]
+        return [name.lower() for owner in (vm, self.owner(vm.server)) for name in owner.vm_aliases]

@@ -16,7 +16,7 @@ from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
 from .history import History
 from .hosts import Binding, Host, Vtep, Zone, ZoneMember
-from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutrons_own
+from .neutron import NeutronObjects, NeutronPort, NeutronResponse, is_neutron_service_port
 from .origin import BrokenObject, Change, Origin
 from .owners import NameDirectory, Owner
 from .partial_collections import NotRead, NotSimulated, OwnerCatalog, PartialCatalog, PartialListing, catalog, concatenate, group_by, unread
@@ -59,11 +59,11 @@ class Topology(Struct, eq=False, dict=True):
     # Rules are decoded on demand, so this list grows. all_broken() has its final state.
     broken: Annotated[list[BrokenObject], "Objects that are malformed, or list one that does not exist."] = field(default_factory=list)
     test_chains: Annotated[list[Chain], "One chain per connectivity test. Other lists omit test objects."] = field(default_factory=list)
-    copy_ages_s: dict[str, int] = field(default_factory=dict)  # by UUID, seconds since the copy of a Neutron object was last written
-    versions: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
+    neutron_copy_ages_s: dict[str, int] = field(default_factory=dict)  # by UUID, seconds since a Neutron object's copy was written
+    write_times_s: dict[str, int] = field(default_factory=dict)  # by UUID, ZooKeeper's time of the last write; only of the newest objects
     port_groups_failed: bool = False  # the API request for the port groups failed or was cut off
     overlaps_writes: bool = True  # writes may have happened during the read, so objects may be inconsistent
-    is_part: bool = False  # a partial snapshot, with only the objects that one query needs
+    is_partial_read: bool = False  # a partial snapshot, with only the objects that one query needs
     searched_names: Collection[str] = ()  # the endpoints named in that query, in lower case
     history: History[Topology] | None = None  # only if the topology was read from ZooKeeper's files
     # If nothing could be read, the state in one ZooKeeper server's files. No quorum has confirmed it, so checks must not use it.
@@ -78,17 +78,17 @@ class Topology(Struct, eq=False, dict=True):
         return f"Topology(origin={self.origin!r})"
 
     @property
-    def is_finished_part(self) -> bool:
+    def is_finished_partial_read(self) -> bool:
         """Whether this is a partial snapshot, read for one query, in which every requested node arrived.
 
         Such a snapshot has all hosts, tunnel zones and uplinks, and the ports of the hosts on the queried path.
         """
         snapshot_info = self.origin.reading
-        return self.is_part and self.ports.was_read and snapshot_info is not None and not snapshot_info.unread
+        return self.is_partial_read and self.ports.was_read and snapshot_info is not None and not snapshot_info.unread
 
     @cached_property
     def searched_hosts(self) -> set[str]:
-        """The UUIDs of the hosts whose ports were requested for this partial snapshot. Only confirmation rounds request hosts."""
+        """The UUIDs of the hosts whose ports were requested for this partial snapshot. Empty unless it was read to recheck findings."""
         return set(self.hosts).intersection(self.searched_names)
 
     # Building
@@ -152,7 +152,7 @@ class Topology(Struct, eq=False, dict=True):
             neutron_port = self.neutron.ports.get(port.vif or port.id)
             neutron_project = neutron_port.project if neutron_port else None
             port.project = neutron_project or port.device.project
-            if neutron_port and not is_neutrons_own(neutron_port):
+            if neutron_port and not is_neutron_service_port(neutron_port):
                 port.server = neutron_port.device_id
 
     # Single objects
@@ -173,8 +173,8 @@ class Topology(Struct, eq=False, dict=True):
             return self.directory.owner(port.server, port.project)
         neutron_port = self._find_neutron_port(port.vif if port and port.vif else port_id)
         project = port.project if port else None
-        if neutron_port is None or is_neutrons_own(neutron_port):
-            return self.directory.owner(None, project)
+        if neutron_port is None or is_neutron_service_port(neutron_port):
+            return self.directory.owner(vm_id=None, project=project)
         return self.directory.owner(neutron_port.device_id, neutron_port.project or project)
 
     def _find_neutron_port(self, neutron_id: str) -> NeutronPort | None:
@@ -229,7 +229,7 @@ class Topology(Struct, eq=False, dict=True):
         leftovers = {}
         for group in sorted(self.address_groups):
             if group in remote_groups:
-                without_port = self.extra_addresses(group) - self.address_groups[group].claimed
+                without_port = self.extra_addresses(group) - self.address_groups[group].addresses_with_port
                 leftovers[group] = {address for address in without_port if is_within(address, networks)}
         return leftovers
 
@@ -256,7 +256,7 @@ class Topology(Struct, eq=False, dict=True):
             return self.host_bindings
         bindings: PartialListing[Binding] = PartialListing("the list of bindings")
         bindings.fill(
-            (Binding(port.host_id, port.id, port.interface) for port in self.ports.values() if port.host_id), self.ports.is_intact
+            (Binding(port.host_id, port.id, port.interface) for port in self.ports.values() if port.host_id), is_whole=self.ports.is_intact
         )
         return bindings
 
@@ -277,7 +277,7 @@ class Topology(Struct, eq=False, dict=True):
     def bgp_peers(self) -> PartialListing[BgpPeer]:
         """All BGP peers. They belong to routers in 5.x and to ports in 2015.06, so one complete list of the two is enough."""
         router_peers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
-        return concatenate(router_peers.label, [router_peers, self.port_bgp_peers], router_peers.is_whole or self.port_bgp_peers.is_whole)
+        return concatenate(router_peers.label, [router_peers, self.port_bgp_peers], is_whole=router_peers.is_whole or self.port_bgp_peers.is_whole)
 
     @cached_property
     def subnets(self) -> PartialListing[Subnet]:
@@ -288,7 +288,7 @@ class Topology(Struct, eq=False, dict=True):
     def leases(self) -> PartialListing[Lease]:
         """The DHCP host entries of all subnets."""
         lists = [subnet.leases for subnet in self.subnets.known]
-        return concatenate("the DHCP entries", lists, self.subnets.is_whole and all(leases.is_whole for leases in lists))
+        return concatenate("the DHCP entries", lists, is_whole=self.subnets.is_whole and all(leases.is_whole for leases in lists))
 
     @cached_property
     def mac_entries(self) -> PartialListing[MacEntry]:
@@ -332,7 +332,7 @@ class Topology(Struct, eq=False, dict=True):
         return list(dict.fromkeys(self.broken))
 
     @property
-    def neutrons_own(self) -> NeutronObjects:
+    def neutron_api_objects(self) -> NeutronObjects:
         """The objects from Neutron's own API, taken from the first response that includes ports. All lists are unread if none does."""
         for response in self.neutron_answers:
             if response.objects.ports.was_read:

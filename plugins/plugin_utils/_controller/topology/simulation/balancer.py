@@ -38,7 +38,7 @@ def balance(context: PacketContext, balancer_id: str | None) -> bool:
         context.drop(DropReason.NO_POOL_MEMBER, detail=pool)
     member = context.choose(members, lambda member: f"the load balancer picks {member.address}")
     nat.apply_dynamic_dnat(context, balancer_id, str(member.address), member.port)
-    context.note(StepKind.BALANCE)
+    context.add_step(StepKind.BALANCE)
     return True
 
 
@@ -46,7 +46,7 @@ def restore_vip(context: PacketContext, balancer_id: str | None) -> bool:
     """Rewrite the source of a pool member's reply back to the VIP, and return whether the packet was such a reply."""
     if balancer_id is None or not nat.reverse_dnat(context, balancer_id):
         return False
-    context.note(StepKind.BALANCE)
+    context.add_step(StepKind.BALANCE)
     return True
 
 

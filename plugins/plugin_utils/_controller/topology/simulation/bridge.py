@@ -25,7 +25,7 @@ def forward(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]
     if bridge.admin_up is False:
         context.drop(DropReason.BRIDGE_DOWN)
     # The source is learned even if the inbound chain drops the frame (Bridge.dropIn).
-    context.remember(macs={**context.state.macs, (bridge.id, context.packet.source_mac): in_port.id})
+    context.update_agent_state(learned_macs={**context.state.learned_macs, (bridge.id, context.packet.source_mac): in_port.id})
     _apply_filter(context, bridge.in_filter)
     context.out_port = _port_for_destination(context, bridge, in_port)
     if context.out_port == in_port:
@@ -45,7 +45,7 @@ def known_mac(context: PacketContext, bridge: Bridge, address: str) -> str | Non
     router_port = bridge.router_port_with(address)
     if router_port:
         return router_port.mac
-    return context.state.addresses.get((bridge.id, address)) or bridge.mac_of_address(address)
+    return context.state.learned_arp.get((bridge.id, address)) or bridge.mac_of_address(address)
 
 
 def arp_listeners(bridge: Device) -> list[Port]:
@@ -81,7 +81,7 @@ def claimed_addresses(topology: Topology, port: Port) -> list[tuple[str, str]]:
     return [(prefix, neutron_port.mac) for prefix in prefixes if neutron_port.mac]
 
 
-def takes_frame(topology: Topology, port: Port, packet: Packet) -> bool:
+def accepts_frame(topology: Topology, port: Port, packet: Packet) -> bool:
     """Return whether the VM on a port accepts a delivered frame, given the frame's destination MAC and IP addresses.
 
     Raises:
@@ -89,7 +89,9 @@ def takes_frame(topology: Topology, port: Port, packet: Packet) -> bool:
         MalformedAddress: An address cannot be parsed.
     """
     prefixes = accepted_destinations(topology, port, packet.destination_mac)
-    return prefixes is None or any(contains(prefix, packet.destination) for prefix in prefixes)
+    if prefixes is None:  # the VM accepts any destination
+        return True
+    return any(contains(prefix, packet.destination) for prefix in prefixes)
 
 
 def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str] | None:
@@ -98,6 +100,7 @@ def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str]
     A VM accepts all frames for its own MAC address, and broadcasts. With allowed address pairs or without port security it may use other
     MAC addresses too, such as VRRP's virtual MAC. The bridge's MAC table shows whether it does. If the table does not have such a MAC
     address on this port, the VM is assumed to use it only for its allowed pairs, and not at all if another port owns it.
+    Router ports and ports that Neutron does not know are assumed to accept everything.
 
     Returns:
         The prefixes, an empty list if the VM ignores such frames, or None if it accepts any destination.
@@ -109,10 +112,12 @@ def accepted_destinations(topology: Topology, port: Port, mac: str) -> list[str]
     if neutron_port is None or port.kind != "bridge" or mac in (neutron_port.mac, BROADCAST_MAC):
         return None
     pairs = neutron_port.address_pairs or []
-    if not pairs and neutron_port.port_security is not False:
+    may_use_other_macs = bool(pairs) or neutron_port.port_security is False
+    if not may_use_other_macs:
         return []
     was_learned_here = topology.bridges.resolve(port.device_id).port_of_mac(mac) == port.id
-    if mac in topology.neutron.port_macs:  # an allowed pair may use the MAC address of the port that reserves its IP address
+    is_mac_of_another_port = mac in topology.neutron.port_macs
+    if is_mac_of_another_port:  # an allowed pair may use the MAC address of the port that reserves its IP address
         return pairs if was_learned_here else []
     return None if was_learned_here else pairs
 
@@ -144,7 +149,7 @@ def _port_for_destination(context: PacketContext, bridge: Bridge, in_port: Port)
     router_port = bridge.router_port_with(packet.destination_mac)
     if router_port:
         return router_port.peer
-    learned_port_id = context.state.macs.get((context.device, packet.destination_mac))
+    learned_port_id = context.state.learned_macs.get((context.device, packet.destination_mac))
     port_id = learned_port_id or _look_up_mac_table(context, bridge, packet.destination_mac)
     return context.topology.port(port_id) if port_id else None
 
@@ -188,7 +193,7 @@ def _handle_arp(context: PacketContext, bridge: Bridge, in_port: Port) -> Port |
         return router_port.peer
     is_gratuitous = packet.source == packet.destination
     if is_gratuitous:
-        context.remember(addresses={**context.state.addresses, (context.device, packet.source): packet.source_mac})
+        context.update_agent_state(learned_arp={**context.state.learned_arp, (context.device, packet.source): packet.source_mac})
     return None
 
 
@@ -203,5 +208,5 @@ def _flood(context: PacketContext, bridge: Bridge, in_port: Port) -> list[Port]:
     other_ports = [port for port in ports if port.is_bound and port != in_port]
     if not other_ports:
         context.drop(DropReason.NO_OTHER_PORT)
-    context.note(StepKind.FLOOD)
+    context.add_step(StepKind.FLOOD)
     return other_ports

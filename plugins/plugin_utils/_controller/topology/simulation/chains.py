@@ -77,15 +77,15 @@ def _apply_rule(context: PacketContext, rule: Rule) -> str:
     The action is "continue" if the rule does not match or its NAT cannot be applied (MidoNet's Rule.process; case healthy/44). Trace rules
     are skipped, and so is a rule that a what-if simulation treats as deleted.
     """
-    if rule.type == "trace" or rule is context.assumptions.ignored or not matches(rule, context):
+    if rule.type == "trace" or rule is context.assumptions.treated_as_deleted or not matches(rule, context):
         return "continue"
     if rule.type in PLAIN_TYPES:
-        context.note(StepKind.RULE, rule)
+        context.add_step(StepKind.RULE, rule)
         return rule.type
     action = nat_action(rule)
     if not nat.apply(context, rule):
         return "continue"
-    context.note(StepKind.RULE, rule)
+    context.add_step(StepKind.RULE, rule)
     return action
 
 

@@ -138,11 +138,11 @@ def compile_condition(condition: Condition) -> Match:
     tests = []
     for name, value in set_fields(condition).items():
         attribute, make_value_set = _FIELDS[name]
-        tests.append(Test(attribute, make_value_set(value), name in condition.inverted))
+        tests.append(Test(attribute, make_value_set(value), is_inverted=name in condition.inverted))
     # A missing fragment policy means "any" for a rule without a condition, and the default "unfragmented" otherwise.
     # Neutron's SNAT rule has the default, so it does not match fragments (case healthy/45).
     default_policy = "unfragmented" if tests else "any"
-    return Match(condition.fragments or default_policy, tuple(tests), "all" in condition.inverted)
+    return Match(condition.fragments or default_policy, tuple(tests), is_inverted="all" in condition.inverted)
 
 
 def compile_rule(rule: Rule, condition: Condition) -> Match:
@@ -153,7 +153,8 @@ def compile_rule(rule: Rule, condition: Condition) -> Match:
     """
     match = compile_condition(condition)
     if match.fragment_policy not in FRAGMENT_POLICIES:
-        return Match("any", (), False, f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled")
+        # Match every packet, so that any packet that reaches this rule is reported as not simulated.
+        return Match(fragment_policy="any", tests=(), is_inverted=False, unmodelled=f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled")
     if rule.condition.unknown_fields:
         return replace(match, unmodelled=f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
     return match
@@ -169,7 +170,7 @@ def matches(rule: Rule, context: PacketContext) -> bool:
         NotSimulated: The result depends on a field that is not modelled, or a group that was not read.
         MalformedAddress: An address cannot be parsed.
     """
-    match = compile_rule(rule, context.assumptions.conditions.get(rule, rule.condition))
+    match = compile_rule(rule, context.assumptions.condition_overrides.get(rule, rule.condition))
     if context.packet.fragment not in FRAGMENT_POLICIES[match.fragment_policy]:
         return False
     for test in match.tests:
@@ -184,11 +185,11 @@ def matches(rule: Rule, context: PacketContext) -> bool:
 def _attribute_in_values(context: PacketContext, test: Test) -> bool:
     """Return whether the tested attribute of the packet or its path is among the test's values, ignoring inversion.
 
-    After dynamic SNAT the source port may be anywhere in the range `context.any_ports`, so the whole range is compared.
+    After dynamic SNAT the source port may be any of several ports, so all of them are compared.
     """
     values = test.values(context.topology)
-    if test.attribute == "source_port" and context.any_ports and isinstance(values, range):
-        return _snat_port_matches(context, context.any_ports, values)
+    if test.attribute == "source_port" and context.possible_snat_ports and isinstance(values, range):
+        return _snat_port_matches(context, context.possible_snat_ports, values)
     get_from_context = _PATH_ATTRIBUTES.get(test.attribute)
     value = get_from_context(context) if get_from_context else getattr(context.packet, test.attribute)
     return value in values
@@ -201,11 +202,13 @@ def _snat_port_matches(context: PacketContext, snat_ports: Sequence[int], rule_p
     """
     start, stop = bisect_left(snat_ports, rule_ports.start), bisect_left(snat_ports, rule_ports.stop)
     matching = snat_ports[start:stop]
-    if len(matching) in (0, len(snat_ports)):
-        return bool(matching)
+    if not matching:
+        return False
+    if len(matching) == len(snat_ports):
+        return True
     ports = f"{rule_ports.start} to {rule_ports.stop - 1}"
-    matches = context.either(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
-    context.any_ports = matching if matches else [*snat_ports[:start], *snat_ports[stop:]]
+    matches = context.branch_on(f"SNAT picks a source port from {ports}", f"SNAT picks a source port outside {ports}")
+    context.possible_snat_ports = matching if matches else [*snat_ports[:start], *snat_ports[stop:]]
     return matches
 
 
@@ -224,7 +227,7 @@ _PATH_ATTRIBUTES: dict[str, Callable[[PacketContext], object]] = {
     "first_port": lambda context: context.first_port.id if context.first_port else None,
     "in_port": lambda context: context.in_port.id if context.in_port else None,
     "out_port": lambda context: context.out_port.id if context.out_port else None,
-    "passed": lambda context: context.passed,
+    "passed": lambda context: context.traversed_ids,
     "quoted_source": lambda context: context.packet.quoted.source if context.packet.quoted else None,
     "quoted_destination": lambda context: context.packet.quoted.destination if context.packet.quoted else None,
     "destination_rewritten": lambda context: context.destination_rewritten,

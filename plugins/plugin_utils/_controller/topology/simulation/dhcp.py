@@ -37,7 +37,7 @@ def answer_metadata(context: PacketContext, port: Port) -> None:
         return
     serves_metadata = context.assumptions.agent_metadata
     if serves_metadata is None:
-        serves_metadata = context.either(*METADATA_SETTINGS)
+        serves_metadata = context.branch_on(*METADATA_SETTINGS)
     if serves_metadata:
         raise Stop(context.termination(Disposition.ANSWERED, detail="metadata"))
 
@@ -57,7 +57,7 @@ def answer_dhcp(context: PacketContext, port: Port) -> None:
     is_request = is_udp and (request.source_port, request.destination_port) == (CLIENT_PORT, SERVER_PORT)
     if not is_request or port.kind != "bridge" or not port.is_bound:
         return
-    context.load(context.device)
+    context.drop_if_unloadable(context.device)
     # The agent parses every subnet of the bridge as IPv4, so an IPv6 subnet makes it fail (tests/recorded/neutron-real).
     if context.topology.bridges.resolve(context.device).ipv6_subnets():
         context.drop(DropReason.DHCP_BESIDE_IPV6)

@@ -72,7 +72,8 @@ def _choose_target(context: PacketContext, rule: Rule) -> tuple[str, range]:
     Each target is simulated as a separate outcome. If a target is an address range, NAT is assumed to pick the first address.
     """
     target = context.choose(rule.nat_targets, lambda target: f"NAT picks {target.addresses}")
-    if target.addresses != target.first_address:
+    is_address_range = target.addresses != target.first_address
+    if is_address_range:
         context.assume(f"NAT picks the first address of {target.addresses}")
     return target.first_address, ports_of(target)
 
@@ -148,20 +149,20 @@ def _apply_dynamic_snat(context: PacketContext, address: str, ports: range) -> N
     """Rewrite the packet's source to `address` and one of `ports`, and store a NAT binding for the reply.
 
     The port is the one in the simulation's assumptions if that is in range, and otherwise the first. If no port is assumed, the range is
-    saved in `context.any_ports`, so that later rules are tested against every port that SNAT might pick.
+    saved in `context.possible_snat_ports`, so that later rules are tested against every port that SNAT might pick.
     """
     original = Binding(context.packet.source, context.packet.source_port)
     assumed_port = context.assumptions.snat_port
     port = assumed_port if assumed_port is not None and assumed_port in ports else ports[0]
     context.packet = _with_endpoint(context.packet, "source", Binding(address, port))
     if context.assumptions.snat_port is None and not context.packet.is_icmp:
-        context.any_ports = ports
+        context.possible_snat_ports = ports
     _store_binding(context, NatKey("rev_snat", context.device, context.packet.flow.reversed()), original)
 
 
 def _store_binding(context: PacketContext, key: NatKey, original: Binding) -> None:
     """Store the address and port from before NAT, so that a reply that matches `key` can be translated back."""
-    context.remember(bindings={**context.state.bindings, key: original})
+    context.update_agent_state(bindings={**context.state.bindings, key: original})
 
 
 def reverse_snat(context: PacketContext) -> bool:
@@ -169,14 +170,14 @@ def reverse_snat(context: PacketContext) -> bool:
 
     Later rules then see the destination as rewritten (MidoNet's NatState.reverseSnatTransformation).
     """
-    was_reversed = _reverse_nat(context, "rev_snat", context.device, "destination", "source")
+    was_reversed = _reverse_nat(context, "rev_snat", context.device, field="destination", quoted_field="source")
     context.destination_rewritten |= was_reversed
     return was_reversed
 
 
 def reverse_dnat(context: PacketContext, device: str) -> bool:
     """Undo the DNAT of a device or load balancer on a reply, and return whether a NAT binding was found."""
-    return _reverse_nat(context, "rev_dnat", device, "source", "destination")
+    return _reverse_nat(context, "rev_dnat", device, field="source", quoted_field="destination")
 
 
 def _reverse_nat(context: PacketContext, kind: str, device: str, field: str, quoted_field: str) -> bool:

@@ -117,14 +117,14 @@ class State(Struct, frozen=True):
     Attributes:
         connections: The tracked connections, as (UUID of the device at which the reply enters, the reply's flow).
         bindings: The bindings of dynamic NAT.
-        macs: The port UUID learned for each (bridge UUID, MAC address).
-        addresses: The MAC address learned from gratuitous ARP for each (bridge UUID, IP address).
+        learned_macs: The port UUID learned for each (bridge UUID, MAC address).
+        learned_arp: The MAC address learned from gratuitous ARP for each (bridge UUID, IP address).
     """
 
     connections: frozenset[tuple[str, Flow]] = frozenset()
     bindings: Mapping[NatKey, Binding] = field(default_factory=dict)
-    macs: Mapping[tuple[str, str], str] = field(default_factory=dict)
-    addresses: Mapping[tuple[str, str], str] = field(default_factory=dict)
+    learned_macs: Mapping[tuple[str, str], str] = field(default_factory=dict)
+    learned_arp: Mapping[tuple[str, str], str] = field(default_factory=dict)
 
 
 class Outcome(Struct, frozen=True):

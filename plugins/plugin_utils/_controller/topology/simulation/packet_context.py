@@ -27,16 +27,16 @@ class Assumptions(Struct, frozen=True):
         agent_metadata: Whether the agent serves metadata itself (agent.openstack.metadata.enabled), or None if unknown.
         snat_port: The port that dynamic SNAT picks. A rule whose range excludes it uses its first port. None means any port.
         routed_upstream: Whether to assume that the upstream routers have a route to every address, whatever BGP announces.
-        ignored: For what-if simulations, a rule or route to treat as deleted.
-        conditions: For what-if simulations, replacement conditions by rule.
+        treated_as_deleted: For what-if simulations, a rule or route to treat as deleted.
+        condition_overrides: For what-if simulations, replacement conditions by rule.
     """
 
     arp_answers: Mapping[str, Mapping[str, str]] | None = None
     agent_metadata: bool | None = None
     snat_port: int | None = None
     routed_upstream: bool = False
-    ignored: Rule | Route | None = None
-    conditions: Mapping[Rule, Condition] = field(default_factory=dict)
+    treated_as_deleted: Rule | Route | None = None
+    condition_overrides: Mapping[Rule, Condition] = field(default_factory=dict)
 
 
 class Stop(Exception):
@@ -91,15 +91,15 @@ class PacketContext(Struct):
     Attributes:
         first_port: The port at which the packet arrived from a host, or None if MidoNet generated it.
         device: The UUID of the current bridge or router.
-        passing: The UUID of the port that the packet is passing through, or None inside a device.
+        current_port_id: The UUID of the port that the packet is passing through, or None inside a device.
         is_return: Whether the packet counts as a reply for connection tracking.
         direction_was_asked: Whether a rule has tested for forward or return flow, which makes the agent track the connection.
-        before_router: The packet as it entered the current router, for quoting in ICMP errors.
-        any_ports: The source ports that SNAT may have picked, in ascending order, if the exact port is unknown.
+        packet_at_router_entry: The packet as it entered the current router, for quoting in ICMP errors.
+        possible_snat_ports: The source ports that SNAT may have picked, in ascending order, if the exact port is unknown.
         answer: The reply or ICMP error that MidoNet has generated, if any.
-        passed: The UUIDs of the ports and devices traversed so far.
+        traversed_ids: The UUIDs of the ports and devices traversed so far.
         chains: The UUIDs of the chains entered so far.
-        conditions: The assumptions made so far, as clauses.
+        assumed_clauses: The assumptions made so far, as clauses.
     """
 
     topology: Topology
@@ -111,35 +111,35 @@ class PacketContext(Struct):
     device: str = ""
     in_port: Port | None = None
     out_port: Port | None = None
-    passing: str | None = None
+    current_port_id: str | None = None
     devices_entered: int = 0
     destination_rewritten: bool = False
     is_return: bool = False
     direction_was_asked: bool = False
-    before_router: Packet | None = None
-    any_ports: Sequence[int] | None = None
+    packet_at_router_entry: Packet | None = None
+    possible_snat_ports: Sequence[int] | None = None
     answer: GeneratedPacket | None = None
-    passed: set[str] = field(default_factory=set)
+    traversed_ids: set[str] = field(default_factory=set)
     chains: set[str] = field(default_factory=set)
     steps: list[Step] = field(default_factory=list)
-    conditions: list[str] = field(default_factory=list)
+    assumed_clauses: list[str] = field(default_factory=list)
 
     def rewrite(self, **headers: Any) -> None:
         """Replace header fields of the current packet."""
         self.packet = replace(self.packet, **headers)
 
-    def remember(self, **state: Any) -> None:
-        """Replace fields of the State that agents keep for later packets, such as `bindings` or `macs`."""
+    def update_agent_state(self, **state: Any) -> None:
+        """Replace fields of the State that agents keep for later packets, such as `bindings` or `learned_macs`."""
         self.state = replace(self.state, **state)
 
-    def note(self, kind: StepKind, rule: Rule | None = None, route: Route | None = None) -> None:
+    def add_step(self, kind: StepKind, rule: Rule | None = None, route: Route | None = None) -> None:
         """Append a step to the packet's path, with the current device, port and headers."""
-        self.steps.append(Step(kind, self.device, self.packet, self.passing, rule, route))
+        self.steps.append(Step(kind, self.device, self.packet, self.current_port_id, rule, route))
 
     def assume(self, condition: str) -> None:
         """Record an assumption on which the outcome depends, as a clause such as "10.0.0.2 answers ARP"."""
-        if condition not in self.conditions:
-            self.conditions.append(condition)
+        if condition not in self.assumed_clauses:
+            self.assumed_clauses.append(condition)
 
     def choose(self, options: Sequence[T], describe: Callable[[T], str]) -> T:
         """Return the option that this simulation run takes. simulate() repeats the run for each of the other options.
@@ -153,20 +153,20 @@ class PacketContext(Struct):
         self.assume(describe(chosen))
         return chosen
 
-    def either(self, condition: str, opposite: str) -> bool:
+    def branch_on(self, condition: str, opposite: str) -> bool:
         """Branch on a fact that is unknown, and return whether this simulation run assumes `condition` rather than `opposite`.
 
         Both arguments are clauses for the operator. The choice holds for the rest of the run, and another run covers the other case.
         """
-        if condition in self.conditions or opposite in self.conditions:
-            return condition in self.conditions
+        if condition in self.assumed_clauses or opposite in self.assumed_clauses:
+            return condition in self.assumed_clauses
         return self.choose((condition, opposite), str) == condition
 
     def termination(
         self, disposition: Disposition, reason: DropReason | None = None, rule: Rule | None = None, detail: str = ""
     ) -> Termination:
         """Build a Termination that ends the path at the current device and port, with the current headers."""
-        return Termination(disposition, self.packet, self.device, self.passing, reason, rule, detail)
+        return Termination(disposition, self.packet, self.device, self.current_port_id, reason, rule, detail)
 
     def drop(self, reason: DropReason, rule: Rule | None = None, detail: str = "") -> NoReturn:
         """Drop the packet at its current position, by raising Stop."""
@@ -198,7 +198,7 @@ class PacketContext(Struct):
         packet = Packet(str(port.mac), original.source_mac, port.address, original.source, ICMP, error.type, error.code, quoted=original)
         self.answer = GeneratedPacket(packet, port.id)
 
-    def load(self, device: str) -> None:
+    def drop_if_unloadable(self, device: str) -> None:
         """Drop the packet if the agent cannot load the bridge or router with this UUID.
 
         Loading a device requires all its ports, chains and groups (case chain-deleted/2). However, an agent that has already loaded the
@@ -208,10 +208,10 @@ class PacketContext(Struct):
             Stop: A chain or group is missing, and this run assumes that the agent started after the deletion.
         """
         missing = self.topology.missing_chains(device)
-        if missing and self.either("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
+        if missing and self.branch_on("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
             raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
         missing = self.topology.missing_groups(device)
-        if missing and self.either("the agent started after the group was deleted", "the agent has run since before the group was deleted"):
+        if missing and self.branch_on("the agent started after the group was deleted", "the agent has run since before the group was deleted"):
             raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
 
 

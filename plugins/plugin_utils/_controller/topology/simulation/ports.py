@@ -58,10 +58,10 @@ def enter(context: PacketContext, port: Port) -> list[Termination]:
     context.destination_rewritten = False
     if port.kind == "router" and context.packet.ether_type == IPV6:  # dropped before the port's chain runs (Port; case healthy/47)
         context.drop(DropReason.NOT_IPV4)
-    context.load(context.device)
+    context.drop_if_unloadable(context.device)
     _apply_filter(context, port, port.in_filter)
-    context.passing = None
-    context.passed.add(context.device)
+    context.current_port_id = None
+    context.traversed_ids.add(context.device)
     terminations = []
     out_ports = _forward(context, port)
     packet = context.packet
@@ -97,7 +97,7 @@ def leave(context: PacketContext, port: Port) -> list[Termination]:
     context.out_port = port
     _apply_filter(context, port, port.out_filter)
     if port.is_bound:
-        if bridge.takes_frame(context.topology, port, context.packet):
+        if bridge.accepts_frame(context.topology, port, context.packet):
             _track_connection(context)
         return [context.termination(Disposition.DELIVERED)]
     if not port.peer_id:
@@ -108,9 +108,9 @@ def leave(context: PacketContext, port: Port) -> list[Termination]:
 def _move_to_port(context: PacketContext, port: Port, kind: StepKind) -> None:
     """Move the packet to a port and record the step. Drop the packet if it has reached MidoNet's limit on traversed devices."""
     context.device = port.device_id
-    context.passing = port.id
-    context.passed.add(port.id)
-    context.note(kind)
+    context.current_port_id = port.id
+    context.traversed_ids.add(port.id)
+    context.add_step(kind)
     if context.devices_entered >= MAX_DEVICES:
         context.drop(DropReason.TOO_MANY_DEVICES)
     require_modelled(port)
@@ -166,4 +166,4 @@ def _track_connection(context: PacketContext) -> None:
     MidoNet does this only if a rule on the path has tested for forward or return flow (ConnTrackState).
     """
     if context.direction_was_asked and context.packet.is_trackable and not context.is_return:
-        context.remember(connections=context.state.connections | {(context.device, context.packet.flow.reversed())})
+        context.update_agent_state(connections=context.state.connections | {(context.device, context.packet.flow.reversed())})

@@ -112,7 +112,7 @@ class Revalidator(Struct, frozen=True):
 
         The output (local interface or tunnel), next hop and NAT must be equal. The source port is ignored, because SNAT picks it.
         """
-        if flow.sent is None:
+        if flow.sent is None:  # a drop flow
             return outcome.disposition is Disposition.DROPPED
         termination = outcome.terminations[0]
         if termination.disposition is not Disposition.DELIVERED:
@@ -133,8 +133,9 @@ class Revalidator(Struct, frozen=True):
         """
         termination = outcome.terminations[0]
         # One assumption is harmless if the flow forwards: an uplink's ARP cache decides only whether a packet leaves, not where.
-        awaits_uplinks_arp = termination.packet.destination_mac == UNKNOWN_MAC and len(outcome.conditions) == 1
-        if outcome.conditions and not (awaits_uplinks_arp and flow.sent):
+        assumes_only_uplink_arp = termination.packet.destination_mac == UNKNOWN_MAC and len(outcome.conditions) == 1
+        is_assumption_harmless = assumes_only_uplink_arp and flow.sent is not None
+        if outcome.conditions and not is_assumption_harmless:
             return False
         if self._may_be_diverted(outcome):
             return False
@@ -155,8 +156,8 @@ class Revalidator(Struct, frozen=True):
             port = self.topology.port(step.port)
             bridge = self.topology.bridges.get(step.device)
             destinations = {step.packet.destination, step.packet.destination_mac}
-            is_contested = bridge is not None and not bridge.contested.isdisjoint(destinations)
-            if port.is_mirrored or port.device.is_mirrored or is_contested:
+            has_conflict = bridge is not None and not bridge.conflicting_addresses.isdisjoint(destinations)
+            if port.is_mirrored or port.device.is_mirrored or has_conflict:
                 return True
         return False
 
@@ -182,12 +183,15 @@ class Revalidator(Struct, frozen=True):
             return True
         reply_outcomes = self._simulate_as_reply(flow)
         verdict = self._compare(flow, reply_outcomes)
+        if verdict == "disagrees":
+            return False
         is_from_client_port = flow.received.destination_port < _FIRST_CLIENT_PORT <= flow.received.source_port
-        if verdict != "agrees" or flow.sent is None or not is_from_client_port:
-            return verdict != "disagrees"
+        if verdict == "undecided" or flow.sent is None or not is_from_client_port:
+            return True
         # The port numbers suggest a request, but servers listen on high ports too. Rule out a reply only if the topology
         # would have dropped the corresponding request.
-        requests = simulate(self.topology, str(reply_outcomes[0].terminations[0].port), flow.sent.reply())
+        requester_port_id = str(reply_outcomes[0].terminations[0].port)
+        requests = simulate(self.topology, requester_port_id, flow.sent.reply())
         return any(request.disposition is not Disposition.DROPPED for request in requests)
 
     def _simulate_as_reply(self, flow: InstalledFlow) -> list[Outcome]:

@@ -40,7 +40,7 @@ def forward(context: PacketContext, router: Router, in_port: Port) -> Port:
         NotSimulated: The result depends on something that was not read or is not modelled.
         MalformedAddress: An address cannot be parsed.
     """
-    context.before_router = context.packet
+    context.packet_at_router_entry = context.packet
     _require_routable(context, router, in_port)
     if not balancer.balance(context, router.balancer_id):
         _filter_inbound(context, router)
@@ -124,7 +124,7 @@ def _filter_inbound(context: PacketContext, router: Router) -> None:
     """
     rule = run_filters(context, router.in_filters)
     if rule is not None and rule.type == "drop" and context.packet.fragment == "first":
-        context.send_error(FRAGMENTATION_NEEDED, context.before_router)
+        context.send_error(FRAGMENTATION_NEEDED, context.packet_at_router_entry)
     _drop_if_denied(context, rule)
 
 
@@ -133,7 +133,7 @@ def _drop_if_denied(context: PacketContext, rule: Rule | None) -> None:
     if rule is None:
         return
     if rule.type == "reject":
-        context.send_error(PROHIBITED, context.before_router)
+        context.send_error(PROHIBITED, context.packet_at_router_entry)
     context.drop(DropReason.RULE, rule)
 
 
@@ -148,14 +148,14 @@ def _look_up_route(context: PacketContext, router: Router) -> Route:
     matching = [
         route for route in router.routes.all() if contains(route.destination, packet.destination) and contains(route.source, packet.source)
     ]
-    usable = [route for route in matching if route is not context.assumptions.ignored and _is_in_routing_table(context, route)]
+    usable = [route for route in matching if route is not context.assumptions.treated_as_deleted and _is_in_routing_table(context, route)]
     if not usable:
-        context.send_error(NETWORK_UNREACHABLE, context.before_router)
+        context.send_error(NETWORK_UNREACHABLE, context.packet_at_router_entry)
         context.drop(DropReason.NO_ROUTE)
     best_rank = min(map(_rank, usable))
     best = [route for route in usable if _rank(route) == best_rank]
     route = context.choose(best, lambda route: f"the flow's hash picks the route via {route.gateway or route.port_id}")
-    context.note(StepKind.ROUTE, route=route)
+    context.add_step(StepKind.ROUTE, route=route)
     return route
 
 
@@ -185,7 +185,7 @@ def _is_in_routing_table(context: PacketContext, route: Route) -> bool:
     if not is_plugged(port):
         return False
     if port.admin_up is False:
-        return context.either("the agent has run since before the port was disabled", "the agent started after the port was disabled")
+        return context.branch_on("the agent has run since before the port was disabled", "the agent started after the port was disabled")
     return True
 
 
@@ -201,7 +201,7 @@ def _follow_route(context: PacketContext, route: Route, in_port: Port) -> Port:
     if route.type == "blackhole":
         context.drop(DropReason.BLACKHOLE_ROUTE)
     if route.type == "reject":
-        context.send_error(PROHIBITED, context.before_router)
+        context.send_error(PROHIBITED, context.packet_at_router_entry)
         context.drop(DropReason.REJECT_ROUTE)
     if route.type != "normal":
         raise NotSimulated(f"route {route.id} of type {route.type} is not modelled")
@@ -229,7 +229,7 @@ def _receive_locally(context: PacketContext, in_port: Port) -> None:
     """
     packet = context.packet
     if packet.is_echo_request:
-        context.answer_with(packet.reply(), None)
+        context.answer_with(packet.reply(), port=None)
     if in_port.is_bound and packet.protocol == TCP and _BGP_PORT in (packet.source_port, packet.destination_port):
         raise NotSimulated("an uplink hands BGP to its daemon, which is not modelled")
     context.drop(DropReason.FOR_ROUTER)
@@ -243,7 +243,7 @@ def _decrement_ttl(context: PacketContext, in_port: Port, out_port: Port) -> Non
     if in_port.container_id or out_port.container_id:
         return
     if context.packet.ttl <= 1:
-        context.send_error(TIME_EXCEEDED, context.before_router)
+        context.send_error(TIME_EXCEEDED, context.packet_at_router_entry)
         context.drop(DropReason.TTL)
     context.rewrite(ttl=context.packet.ttl - 1)
 
@@ -269,7 +269,7 @@ def _resolve_next_hop(context: PacketContext, next_hop: str, port: Port, is_gate
     elif contains(str(port.network), next_hop):
         mac = _mac_behind_bound_port(context, next_hop, port)
     else:
-        context.send_error(NETWORK_UNREACHABLE if is_gateway else HOST_UNREACHABLE, context.before_router)
+        context.send_error(NETWORK_UNREACHABLE if is_gateway else HOST_UNREACHABLE, context.packet_at_router_entry)
         context.drop(DropReason.NEXT_HOP_OFF_LINK, detail=next_hop)
     if mac is None:
         context.drop(DropReason.NO_ARP_ANSWER, detail=next_hop)
@@ -285,7 +285,7 @@ def _mac_behind_link(context: PacketContext, next_hop: str, peer: Port) -> str |
     if peer.kind == "router":
         return peer.mac
     bridge_id = peer.device_id
-    context.load(bridge_id)
+    context.drop_if_unloadable(bridge_id)
     known_mac = bridge.known_mac(context, context.topology.bridges.resolve(bridge_id), next_hop)
     return known_mac or _arp_on_bridge(context, next_hop, bridge_id)
 
@@ -314,7 +314,7 @@ def _arp_on_bridge(context: PacketContext, next_hop: str, bridge_id: str) -> str
     for port in owner_first:
         mac = _arp_answer_from(context, port, next_hop)
         if mac:
-            context.remember(macs={**context.state.macs, (bridge_id, mac): port.id})
+            context.update_agent_state(learned_macs={**context.state.learned_macs, (bridge_id, mac): port.id})
             return mac
     if context.assumptions.arp_answers is not None:
         return None

@@ -41,14 +41,14 @@ def simulate(
     """
     state = state or State()
     outcomes: list[Outcome] = []
-    pending: deque[list[int]] = deque([[]])
+    pending: deque[list[int]] = deque([[]])  # for each run still to do, the options to take at its first branch points
     while pending and len(outcomes) < MAX_OUTCOMES:
         context = PacketContext(topology, assumptions or Assumptions(), Choices(pending.popleft()), state, packet)
         outcomes.append(_simulate_from_host(context, port_id))
         pending += context.choices.alternatives()
     if pending:
-        overflow = Termination(Disposition.NOT_SIMULATED, packet, "", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
-        outcomes.append(Outcome((), (overflow,), None, (), state))
+        overflow = Termination(Disposition.NOT_SIMULATED, packet, device="", detail=f"there are more than {MAX_OUTCOMES} possible outcomes")
+        outcomes.append(Outcome(steps=(), terminations=(overflow,), answer=None, conditions=(), state=state))
     return outcomes
 
 
@@ -64,7 +64,8 @@ def deciding_rule(topology: Topology, port: Port, packet: Packet, is_inbound: bo
     """
     outcome = filter_outcome(topology, port, packet, is_inbound)
     accepting_rules = (step.rule for step in outcome.steps if step.rule and step.rule.type == "accept")
-    return outcome.terminations[0].rule or next(accepting_rules, None)
+    dropping_rule = outcome.terminations[0].rule
+    return dropping_rule or next(accepting_rules, None)
 
 
 def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: bool) -> Outcome:
@@ -77,7 +78,7 @@ def filter_outcome(topology: Topology, port: Port, packet: Packet, is_inbound: b
         NotSimulated: The result depends on something that was not read or is not modelled.
         MalformedAddress: An address cannot be parsed.
     """
-    context = PacketContext(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, passing=port.id)
+    context = PacketContext(topology, Assumptions(), Choices([]), State(), packet, device=port.device_id, current_port_id=port.id)
     if is_inbound:
         context.first_port = context.in_port = port
     else:
@@ -106,8 +107,9 @@ def _simulate_from_host(context: PacketContext, port_id: str) -> Outcome:
 
     initial_state = context.state
     terminations = ports.run_to_end(context, simulate_path)
+    # The agent rolls back new NAT bindings after these drops, so an ICMP error cannot return through them.
     if all(termination.reason in _DROPS_THAT_DISCARD_NAT for termination in terminations):
-        context.remember(bindings=initial_state.bindings)
+        context.update_agent_state(bindings=initial_state.bindings)
     return _build_outcome(context, terminations)
 
 
@@ -118,7 +120,7 @@ def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outco
     """
     topology = origin.topology
     context = PacketContext(
-        topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, conditions=origin.conditions
+        topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, assumed_clauses=origin.assumed_clauses
     )
     context.is_return = answer.packet.is_trackable
 
@@ -133,4 +135,4 @@ def _build_outcome(context: PacketContext, terminations: list[Termination]) -> O
     """Build the outcome of a finished simulation run, after simulating any reply or ICMP error that MidoNet generated."""
     # The recursion is finite: only requests are answered, and an ICMP error never triggers another error.
     answer = _simulate_generated(context, context.answer) if context.answer else None
-    return Outcome(tuple(context.steps), tuple(terminations), answer, tuple(context.conditions), context.state, frozenset(context.chains))
+    return Outcome(tuple(context.steps), tuple(terminations), answer, tuple(context.assumed_clauses), context.state, frozenset(context.chains))

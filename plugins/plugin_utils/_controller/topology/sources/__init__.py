@@ -82,7 +82,7 @@ def _from_api(evidence: Evidence) -> Topology:
     source = api.ApiSource(evidence, topology)
     source.read_all()
     neutron.add_responses(evidence, topology)
-    if not (source.has_read_any or topology.neutron.was_read or topology.neutrons_own.ports):
+    if not (source.has_read_any or topology.neutron.was_read or topology.neutron_api_objects.ports):
         raise Missing(_why_nothing_was_read(evidence))
     topology.origin.source = "api"
     topology.neutron_copy_failed = neutron.has_copy_failed(evidence, topology.neutron)

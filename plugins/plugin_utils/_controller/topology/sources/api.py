@@ -49,7 +49,7 @@ from ..model import (
     ZoneMember,
 )
 from ..model.partial_collections import OwnerCatalog, concatenate
-from .decoding import Malformed, Raw, checked, decode, is_test_object
+from .decoding import Malformed, Raw, require_type, decode, is_test_object
 from .rules import RuleDecoder
 
 T = TypeVar("T")
@@ -96,7 +96,7 @@ class ApiSource:
     def __init__(self, evidence: Evidence, topology: Topology) -> None:
         self._responses = Responses(evidence)
         self._topology = topology
-        self._rules = RuleDecoder("api")
+        self._rule_decoder = RuleDecoder("api")
         self.has_read_any = False
 
     def read_all(self) -> None:
@@ -158,7 +158,7 @@ class ApiSource:
             port_peers: PartialListing[BgpPeer] = PartialListing(label)
             self._fill_listing(port_peers, path, "BgpPeer", _decoder(BgpPeer, port_id=port_id))
             lists.append(port_peers)
-        self._topology.port_bgp_peers = concatenate(label, lists, all(peers.is_whole for peers in lists))
+        self._topology.port_bgp_peers = concatenate(label, lists, is_whole=all(peers.is_whole for peers in lists))
         for peer in self._topology.port_bgp_peers.known:
             self._fill_listing(peer.bgp_networks, f"/bgps/{peer.id}/ad_routes", "BgpNetwork", _decoder(BgpNetwork))
 
@@ -184,7 +184,7 @@ class ApiSource:
     def _decode_rule(self, chain_id: str, raw: Raw) -> Rule:
         """Decode a rule from the API, which puts the fields of the condition next to the rule's own fields."""
         condition_fields = {key: value for key, value in raw.items() if key not in _RULE_KEYS}
-        return self._rules.rule(raw, raw.get("type"), condition_fields, chain_id=chain_id)
+        return self._rule_decoder.decode_rule(raw, raw.get("type"), condition_fields, chain_id=chain_id)
 
     def _read_groups(self) -> None:
         """Fill in the port groups, and the members of address groups and port groups.
@@ -194,10 +194,11 @@ class ApiSource:
         topology = self._topology
         absent = {uuid for template in (_GROUP_ADDRESSES, _GROUP_PORTS) for uuid in self._responses.paths_like(template, NOT_FOUND)}
         topology.address_groups.absent = topology.port_groups.absent = absent
-        self._read_members(topology.address_groups, _GROUP_ADDRESSES, Group, "addr")
+        self._read_members(topology.address_groups, _GROUP_ADDRESSES, Group, member_key="addr")
         self._fill_catalog(topology.port_groups, _PORT_GROUPS, "PortGroup", PortGroup)
-        topology.port_groups_failed = self._responses.get(_PORT_GROUPS) is not None and not topology.port_groups.is_whole
-        self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, "portId")
+        was_requested = self._responses.get(_PORT_GROUPS) is not None
+        topology.port_groups_failed = was_requested and not topology.port_groups.is_whole
+        self._read_members(topology.port_groups, _GROUP_PORTS, PortGroup, member_key="portId")
 
     def _read_members(self, groups: PartialCatalog[G], template: str, make_group: Callable[[str], G], member_key: str) -> None:
         """Fill in the members of each group for which they were requested.
@@ -211,7 +212,7 @@ class ApiSource:
         """
         for uuid, path in self._responses.paths_like(template).items():
             group = groups.get(uuid) or make_group(uuid)
-            self._fill_listing(group.members, path, "GroupMember", lambda raw: checked(str, raw.get(member_key)))
+            self._fill_listing(group.members, path, "GroupMember", lambda raw: require_type(str, raw.get(member_key)))
             if group.members.was_read:
                 groups.fill([group], groups.is_whole)
             elif uuid in groups.absent:
@@ -253,7 +254,7 @@ class ApiSource:
         """
         body = self._decode_response(path, kind, convert)
         if body:
-            listing.fill(body.entries, body.is_whole and not body.malformed)
+            listing.fill(body.entries, is_whole=body.is_whole and not body.malformed)
 
     def _decode_response(self, path: str, kind: str, convert: Callable[[Raw], Any]) -> _DecodedList | None:
         """Decode each object in the response for an API path, or return None if the request failed or was never sent.
@@ -272,7 +273,7 @@ class ApiSource:
         self._topology.broken += broken
         self._topology.test_chains += [result for result in results if isinstance(result, Chain) and is_test_object(result)]
         entries = [result for result in results if not isinstance(result, BrokenObject) and not is_test_object(result)]
-        return _DecodedList(entries, {entry.id for entry in broken}, path in self._responses.complete_paths)
+        return _DecodedList(entries, {entry.id for entry in broken}, is_whole=path in self._responses.complete_paths)
 
 
 def _decode_or_report(kind: str, convert: Callable[[Raw], T], raw: Raw) -> T | BrokenObject | None:

@@ -51,9 +51,9 @@ class FieldReader(Struct, frozen=True):
         """
         value = raw[self.key]
         if value is not None and self.inner_key:
-            value = checked(dict, value).get(self.inner_key)
+            value = require_type(dict, value).get(self.inner_key)
         if value is not None and self.length_key:
-            value = f"{value}/{checked(int, raw.get(self.length_key))}"
+            value = f"{value}/{require_type(int, raw.get(self.length_key))}"
         if value is not None and self.normalise:
             value = self.normalise(value)
         if value is None or value.__class__ is self.value_type:
@@ -74,7 +74,7 @@ def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra
     readers = readers_by_key(model_class, dialect)
     fields = {}
     try:
-        for key in checked(dict, raw):
+        for key in require_type(dict, raw):
             for reader in readers.get(key, ()):
                 value = reader.read(raw)
                 if value is not None:
@@ -85,7 +85,7 @@ def decode(model_class: Callable[..., T], dialect: Dialect, raw: Raw, /, **extra
         raise Malformed(str(error)) from error
 
 
-def checked(expected: type[T], value: object) -> T:
+def require_type(expected: type[T], value: object) -> T:
     """Return `value` if it has the expected type, and otherwise raise Malformed. A bool does not count as an int."""
     if not isinstance(value, expected) or (expected is int and isinstance(value, bool)):
         raise Malformed(f"{type(value).__name__} in place of {expected.__name__}")
@@ -100,7 +100,7 @@ def list_in(raw: Raw, key: str, element_type: type[T]) -> list[T]:
     """
     if raw.get(key) is None:
         return []
-    return [checked(element_type, element) for element in checked(list, raw[key])]
+    return [require_type(element_type, element) for element in require_type(list, raw[key])]
 
 
 def is_test_object(entry: object) -> bool:
@@ -121,7 +121,8 @@ def readers_by_key(model_class: Any, dialect: Dialect) -> dict[str, list[FieldRe
     for field, (hint, _description, *markers) in declared_fields(model_class).items():
         if not markers:  # the field has no Keys annotation, so it is not read from the raw object
             continue
-        for reader in _readers_of(field, hint, markers[0], dialect):
+        keys = markers[0]
+        for reader in _readers_of(field, hint, keys, dialect):
             readers.setdefault(reader.key, []).append(reader)
     return readers
 
@@ -152,7 +153,7 @@ def _validator(hint: Any, dialect: Dialect) -> Callable[[Any], Any]:
         return lambda value: None if value is None else validate(value)
     if get_origin(hint) in (list, Sequence):
         validate_element = _validator(inner_type(hint), dialect)
-        return lambda value: list(map(validate_element, checked(list, value)))
+        return lambda value: list(map(validate_element, require_type(list, value)))
     if isinstance(hint, StructMeta):
         return lambda value: value if isinstance(value, hint) else decode(hint, dialect, value)
-    return partial(checked, hint)
+    return partial(require_type, hint)

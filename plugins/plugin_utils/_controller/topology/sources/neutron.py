@@ -37,7 +37,7 @@ _COPY_PATH = "/neutron/"
 # Older records have the wording with "answer".
 _OUTAGE = re.compile(r"Neutron ((does|did) not (respond|answer)|(returned|answered) HTTP 5)|Neutron's objects got no (response|answer)")
 # The model class for each list. A list has the same name in NeutronObjects, in the commands' output and in the API.
-_CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
+_MODEL_CLASSES = {name: inner_type(hint) for name, (hint, _description) in declared_fields(NeutronObjects).items()}
 # In MidoNet's copy, a missing list is empty. In Neutron's responses, a missing list is unknown.
 _LEFT_OUT_IF_EMPTY: Raw = {"allowed_address_pairs": [], "routes": []}
 
@@ -50,7 +50,7 @@ class _Output(Struct, frozen=True):
     is_cut: bool = False
 
 
-def neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+def decode_neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
     """Decode an object in the format of Neutron's API into `model_class`.
 
     Empty strings count as unset. The port bounds of a security group rule are joined into one field, such as "22:22".
@@ -65,22 +65,22 @@ def neutron_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) ->
     return decode(model_class, dialect, fields)
 
 
-def copied_object(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
+def decode_neutron_copy(model_class: Callable[..., T], dialect: Dialect, raw: Raw) -> T:
     """Decode MidoNet's copy of a Neutron object, restoring the empty lists that MidoNet omits.
 
     Raises:
         Malformed: A required field is missing, or a value is invalid.
     """
-    return neutron_object(model_class, dialect, {**_LEFT_OUT_IF_EMPTY, **raw})
+    return decode_neutron_object(model_class, dialect, {**_LEFT_OUT_IF_EMPTY, **raw})
 
 
-def rules_inside(group: Raw) -> list[GroupRule]:
+def decode_embedded_rules(group: Raw) -> list[GroupRule]:
     """Decode the rules embedded in MidoNet's copy of a security group.
 
     Raises:
         Malformed: A required field is missing, or a value is invalid.
     """
-    return [neutron_object(GroupRule, "api", rule) for rule in list_in(group, "security_group_rules", dict)]
+    return [decode_neutron_object(GroupRule, "api", rule) for rule in list_in(group, "security_group_rules", dict)]
 
 
 def add_responses(evidence: Evidence, topology: Topology) -> None:
@@ -116,10 +116,10 @@ def _read_sections(evidence: Evidence, command_id: str) -> _Output:
     """Split a command's output into sections, from whichever collection round ran it. The result is empty if neither round did."""
     round_number = 1 if evidence.was_collected(command_id) else 2
     if not evidence.was_collected(command_id, round_number):
-        return _Output({}, "")
+        return _Output(sections={}, error="")
     section_texts = {section.name: section.text for section in sections(evidence.stdout(command_id, round_number)) if section.name}
     output: Output = evidence.output(command_id, round_number)
-    return _Output(section_texts, error_of(output), output.truncated or output.state in ("timeout", "killed"))
+    return _Output(section_texts, error_of(output), is_cut=output.truncated or output.state in ("timeout", "killed"))
 
 
 def error_of(output: Output) -> str:
@@ -145,11 +145,11 @@ def _changed_during_read(section_texts: Mapping[str, str], topology: Topology) -
     changing = {*section_texts["changing"].split(), *topology.changing}
     with suppress(KeyError, ValueError):  # the oldest records do not say how far apart the listings were
         window_s = int(section_texts["seconds"])
-        changing.update(uuid for uuid, age_s in topology.copy_ages_s.items() if age_s <= window_s)
+        changing.update(uuid for uuid, age_s in topology.neutron_copy_ages_s.items() if age_s <= window_s)
     return sorted(changing)
 
 
-def _sees_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
+def _credentials_see_one_project(neutron: NeutronObjects, copy: NeutronObjects) -> bool:
     """Return whether the Neutron credentials seem to be limited to a single project.
 
     That is the case if Neutron lists ports of at most one project, while MidoNet's copy has additional ports of other projects.
@@ -167,13 +167,13 @@ def _parse_response(host: str, output: _Output, topology: Topology) -> NeutronRe
     """
     section_texts = {} if output.is_cut else output.sections
     response = NeutronResponse(
-        host, NeutronObjects(), topology.neutron, _changed_during_read(section_texts, topology), output.error or None
+        host, objects=NeutronObjects(), copy=topology.neutron, changing=_changed_during_read(section_texts, topology), error=output.error or None
     )
     response.is_outage = bool(_OUTAGE.search(output.error))
     for name, objects in response.objects.catalogs.items():
-        _fill_if_valid(objects, _parse_complete_list(section_texts.get(name, "")), partial(neutron_object, _CLASSES[name], "api"))
-    _fill_if_valid(response.agents, _parse_complete_list(section_texts.get("agents", "")), partial(neutron_object, NeutronAgent, "api"))
-    if _sees_one_project(response.objects, response.copy):
+        _fill_if_valid(objects, _parse_complete_list(section_texts.get(name, "")), partial(decode_neutron_object, _MODEL_CLASSES[name], "api"))
+    _fill_if_valid(response.agents, _parse_complete_list(section_texts.get("agents", "")), partial(decode_neutron_object, NeutronAgent, "api"))
+    if _credentials_see_one_project(response.objects, response.copy):
         return replace(response, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
     return response
 
@@ -183,14 +183,14 @@ def _copy_from_api(responses: Mapping[str, str]) -> NeutronObjects:
 
     If the security groups were listed, their embedded rules replace the separate list of rules.
     """
-    lists = {name: _parse_complete_list(_body_if_successful(responses.get(_COPY_PATH + name, ""))) for name in _CLASSES}
+    lists = {name: _parse_complete_list(_body_if_successful(responses.get(_COPY_PATH + name, ""))) for name in _MODEL_CLASSES}
     groups = lists["security_groups"]
     if groups is not None:
         with suppress(Malformed):
             lists["security_group_rules"] = [rule for group in groups for rule in list_in(group, "security_group_rules", dict)]
     copy = NeutronObjects()
     for name, objects in copy.catalogs.items():
-        _fill_if_valid(objects, lists[name], partial(copied_object, _CLASSES[name], "api"))
+        _fill_if_valid(objects, lists[name], partial(decode_neutron_copy, _MODEL_CLASSES[name], "api"))
     return copy
 
 

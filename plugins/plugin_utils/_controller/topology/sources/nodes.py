@@ -28,13 +28,14 @@ from ..model import (
     group_by,
 )
 from ..model.fields import Dialect
-from .decoding import Malformed, checked, decode, is_test_object, list_in
-from .neutron import copied_object
+from .decoding import Malformed, require_type, decode, is_test_object, list_in
+from .neutron import decode_neutron_copy
 from .rules import RuleDecoder
 
 T = TypeVar("T")
 
 PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
+_UNKNOWN_OWNER = ""  # the key that group_by() uses in place of None
 
 
 def uuid_of(node: Node) -> str:
@@ -49,7 +50,7 @@ def path_part(node: Node, index: int) -> str:
     Raises:
         Malformed: The part is missing or is not a string.
     """
-    return checked(str, node["at"][index] if index < len(node["at"]) else None)
+    return require_type(str, node["at"][index] if index < len(node["at"]) else None)
 
 
 class NodeSource:
@@ -60,7 +61,7 @@ class NodeSource:
     def __init__(self, tree: Tree, topology: Topology) -> None:
         self.tree = tree
         self.topology = topology
-        self.rules = RuleDecoder(self.dialect)
+        self.rule_decoder = RuleDecoder(self.dialect)
         self._by_uuid: dict[str, dict[str, Node]] = {}
 
     # Access to the snapshot
@@ -69,17 +70,17 @@ class NodeSource:
         """Return the snapshot's nodes of one kind, such as "Port". The list is empty if none were read."""
         return self.tree.nodes.get(kind, [])
 
-    def by_uuid(self, kind: str) -> dict[str, Node]:
+    def nodes_by_uuid(self, kind: str) -> dict[str, Node]:
         """Return the snapshot's nodes of one kind, such as "Port", indexed by UUID."""
         if kind not in self._by_uuid:
             self._by_uuid[kind] = {uuid_of(node): node for node in self.nodes(kind)}
         return self._by_uuid[kind]
 
-    def have_arrived(self, *kinds: str) -> bool:
+    def received_all(self, *kinds: str) -> bool:
         """Return whether the snapshot has as many nodes of each of these kinds as its header announces, so that none were cut off."""
         return all(kind in self.tree.listed and len(self.nodes(kind)) >= self.tree.listed[kind] for kind in kinds)
 
-    def covers_all(self, kind: str) -> bool:
+    def requested_all(self, kind: str) -> bool:
         """Return whether every node of this kind was requested. A partial snapshot (`tree.part`) requests only some kinds in full."""
         return self.tree.part is None or kind in self.tree.part.whole
 
@@ -88,12 +89,12 @@ class NodeSource:
 
         The node must have been requested, no nodes of its kind may have been cut off, and it must not have changed during the read.
         """
-        was_looked_for = self.covers_all(kind) or (self.tree.part is not None and uuid in self.tree.part.absent)
-        return was_looked_for and self.have_arrived(kind) and uuid not in self.topology.changing
+        was_looked_for = self.requested_all(kind) or (self.tree.part is not None and uuid in self.tree.part.absent)
+        return was_looked_for and self.received_all(kind) and uuid not in self.topology.changing
 
     # Decoding
 
-    def decoded(self, model_class: Callable[..., T], node: Node, **extra_fields: Any) -> T:
+    def decode_node(self, model_class: Callable[..., T], node: Node, **extra_fields: Any) -> T:
         """Decode a node into `model_class`, taking its `id` from the node's path and also setting `extra_fields`.
 
         Raises:
@@ -101,13 +102,13 @@ class NodeSource:
         """
         return decode(model_class, self.dialect, node, id=uuid_of(node), **extra_fields)
 
-    def copied(self, model_class: Callable[..., T], node: Node) -> T:
+    def decode_neutron_node(self, model_class: Callable[..., T], node: Node) -> T:
         """Decode a node that holds MidoNet's copy of a Neutron object, taking its `id` from the node's path.
 
         Raises:
             Malformed: A required field is missing, or a value is invalid.
         """
-        return copied_object(model_class, self.dialect, {**node, "id": uuid_of(node)})
+        return decode_neutron_copy(model_class, self.dialect, {**node, "id": uuid_of(node)})
 
     def try_decode(self, kind: str, node: Node, convert: Callable[..., T], *arguments: object) -> T | None:
         """Return convert(node, *arguments), or None if the node is malformed, in which case it is recorded in `topology.broken`."""
@@ -130,10 +131,10 @@ class NodeSource:
         Args:
             also_needs: Other kinds of node that the objects depend on. If any of those were cut off, the catalog also stays unread.
         """
-        if not self.have_arrived(kind, *also_needs):
+        if not self.received_all(kind, *also_needs):
             return
         objects = {uuid_of(node): self.try_decode(kind, node, convert) for node in self.nodes(kind)}
-        catalog.fill((entry for entry in objects.values() if entry and not is_test_object(entry)), self.covers_all(kind))
+        catalog.fill((entry for entry in objects.values() if entry and not is_test_object(entry)), is_whole=self.requested_all(kind))
         catalog.malformed = {uuid for uuid, entry in objects.items() if entry is None}
         if self.tree.part:
             catalog.absent = self.tree.part.absent
@@ -154,17 +155,17 @@ class NodeSource:
             lists: The lists to fill, by the UUID of their owner.
             owner_of: A function that returns the UUID of a node's owner, or None if it is unknown.
         """
-        if not self.have_arrived(kind):
+        if not self.received_all(kind):
             return
         nodes_by_owner = group_by(self.nodes(kind), owner_of)
         entries_by_owner = {owner: [self.try_decode(kind, node, convert) for node in nodes] for owner, nodes in nodes_by_owner.items()}
-        has_malformed_orphan = None in entries_by_owner.get("", ())
+        has_malformed_orphan = None in entries_by_owner.get(_UNKNOWN_OWNER, ())
         for owner, listing in lists.items():
             fill_well_formed(listing, entries_by_owner.get(owner, ()))
             if has_malformed_orphan:
                 listing.mark_incomplete()
 
-    def listed_nodes(self, owner_kind: str, owner: str, kind: str, uuids: Collection[str]) -> list[Node] | None:
+    def referenced_nodes(self, owner_kind: str, owner: str, kind: str, uuids: Collection[str]) -> list[Node] | None:
         """Return the nodes that an object refers to, such as a chain's rules, or None if any is missing from the snapshot.
 
         A reference to a node that is known not to exist is recorded in `topology.broken`, unless the object changed during the read.
@@ -174,34 +175,34 @@ class NodeSource:
             owner: The referring object's UUID.
             kind: The kind of the nodes in `uuids`, such as "Rule".
         """
-        nodes_by_uuid = self.by_uuid(kind)
+        nodes_by_uuid = self.nodes_by_uuid(kind)
         missing_ids = [uuid for uuid in uuids if uuid not in nodes_by_uuid]
         if not missing_ids:
             return [nodes_by_uuid[uuid] for uuid in uuids]
         if owner not in self.topology.changing:
-            self.topology.broken += [BrokenObject(owner_kind, owner, uuid) for uuid in missing_ids if self.is_absent(kind, uuid)]
+            self.topology.broken += [BrokenObject(owner_kind, owner, missing=uuid) for uuid in missing_ids if self.is_absent(kind, uuid)]
         return None
 
     def fill_balancers(self) -> None:
         """Fill in load balancers, pools and VIPs. Pool members differ between the layouts, and are left to the subclasses."""
-        self.fill_catalog(self.topology.balancers, "LoadBalancer", partial(self.decoded, LoadBalancer))
-        self.fill_catalog(self.topology.pools, "Pool", partial(self.decoded, Pool))
-        self.fill_catalog(self.topology.vips, "Vip", partial(self.decoded, Vip))
+        self.fill_catalog(self.topology.balancers, "LoadBalancer", partial(self.decode_node, LoadBalancer))
+        self.fill_catalog(self.topology.pools, "Pool", partial(self.decode_node, Pool))
+        self.fill_catalog(self.topology.vips, "Vip", partial(self.decode_node, Vip))
 
     # Chains
 
-    def chain(self, node: Node) -> Chain:
+    def decode_chain(self, node: Node) -> Chain:
         """Decode a chain without its rules. A chain created by a connectivity test is also added to `topology.test_chains`.
 
         Raises:
             Malformed: A required field is missing, or a value is invalid.
         """
-        chain = self.decoded(Chain, node)
+        chain = self.decode_node(Chain, node)
         if is_test_object(chain):
             self.topology.test_chains.append(chain)
         return chain
 
-    def rule(self, node: Node, chain_id: str, position: int) -> Rule:
+    def decode_rule(self, node: Node, chain_id: str, position: int) -> Rule:
         """Decode the rule at a position in a chain, counting from 1. Each NSDB layout implements this.
 
         Raises:
@@ -211,21 +212,21 @@ class NodeSource:
 
     def fill_rules(self, chain: Chain, rule_ids: list[str]) -> None:
         """Decode the rules with these UUIDs into a chain, in order. The chain's rules stay unread if any is missing from the snapshot."""
-        nodes = self.listed_nodes("Chain", chain.id, "Rule", rule_ids)
+        nodes = self.referenced_nodes("Chain", chain.id, "Rule", rule_ids)
         if nodes is None:
             return
-        rules = [self.try_decode("Rule", node, self.rule, chain.id, position) for position, node in enumerate(nodes, 1)]
+        rules = [self.try_decode("Rule", node, self.decode_rule, chain.id, position) for position, node in enumerate(nodes, 1)]
         fill_well_formed(chain.rules, rules)
 
     # The tables of bridges
 
-    def fill_tables(self, mac_kinds: Sequence[str]) -> None:
+    def fill_mac_and_arp_tables(self, mac_kinds: Sequence[str]) -> None:
         """Fill in each bridge's MAC and ARP tables, unless some of their nodes were cut off.
 
         Args:
             mac_kinds: The kinds of node that hold MAC entries in this layout.
         """
-        if not self.have_arrived(*mac_kinds, "ArpEntry"):
+        if not self.received_all(*mac_kinds, "ArpEntry"):
             return
         mac_nodes = group_by((node for kind in mac_kinds for node in self.nodes(kind)), uuid_of)
         arp_nodes = group_by(self.nodes("ArpEntry"), uuid_of)
@@ -258,8 +259,9 @@ def _table_row(node: Node) -> Node:
     entry = list_in(node, "entry", str)
     if len(entry) != 2:
         raise Malformed("a table entry that is not a key and a value")
-    vlan = checked(int, node["at"][1]) if len(node["at"]) > 1 else 0
-    return {"at": node["at"], "key": entry[0], "value": entry[1], "vlan": vlan, "version": checked(int, node.get("version"))}
+    key, value = entry
+    vlan = require_type(int, node["at"][1]) if len(node["at"]) > 1 else 0
+    return {"at": node["at"], "key": key, "value": value, "vlan": vlan, "version": require_type(int, node.get("version"))}
 
 
 def fill_well_formed(listing: PartialListing[T], entries: Collection[T | None]) -> None:

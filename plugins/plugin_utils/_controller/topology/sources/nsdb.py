@@ -23,11 +23,11 @@ from .nsdb_v5 import V5Source
 COMMAND = "topology.nsdb"
 FILES_COMMAND = "topology.nsdb_files"
 
-_SOURCES: dict[str, type[V5Source | LegacySource]] = {"v5": V5Source, "legacy": LegacySource}
+_LOADERS_BY_LAYOUT: dict[str, type[V5Source | LegacySource]] = {"v5": V5Source, "legacy": LegacySource}
 # The flags of MidoNet's ZoomChange, which record what a write changed.
 _DATA = 1
 _BACK_REFERENCE = 2
-_WRITTEN = {_DATA: "settings", _BACK_REFERENCE: "reference", _DATA | _BACK_REFERENCE: "either"}
+_CHANGE_FLAG_NAMES = {_DATA: "settings", _BACK_REFERENCE: "reference", _DATA | _BACK_REFERENCE: "either"}
 # Class name prefixes of MidoNet's copies of Neutron objects. Their changes are kept apart, because agents do not read the copies,
 # and a copy has the same UUID as the MidoNet object that was translated from it.
 _NEUTRON_CLASSES = ("Neutron", "SecurityGroup", "FloatingIp")
@@ -41,7 +41,7 @@ def read(evidence: Evidence) -> Topology | None:
     tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, empty_is_known=False)
     if tree is None:
         return None
-    if tree.generation not in _SOURCES:
+    if tree.generation not in _LOADERS_BY_LAYOUT:
         evidence.note_gap(f"{COMMAND} names no layout of MidoNet")
         return None
     snapshot_info = _snapshot_info(tree)
@@ -61,7 +61,7 @@ def last_known(text: str) -> Topology | None:
         text: The output of FILES_COMMAND. A record has this output only if no quorum confirmed the state in the files.
     """
     tree = nsdb_nodes.parse(text).data
-    if tree.generation not in _SOURCES:
+    if tree.generation not in _LOADERS_BY_LAYOUT:
         return None
     topology = _build_topology(tree, text)
     if topology.history is None:
@@ -77,18 +77,18 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
         text: The output from which `tree` was parsed. It is needed only if the tree has a history.
     """
     snapshot_info = _snapshot_info(tree)
-    topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing), is_part=bool(tree.part))
+    topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing), is_partial_read=bool(tree.part))
     topology.overlaps_writes = tree.overlaps_writes
     for change, written_s in _changes(tree):
-        topology.versions.setdefault(change.id, written_s)
+        topology.write_times_s.setdefault(change.id, written_s)
         if change.kind.startswith(_NEUTRON_CLASSES):
-            topology.copy_ages_s[change.id] = change.age_s
+            topology.neutron_copy_ages_s[change.id] = change.age_s
         else:
             topology.changes.append(change)
     topology.searched_names = tree.part.names if tree.part else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
-    source_class = _SOURCES[str(tree.generation)]
+    source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
     source_class(tree, topology).read_all()
     topology.history = None if snapshot_info.unread else _build_history(tree, text, topology)
     return topology
@@ -107,25 +107,25 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
     # The parsed nodes take hundreds of megabytes, and few runs need an earlier topology. Keep only the compressed text.
     compressed_text = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
     current_tree = cache(lambda: nsdb_nodes.parse(zlib.decompress(compressed_text).decode("utf-8", "surrogatepass")).data)
-    source = _SOURCES[str(tree.generation)](tree._replace(nodes={}), topology)
+    source = _LOADERS_BY_LAYOUT[str(tree.generation)](tree._replace(nodes={}), topology)  # only decodes single rules, so it needs no nodes
 
-    def before(zxid: int) -> Topology:
+    def topology_before(zxid: int) -> Topology:
         """Build the topology as it was just before the transaction with this zxid."""
         earlier = _build_topology(undo_log.rewound(current_tree(), transactions, zxid))
         earlier.assign_owners()
         earlier.directory = topology.directory
         return earlier
 
-    def rule_of(node: nsdb_nodes.Node) -> Rule | None:
+    def decode_rule(node: nsdb_nodes.Node) -> Rule | None:
         """Decode a rule's node independently of any chain, or return None if it is malformed."""
         if "malformed" in node:
             return None
         try:
-            return source.rule(node, chain_id="", position=0)
+            return source.decode_rule(node, chain_id="", position=0)
         except Malformed:
             return None
 
-    return History(span.since, span.until, span.reach, span.searched, transactions, before, rule_of)
+    return History(since_ms=span.since, until_ms=span.until, reach_ms=span.reach, is_reach_exact=span.searched, transactions=transactions, topology_before=topology_before, decode_rule=decode_rule)
 
 
 def _snapshot_info(tree: nsdb_nodes.Tree) -> SnapshotInfo:
@@ -157,6 +157,6 @@ def _changes(tree: nsdb_nodes.Tree) -> Iterator[tuple[Change, int]]:
             age_s=max(0, tree.time_s - written_s),
             created=node.get("created") is True,
             writer=undo_log.WRITERS.get(get_int(node, "owner") or 0),
-            written=_WRITTEN.get(get_int(node, "change") or 0),
+            written=_CHANGE_FLAG_NAMES.get(get_int(node, "change") or 0),
         )
         yield change, written_s

@@ -46,9 +46,9 @@ from ..model import (
     group_by,
 )
 from . import neutron
-from .decoding import Malformed, checked, decode, list_in
+from .decoding import Malformed, require_type, decode, list_in
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
-from .rules import matches_of_node
+from .rules import raw_condition_fields
 
 T = TypeVar("T")
 
@@ -79,7 +79,7 @@ class V5Source(NodeSource):
     def __init__(self, tree: Tree, topology: Topology) -> None:
         """Index the runtime state nodes by (kind, UUID of the reporting host, UUID of the object)."""
         super().__init__(tree, topology)
-        self._states = {(kind, uuid_of(node), str(node["at"][-1])): node for kind in _STATE_KINDS for node in self.nodes(kind)}
+        self._states = {(kind, uuid_of(node), _described_object_id(node)): node for kind in _STATE_KINDS for node in self.nodes(kind)}
         self._route_ids: dict[str, list[str]] = {}  # by the router or port that lists them
 
     def read_all(self) -> None:
@@ -96,8 +96,8 @@ class V5Source(NodeSource):
         self._fill_routes()
         self._fill_bgp()
         self._fill_dhcp()
-        self.fill_tables(["MacEntry"])
-        self.fill_catalog(topology.chains, "Chain", self.chain)
+        self.fill_mac_and_arp_tables(["MacEntry"])
+        self.fill_catalog(topology.chains, "Chain", self.decode_chain)
         self.fill_catalog(topology.address_groups, "IPAddrGroup", _decode_address_group)
         self.fill_catalog(topology.port_groups, "PortGroup", _decode_port_group)
         self._fill_services()
@@ -125,9 +125,9 @@ class V5Source(NodeSource):
         A dead host has no state node, and so no interfaces. If a partial snapshot skipped that node, the interfaces stay unread.
         """
         uuid = uuid_of(node)
-        host = self.decoded(Host, node, alive=bool(self._state_node("HostAlive", host_id=uuid, uuid=uuid)))
+        host = self.decode_node(Host, node, alive=bool(self._state_node("HostAlive", host_id=uuid, uuid=uuid)))
         state = self._state_node("HostState", host_id=uuid, uuid=uuid)
-        is_state_known = bool(state) or self.covers_all("HostState")
+        is_state_known = bool(state) or self.requested_all("HostState")
         if not is_state_known:
             return host
         interfaces = self.try_decode("HostState", state, _decode_interfaces)
@@ -141,7 +141,7 @@ class V5Source(NodeSource):
     def _decode_device(self, device_class: Callable[..., T], node: Node) -> T:
         """Decode a bridge or router, and save its route UUIDs for _fill_routes(). Protobuf omits admin_state_up if it is false."""
         self._route_ids[uuid_of(node)] = list_in(node, "route_ids", str)
-        return self.decoded(device_class, {"admin_state_up": False, **node})
+        return self.decode_node(device_class, {"admin_state_up": False, **node})
 
     def _decode_port(self, node: Node) -> Port:
         """Decode a port with the active state and BGP status that its host reports, and save its route UUIDs for _fill_routes()."""
@@ -150,20 +150,20 @@ class V5Source(NodeSource):
         self._route_ids[uuid] = list_in(node, "route_ids", str)
         is_active = bool(self._state_node("PortActive", host_id, uuid))
         bgp_status = get_str(self._state_node("BgpStatus", host_id, uuid), "bgpStatus")
-        return self.decoded(Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node))
+        return self.decode_node(Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node))
 
     def _mark_complete_port_lists(self) -> None:
         """Mark the port lists that are complete even though the snapshot is partial.
 
         A partial snapshot lacks most ports, so Topology.link() has marked every list as incomplete. However, it has all ports of the
-        devices in `part.opened`, and the router ports of each of its bridges. Refilling a list with its own entries marks it as complete.
+        devices in `part.opened`, and the router ports of each of its bridges.
         """
         if self.tree.part is None or not self.topology.ports.was_read:
             return
         for device in map(self.topology.device, self.tree.part.opened):
-            device.ports.fill(device.ports.known)
+            device.ports.fill(device.ports.known, is_whole=True)
         for bridge in self.topology.bridges.values():
-            bridge.router_ports.fill(bridge.router_ports.known)
+            bridge.router_ports.fill(bridge.router_ports.known, is_whole=True)
 
     def _mark_owners_of_malformed_ports(self) -> None:
         """Mark the port lists that lack a malformed port as incomplete.
@@ -172,7 +172,7 @@ class V5Source(NodeSource):
         """
         ports_with_routes = {get_str(route, "next_hop_port_id") for route in self.nodes("Route")}
         for uuid in self.topology.ports.malformed:
-            node = self.by_uuid("Port")[uuid]
+            node = self.nodes_by_uuid("Port")[uuid]
             device = get_str(node, "router_id") or get_str(node, "network_id")
             if not device:
                 device = self._find_owner("Router", "port_ids", uuid) or self._find_owner("Network", "port_ids", uuid)
@@ -185,19 +185,19 @@ class V5Source(NodeSource):
 
         A table stays unread if any of the nodes that it needs is missing from the snapshot.
         """
-        if not self.topology.ports.was_read or not self.have_arrived("LearnedRoute"):
+        if not self.topology.ports.was_read or not self.received_all("LearnedRoute"):
             return
         learned_by_router = group_by(self.nodes("LearnedRoute"), self._router_of_learned_route)
         for router in self.topology.routers.values():
             owners = [router.id, *(port.id for port in router.ports.known)]
             route_ids = [uuid for owner in owners for uuid in self._route_ids[owner]]
-            configured = self.listed_nodes("Router", router.id, "Route", route_ids)
+            configured = self.referenced_nodes("Router", router.id, "Route", route_ids)
             if configured is not None:
                 self._fill_routing_table(router, configured, learned_by_router.get(router.id, []))
 
     def _router_of_learned_route(self, learned_route: Node) -> str | None:
         """Return the UUID of the router that learned a BGP route, or None if the port at the end of the node's path is unknown."""
-        port = self.topology.ports.get(str(learned_route["at"][-1]))
+        port = self.topology.ports.get(_described_object_id(learned_route))
         return port.device_id if port else None
 
     def _fill_routing_table(self, router: Router, configured: list[Node], learned: list[Node]) -> None:
@@ -209,7 +209,7 @@ class V5Source(NodeSource):
             router.routes.mark_incomplete()
 
     def _fill_bgp(self) -> None:
-        """Fill in each router's BGP peers and advertised networks."""
+        """Fill in each router's BGP peers and advertised networks. Protobuf omits an AS number of 0."""
 
         def router_of(back_reference: str, node: Node) -> str | None:
             """Return the UUID of the router that a node names, or else of the router that lists the node in `back_reference`."""
@@ -219,9 +219,9 @@ class V5Source(NodeSource):
         peers = {router.id: router.bgp_peers for router in routers}
         networks = {router.id: router.bgp_networks for router in routers}
         self.fill_children(
-            peers, "BgpPeer", lambda node: self.decoded(BgpPeer, {"as_number": 0, **node}), partial(router_of, "bgp_peer_ids")
+            peers, "BgpPeer", lambda node: self.decode_node(BgpPeer, {"as_number": 0, **node}), owner_of=partial(router_of, "bgp_peer_ids")
         )
-        self.fill_children(networks, "BgpNetwork", partial(self.decoded, BgpNetwork), partial(router_of, "bgp_network_ids"))
+        self.fill_children(networks, "BgpNetwork", partial(self.decode_node, BgpNetwork), owner_of=partial(router_of, "bgp_network_ids"))
 
     # DHCP
 
@@ -232,21 +232,21 @@ class V5Source(NodeSource):
             """Return the UUID of the bridge that a DHCP node names, or else of the bridge that lists the node."""
             return get_str(node, "network_id") or self._find_owner("Network", "dhcp_ids", uuid_of(node))
 
-        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, bridge_of)
+        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, owner_of=bridge_of)
 
     # Chains
 
-    def chain(self, node: Node) -> Chain:
+    def decode_chain(self, node: Node) -> Chain:
         """Decode a chain, and arrange for its rules to be decoded on first use.
 
         Raises:
             Malformed: A required field is missing, or a value is invalid.
         """
-        chain = super().chain(node)
+        chain = super().decode_chain(node)
         chain.rules.fill_on_demand(partial(self.fill_rules, chain, list_in(node, "rule_ids", str)))
         return chain
 
-    def rule(self, node: Node, chain_id: str, position: int) -> Rule:
+    def decode_rule(self, node: Node, chain_id: str, position: int) -> Rule:
         """Decode the rule at a position in a chain, counting from 1.
 
         The fields of an L2 transform are passed on as unknown condition fields, so that the simulation reports them as not modelled.
@@ -254,10 +254,10 @@ class V5Source(NodeSource):
         Raises:
             Malformed: A required field is missing, or a value is invalid.
         """
-        condition_fields = matches_of_node(node, _RULE_KEYS)
-        for key, value in checked(dict, node.get("transform_rule_data", {})).items():
+        condition_fields = raw_condition_fields(node, _RULE_KEYS)
+        for key, value in require_type(dict, node.get("transform_rule_data", {})).items():
             condition_fields[_TRANSFORM_KEYS.get(key) or key] = value
-        return self.rules.rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
+        return self.rule_decoder.decode_rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
 
     # Services
 
@@ -267,7 +267,7 @@ class V5Source(NodeSource):
         A pool member counts as malformed if its health monitor's node has no readable status.
         """
         topology = self.topology
-        monitor_statuses = {str(node["at"][-1]): get_str(node, "status") for node in self.nodes("MemberStatus")}
+        monitor_statuses = {_described_object_id(node): get_str(node, "status") for node in self.nodes("MemberStatus")}
         self.fill_balancers()
         self.fill_catalog(
             topology.pool_members, "PoolMember", partial(self._decode_pool_member, monitor_statuses), also_needs=["MemberStatus"]
@@ -280,11 +280,12 @@ class V5Source(NodeSource):
         """Decode a pool member, replacing the status "monitored" with the status that its health monitor reports.
 
         Without a report the status is "no_monitor", and agents still use the member (MidoNet's PoolMapper.monitoredStatus).
+        A monitored member that is disabled is "inactive", whatever the report says.
 
         Args:
             monitor_statuses: The reported statuses, by member UUID.
         """
-        member = self.decoded(PoolMember, node)
+        member = self.decode_node(PoolMember, node)
         if member.status == "monitored":
             reported = monitor_statuses.get(member.id) or "no_monitor"
             member.status = reported.lower() if member.admin_up else "inactive"
@@ -297,32 +298,32 @@ class V5Source(NodeSource):
         """
         port = self.topology.ports.get(get_str(node, "port_id") or "")
         if port is None:
-            return self.decoded(Container, node)
+            return self.decode_node(Container, node)
         host_id = port.host_id
         state = self._state_node("ContainerStatus", host_id, uuid_of(node)) or {"status_code": "STOPPED"}
-        return self.decoded(Container, {**state, **node}, host_id=host_id)
+        return self.decode_node(Container, {**state, **node}, host_id=host_id)
 
     def _decode_trace_request(self, node: Node) -> TraceRequest:
         """Decode a trace request. The ID field that is set shows whether it traces a port, a bridge or a router."""
         device_kind = next((kind for key, kind in _TRACED_DEVICES.items() if key in node), None)
-        return self.decoded(TraceRequest, node, device_kind=device_kind)
+        return self.decode_node(TraceRequest, node, device_kind=device_kind)
 
     # MidoNet's copy of Neutron's objects
 
     def _fill_neutron_copy(self) -> None:
-        """Fill in MidoNet's copy of Neutron's objects."""
+        """Fill in MidoNet's copy of Neutron's objects. Protobuf omits a network's admin_state_up if it is false."""
         copy = self.topology.neutron
-        self.fill_catalog(copy.networks, "NeutronNetwork", lambda node: self.copied(NeutronNetwork, {"admin_state_up": False, **node}))
-        self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.copied, NeutronSubnet))
-        self.fill_catalog(copy.routers, "NeutronRouter", partial(self.copied, NeutronRouter))
+        self.fill_catalog(copy.networks, "NeutronNetwork", lambda node: self.decode_neutron_node(NeutronNetwork, {"admin_state_up": False, **node}))
+        self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.decode_neutron_node, NeutronSubnet))
+        self.fill_catalog(copy.routers, "NeutronRouter", partial(self.decode_neutron_node, NeutronRouter))
         self.fill_catalog(copy.ports, "NeutronPort", self._decode_neutron_port)
-        self.fill_catalog(copy.floating_ips, "FloatingIp", partial(self.copied, FloatingAddress))
+        self.fill_catalog(copy.floating_ips, "FloatingIp", partial(self.decode_neutron_node, FloatingAddress))
         self._fill_security_groups()
 
     def _decode_neutron_port(self, node: Node) -> NeutronPort:
         """Decode MidoNet's copy of a Neutron port, restoring protobuf's omitted defaults and Neutron's spelling of device_owner."""
-        owner = _DEVICE_OWNERS.get(checked(str, node.get("device_owner", "COMPUTE")))
-        return self.copied(NeutronPort, {**_NEUTRON_PORT_DEFAULTS, **node, "device_owner": owner})
+        owner = _DEVICE_OWNERS.get(require_type(str, node.get("device_owner", "COMPUTE")))
+        return self.decode_neutron_node(NeutronPort, {**_NEUTRON_PORT_DEFAULTS, **node, "device_owner": owner})
 
     def _fill_security_groups(self) -> None:
         """Fill in MidoNet's copy of the security groups and of their rules, which are embedded in each group's node."""
@@ -330,14 +331,19 @@ class V5Source(NodeSource):
 
         def group_with_rules(node: Node) -> SecurityGroup:
             """Decode a security group, and append its embedded rules to `rules`."""
-            group = self.copied(SecurityGroup, node)
-            rules.extend(neutron.rules_inside(node))
+            group = self.decode_neutron_node(SecurityGroup, node)
+            rules.extend(neutron.decode_embedded_rules(node))
             return group
 
         copy = self.topology.neutron
         self.fill_catalog(copy.security_groups, "SecurityGroup", group_with_rules)
         if copy.security_groups.was_read:
-            copy.security_group_rules.fill(rules, copy.security_groups.is_intact)
+            copy.security_group_rules.fill(rules, is_whole=copy.security_groups.is_intact)
+
+
+def _described_object_id(state: Node) -> str:
+    """Return the UUID of the object, such as a port, that a runtime state node describes. It is the last part of the node's path."""
+    return str(state["at"][-1])
 
 
 def _decode_interfaces(state: Node) -> list[Interface]:
@@ -386,17 +392,17 @@ def _decode_learned_route(router_id: str, node: Node) -> Route:
 
 def _decode_subnet(node: Node) -> Subnet:
     """Decode a DHCP subnet and its host entries."""
-    subnet = decode(Subnet, "v5", node, bridge_id=checked(str, node.get("network_id")))
+    subnet = decode(Subnet, "v5", node, bridge_id=require_type(str, node.get("network_id")))
     subnet.leases.fill(decode(Lease, "v5", host, bridge_id=subnet.bridge_id) for host in list_in(node, "hosts", dict))
     return subnet
 
 
 def _decode_address_group(node: Node) -> Group:
-    """Decode an address group, and record in `claimed` the addresses that NSDB attributes to a port."""
+    """Decode an address group, and record the addresses that NSDB attributes to a port."""
     group = Group(uuid_of(node))
     entries = list_in(node, "ip_addr_ports", dict)
-    group.members.fill(checked(str, entry.get("ip_address")) for entry in entries)
-    group.claimed = frozenset(entry["ip_address"] for entry in entries if entry.get("port_ids"))
+    group.members.fill(require_type(str, entry.get("ip_address")) for entry in entries)
+    group.addresses_with_port = frozenset(entry["ip_address"] for entry in entries if entry.get("port_ids"))
     return group
 
 
@@ -415,11 +421,11 @@ def _rule_type(node: Node) -> str:
     Raises:
         Malformed: A required field is missing, or a value is invalid.
     """
-    kind = checked(str, node.get("type", "LITERAL_RULE"))
+    kind = require_type(str, node.get("type", "LITERAL_RULE"))
     if kind == "LITERAL_RULE":
-        return checked(str, node.get("action", "ACCEPT"))
+        return require_type(str, node.get("action", "ACCEPT"))
     if kind != "NAT_RULE":
         return _RULE_TYPES.get(kind, kind)
-    nat = checked(dict, node.get("nat_rule_data", {}))
+    nat = require_type(dict, node.get("nat_rule_data", {}))
     translation = "dnat" if nat.get("dnat") else "snat"
     return f"rev_{translation}" if nat.get("reverse") else translation

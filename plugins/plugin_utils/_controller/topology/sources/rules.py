@@ -12,7 +12,7 @@ from typing import Any
 from ..model import Condition, Rule
 from ..model.chains import INVERTS_ALL, MAC_MASKS
 from ..model.fields import Dialect, InvertedBy, declared_fields
-from .decoding import Malformed, Raw, checked, decode, readers_by_key
+from .decoding import Malformed, Raw, require_type, decode, readers_by_key
 
 _ALL_MAC_BITS = 2**48 - 1
 _NO_MASK = (None, "", -1)
@@ -24,14 +24,14 @@ class RuleDecoder:
     def __init__(self, dialect: Dialect) -> None:
         """Collect the condition keys of one source format: match fields, prefix lengths, inversion flags and MAC masks."""
         self._dialect: Dialect = dialect
-        self._inversions = _inversions_by_flag(dialect)
-        self._masks = {field: getattr(keys, dialect) for field, keys in MAC_MASKS.items()}
+        self._fields_by_inversion_flag = _inversions_by_flag(dialect)
+        self._mask_keys = {field: getattr(keys, dialect) for field, keys in MAC_MASKS.items()}
         readers = readers_by_key(Condition, dialect)
         length_keys = [reader.length_key for key_readers in readers.values() for reader in key_readers]
-        self._known_keys = {*readers, *length_keys, *self._inversions, *self._masks.values()}
+        self._known_keys = {*readers, *length_keys, *self._fields_by_inversion_flag, *self._mask_keys.values()}
         self._conditions: dict[str, Condition] = {}
 
-    def rule(self, raw: Raw, rule_type: object, condition_fields: Raw, **extra_fields: Any) -> Rule:
+    def decode_rule(self, raw: Raw, rule_type: object, condition_fields: Raw, **extra_fields: Any) -> Rule:
         """Decode a rule and its condition.
 
         Args:
@@ -42,10 +42,10 @@ class RuleDecoder:
         Raises:
             Malformed: A field is missing or invalid, or a jump or NAT rule has no target.
         """
-        kind = checked(str, rule_type).lower()
+        kind = require_type(str, rule_type).lower()
         # The first version of the API's media type leaves flowAction empty.
         action = raw.get("flowAction") or raw.get("action")
-        action_after_nat = checked(str, action).lower() if action and kind.endswith("nat") else None
+        action_after_nat = require_type(str, action).lower() if action and kind.endswith("nat") else None
         rule = decode(
             Rule, self._dialect, raw, type=kind, action=action_after_nat, condition=self._shared_condition(condition_fields), **extra_fields
         )
@@ -69,16 +69,16 @@ class RuleDecoder:
     def _decode_condition(self, condition_fields: Raw) -> Condition:
         """Decode a rule's condition, recording which fields are inverted and which are unknown, and appending masks to MAC addresses."""
         set_keys = [key for key, value in condition_fields.items() if value]
-        inverted = sorted(self._inversions[key] for key in set_keys if key in self._inversions and checked(bool, condition_fields[key]))
+        inverted = sorted(self._fields_by_inversion_flag[key] for key in set_keys if key in self._fields_by_inversion_flag and require_type(bool, condition_fields[key]))
         unknown = tuple(sorted(key for key in set_keys if key not in self._known_keys))
         condition = decode(Condition, self._dialect, condition_fields, inverted=inverted, unknown_fields=unknown)
-        condition.source_mac = _with_mask(condition.source_mac, condition_fields.get(self._masks["source_mac"]))
-        condition.destination_mac = _with_mask(condition.destination_mac, condition_fields.get(self._masks["destination_mac"]))
+        condition.source_mac = _with_mask(condition.source_mac, condition_fields.get(self._mask_keys["source_mac"]))
+        condition.destination_mac = _with_mask(condition.destination_mac, condition_fields.get(self._mask_keys["destination_mac"]))
         return condition
 
 
-def matches_of_node(node: Raw, known_keys: frozenset[str]) -> Raw:
-    """Return the raw condition fields of a rule's NSDB node, for RuleDecoder.rule().
+def raw_condition_fields(node: Raw, known_keys: frozenset[str]) -> Raw:
+    """Return the raw condition fields of a rule's NSDB node, for RuleDecoder.decode_rule().
 
     Each top-level key that is not in `known_keys` is added with the value True, so that the decoder records it as an unknown field.
 
@@ -86,15 +86,16 @@ def matches_of_node(node: Raw, known_keys: frozenset[str]) -> Raw:
         Malformed: The node's condition is not a dict.
     """
     unknown_keys = node.keys() - known_keys
-    return {**checked(dict, node.get("condition", {})), **dict.fromkeys(unknown_keys, True)}
+    return {**require_type(dict, node.get("condition", {})), **dict.fromkeys(unknown_keys, True)}
 
 
 def _inversions_by_flag(dialect: Dialect) -> dict[str, str]:
     """Map each inversion flag of a source format to the Condition field that it negates, or to "all" for the whole condition."""
     inversions = {getattr(INVERTS_ALL, dialect): "all"}
     for field, declaration in declared_fields(Condition).items():
-        if isinstance(declaration[-1], InvertedBy):
-            inversions[getattr(declaration[-1], dialect)] = field
+        last_annotation = declaration[-1]
+        if isinstance(last_annotation, InvertedBy):
+            inversions[getattr(last_annotation, dialect)] = field
     return inversions
 
 
@@ -107,5 +108,5 @@ def _with_mask(mac: str | None, mask: object) -> str | None:
         return mac
     if isinstance(mask, str):
         return f"{mac}/{mask.lower()}"
-    digits = f"{checked(int, mask) & _ALL_MAC_BITS:012x}"
+    digits = f"{require_type(int, mask) & _ALL_MAC_BITS:012x}"
     return f"{mac}/{digits[:4]}.{digits[4:8]}.{digits[8:]}"

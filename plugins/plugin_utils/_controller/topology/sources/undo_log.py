@@ -18,7 +18,7 @@ from ..model.history import Transaction, Write
 WRITERS = {0x101: "api", 0x102: "neutron", 0x103: "containers", 0x201: "binding", 0x202: "health_monitor"}
 # The kinds of node that are table rows. Several rows share the same path parts ("at"). A row's data is in its node name, so rows are
 # only created and deleted, never updated.
-ROWS = ("MacEntry", "VlanMacEntry", "ArpEntry", "LearnedRoute")
+TABLE_ROW_KINDS = ("MacEntry", "VlanMacEntry", "ArpEntry", "LearnedRoute")
 
 _Time = Annotated[int, msgspec.Meta(ge=0, lt=2**45)]  # milliseconds since 1970
 
@@ -79,7 +79,7 @@ class _WorkingCopy:
             self._by_kind[kind] = {}
             for other in self._tree.nodes.get(kind, ()):
                 self.with_identity_of(kind, other).append(other)
-        identity = json.dumps(node, sort_keys=True) if kind in ROWS else str(node["at"])
+        identity = json.dumps(node, sort_keys=True) if kind in TABLE_ROW_KINDS else str(node["at"])
         return self._by_kind[kind].setdefault(identity, [])
 
     def undo(self, write: Write) -> None:
@@ -102,6 +102,7 @@ class _WorkingCopy:
 def transactions(tree: Tree) -> tuple[Span, list[Transaction]] | None:
     """Decode a snapshot's undo log into (the period that it covers, its transactions from oldest to newest).
 
+    Entries up to the zxid `span.after` are skipped, because the log may have gaps there.
     Return None if the log is missing, truncated or inconsistent with the snapshot's nodes.
     """
     try:
@@ -122,7 +123,7 @@ def _undo_all(nodes: _WorkingCopy, entries: Sequence[_Entry]) -> list[Transactio
     for entry in reversed(entries):
         write = _reconstruct_write(nodes, entry)
         nodes.undo(write)
-        transaction = Transaction(entry.zxid, entry.time, WRITERS.get(entry.owner or 0), entry.state, [])
+        transaction = Transaction(entry.zxid, entry.time, writer=WRITERS.get(entry.owner or 0), session_end=entry.state, writes=[])
         by_zxid.setdefault(entry.zxid, transaction).writes.append(write)
     return list(reversed(by_zxid.values()))
 
@@ -138,14 +139,14 @@ def _reconstruct_write(nodes: _WorkingCopy, entry: _Entry) -> Write:
     """
     path = {"at": entry.at}
     if entry.deleted is not None:
-        return Write(entry.type, entry.deleted | path, None, entry.deleted | path)
+        return Write(entry.type, old=entry.deleted | path, new=None, node=entry.deleted | path)
     new = nodes.with_identity_of(entry.type, (entry.created or {}) | path)[-1]
     if entry.created is not None:
-        return Write(entry.type, None, new, new)
+        return Write(entry.type, old=None, new=new, node=new)
     old = {name: value for name, value in (new | entry.former).items() if value is not None}
     for name, (head, tail) in entry.kept.items():
         old[name] = new[name][:head] + old[name] + new[name][len(new[name]) - tail :]
-    return Write(entry.type, old | path, new, new)
+    return Write(entry.type, old=old | path, new=new, node=new)
 
 
 def rewound(tree: Tree, history: Sequence[Transaction], zxid: int) -> Tree:

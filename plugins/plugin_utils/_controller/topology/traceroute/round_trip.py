@@ -27,7 +27,7 @@ from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
 from ..relations import device_of, nearest_uplinks, subnet_of
 from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
-from ..simulation.bridge import claimed_addresses, fixed_addresses, takes_frame
+from ..simulation.bridge import claimed_addresses, fixed_addresses, accepts_frame
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import DropExplainer, NullExplainer
 from .next_hop import next_hop
@@ -203,7 +203,7 @@ class _Conversation(Struct, frozen=True, dict=True):
 
     def _simulate(self, port_id: str | None, packet: Packet, state: State | None = None) -> list[Outcome]:
         """Send a packet into a port and return its possible outcomes. `state` carries over what earlier packets have set up."""
-        return simulate(self.topology, str(port_id), packet, state or State(addresses=self._assumed_arp_entries), self.assumptions)
+        return simulate(self.topology, str(port_id), packet, state or State(learned_arp=self._assumed_arp_entries), self.assumptions)
 
     @cached_property
     def _assumed_arp_entries(self) -> dict[tuple[str, str], str]:
@@ -261,7 +261,7 @@ class _Conversation(Struct, frozen=True, dict=True):
                 yield self._conclude_unanswered_arp(arp, neighbour)
                 continue
             learned = {(answering_port.device_id, neighbour_mac): answering_port.id} if answering_port else {}
-            state = State(macs=learned, addresses=self._assumed_arp_entries)
+            state = State(learned_macs=learned, learned_arp=self._assumed_arp_entries)
             yield from self._send_request(str(source.port), replace(packet, destination_mac=neighbour_mac), arp.conditions, state)
 
     def _arp_answer(self, arp: Outcome, neighbour: str) -> tuple[str | None, Port | None]:
@@ -385,14 +385,14 @@ class _Conversation(Struct, frozen=True, dict=True):
         A plain address may lie beyond an uplink, unless the connection comes from outside or the cloud itself owns that address.
         """
         if goal.kind == "vm":
-            return port.id == goal.port and takes_frame(self.topology, port, packet)
+            return port.id == goal.port and accepts_frame(self.topology, port, packet)
         if goal.kind == "outside":
             # A bridge port that is not Neutron's leads to a physical network.
             return port.is_uplink or (port.kind == "bridge" and port.id not in self.topology.neutron.ports)
         if port.is_uplink:
             comes_from_outside = self.question.source.kind == "outside"
             return goal.kind == "address" and not comes_from_outside and not self._is_router_address(goal.address)
-        return takes_frame(self.topology, port, packet)
+        return accepts_frame(self.topology, port, packet)
 
     def _is_router_address(self, address: str | None) -> bool:
         """Return whether a router, load balancer or floating IP has this address, so that its packets should stay in the cloud."""

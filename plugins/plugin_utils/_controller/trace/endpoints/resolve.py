@@ -15,7 +15,7 @@ from ...network.endpoint import ANYWHERE, EXTERNAL, KEYWORDS, EndpointKind, extr
 from ...network.ip import is_in_network, is_ipv4_address, parse_address, short_name
 from ...texts import t
 from ...topology.explain import names as object_names
-from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutrons_own
+from ...topology.model import Host, Lease, NeutronObjects, NeutronPort, Port, Topology, group_by, is_neutron_service_port
 from ...topology.relations import sharing_ports, subnets_of
 from . import vm_macs
 from .secondary_addresses import holder_of, likeliest_holder, may_share, translations
@@ -88,7 +88,7 @@ def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
     text = query.strip().lower()
     if text in KEYWORDS:
         return [_endpoint_without_port(query, KEYWORDS[text], addresses=[])]
-    if topology.is_part and text not in topology.searched_names:
+    if topology.is_partial_read and text not in topology.searched_names:
         raise EndpointNotFound(t("locate.not_in_part", vm=query, names=", ".join(sorted(topology.searched_names))))
     address, place = split_place(text)
     if not address:
@@ -401,7 +401,7 @@ def inventory_names(topology: Topology, addresses: Mapping[str, str | None]) -> 
 
 def _neutron_objects(topology: Topology) -> NeutronObjects:
     """Return the objects fetched from Neutron's API if they include any ports, and otherwise MidoNet's copy of them."""
-    return topology.neutrons_own if topology.neutrons_own.ports else topology.neutron
+    return topology.neutron_api_objects if topology.neutron_api_objects.ports else topology.neutron
 
 
 def host_key(name: str | None) -> str:
@@ -476,7 +476,7 @@ class _NameMatcher:
 
     def matches_neutron_port(self, port: NeutronPort) -> bool:
         """Return whether the user's input refers to a Neutron port or its VM. The device_id of Neutron's own ports is not a VM."""
-        vm_id = None if is_neutrons_own(port) else port.device_id
+        vm_id = None if is_neutron_service_port(port) else port.device_id
         return self.matches(vm_id, [port.id, port.mac, *(port.addresses or ())], [port.name])
 
 
@@ -591,7 +591,7 @@ class _VmIndex:
     def endpoint_of(self, port: Port) -> ResolvedEndpoint:
         """Build a port's endpoint from MidoNet's and Neutron's data. The caller fills in "asked" and "security_group_names"."""
         neutron_port = self._neutron_port(port)
-        if not self._topology.neutrons_own.ports:
+        if not self._topology.neutron_api_objects.ports:
             neutron_port = replace(neutron_port, status=None)  # MidoNet does not keep its copy of the status up to date
         network = port.device_id
         mac = self._mac(port)

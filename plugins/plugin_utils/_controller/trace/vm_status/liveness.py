@@ -57,7 +57,7 @@ def with_late_binding_hint(hosted_port: HostedPort, stage: Stage) -> Stage:
         return stage
     # The delay runs from Neutron's last write of the port to its binding. If that write is too old to be among the listed changes,
     # the age of the oldest listed change is a lower bound.
-    delay_s = topology.copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
+    delay_s = topology.neutron_copy_ages_s.get(port, topology.changes[-1].age_s) - change.age_s
     if delay_s < _LATE_BINDING_S:
         return stage
     return replace(stage, fix=t("stage_fix.late_binding", age=duration(change.age_s), fix=stage.fix).strip())

@@ -93,7 +93,7 @@ def test_a_learned_mac_replaces_the_tables_entry(cloud):
 
 def test_the_source_mac_is_learned_even_if_the_inbound_chain_drops(cloud):
     cloud.filter_in("front", rule("drop"))
-    assert cloud.send("web", switched()).state.macs == {("front", MAC["web"]): "web"}
+    assert cloud.send("web", switched()).state.learned_macs == {("front", MAC["web"]): "web"}
 
 
 def test_a_routers_mac_cannot_be_taken_over(cloud):
@@ -150,7 +150,7 @@ def test_the_bridge_answers_arp_for_a_disabled_router(cloud):
 )
 def test_other_arp_requests_go_to_the_vms(cloud, request_):
     outcome = cloud.send("web", request_)
-    assert (receivers(outcome), outcome.answer, outcome.state.addresses) == (["web2"], None, {})
+    assert (receivers(outcome), outcome.answer, outcome.state.learned_arp) == (["web2"], None, {})
 
 
 def test_a_broadcast_arp_reply_for_a_router_goes_only_to_it(cloud):

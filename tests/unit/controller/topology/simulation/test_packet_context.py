@@ -55,21 +55,21 @@ def test_the_alternatives_give_every_combination_once():
 
 def test_a_single_option_is_no_condition(cloud):
     context = new_context(cloud)
-    assert (context.choose(["only"], str), context.conditions) == ("only", [])
+    assert (context.choose(["only"], str), context.assumed_clauses) == ("only", [])
 
 
 @pytest.mark.parametrize(("given", "holds", "condition"), [(0, True, "this"), (1, False, "that")])
 def test_a_choice_holds_for_the_rest_of_the_simulation(cloud, given, holds, condition):
     context = new_context(cloud, [given])
-    assert [context.either("this", "that"), context.either("this", "that")] == [holds, holds]
-    assert (context.conditions, context.choices.alternatives()) == ([condition], [])
+    assert [context.branch_on("this", "that"), context.branch_on("this", "that")] == [holds, holds]
+    assert (context.assumed_clauses, context.choices.alternatives()) == ([condition], [])
 
 
 def test_a_condition_is_named_once(cloud):
     context = new_context(cloud)
     context.assume("this")
     context.assume("this")
-    assert context.conditions == ["this"]
+    assert context.assumed_clauses == ["this"]
 
 
 @pytest.mark.parametrize(
