@@ -94,5 +94,5 @@ def test_rules_are_loaded_again_only_after_a_change(tmp_path: Path) -> None:
     assert CheckConfig.of(record) is rules
     record.write_host_output("api1", ["api"], 1, "complete", "", [])
     assert CheckConfig.of(record).findings_key != rules.findings_key
-    record.assume({"maintenance": ["api1"]})
+    record.override_manifest({"maintenance": ["api1"]})
     assert CheckConfig.of(record).is_in_maintenance("api1")

@@ -53,7 +53,7 @@ def results(record: Record) -> dict[str, Any]:
 @pytest.mark.parametrize("name", ["demo-broken", pytest.param("demo-healthy", marks=pytest.mark.slow)])
 def test_a_layer_finds_the_same_without_the_unneeded_commands(name: str, layer: str, tmp_path: Path) -> None:
     record = Record.open(RECORDS[name].unpack(tmp_path))
-    record.assume({"roles": [layer, "report"], "judged_by": {}})
+    record.override_manifest({"roles": [layer, "report"], "judged_by": {}})
     expected = results(record)
     skip_unneeded(record)
     assert results(record) == expected
@@ -93,5 +93,5 @@ def test_a_skipped_command_makes_an_analysis_of_all_layers_incomplete(tmp_path: 
     anonymised, _aliases = merge.anonymised(record, tmp_path / "copy")
     for analysed in (record, anonymised):
         assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "incomplete"
-        analysed.assume({"judged_by": {"roles": ["zookeeper", "report"]}})
+        analysed.override_manifest({"judged_by": {"roles": ["zookeeper", "report"]}})
         assert pipeline.diagnose(analysed)["verdict"]["outcome"] == "healthy"

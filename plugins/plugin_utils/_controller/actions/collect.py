@@ -323,6 +323,6 @@ def adapt_to_playbook(commands: list[Command], playbook: Playbook) -> list[Comma
     kept = [command for command in commands if not command.id.startswith(playbook.skipped_commands)]
     changes = playbook.changed_commands
     adapted = [dataclasses.replace(command, **changes[command.id]) if command.id in changes else command for command in kept]
-    if playbook.question:  # it is about particular VMs, as locate and trace are
+    if playbook.vm_options:  # it is about particular VMs, as locate and trace are
         adapted.sort(key=lambda command: command.id != _TRACE_COMMAND)
     return adapted

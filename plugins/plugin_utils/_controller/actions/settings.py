@@ -146,7 +146,7 @@ def _wants_connectivity(playbook: Playbook, settings: Settings, criteria: Criter
     """
     options = settings.options
     is_connectivity_role = playbook.is_role and criteria.roles == ["connectivity"]
-    is_wanted = (playbook.can_test and options.connectivity) or is_connectivity_role
+    is_wanted = (playbook.can_test_connectivity and options.connectivity) or is_connectivity_role
     for name in ("connectivity", "external_address", "external_target"):
         if settings.is_set_on_command_line(name) and not is_wanted and not playbook.is_role:
             raise UserError(f"midonet_{name} needs the playbook connectivity, or midonet_connectivity=true in smoke, troubleshoot or watch")

@@ -169,7 +169,7 @@ def describe_function(function: FunctionStatus) -> str:
 def scope(run: Run) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
-    if run.playbook.is_brief:
+    if run.playbook.skips_second_round:
         parts.append(t("gap.smoke"))
     if run.slices:  # the fleet was collected in batches, not all at once
         seconds = times(run.slices.started, run.slices.finished)["seconds"]
@@ -178,7 +178,7 @@ def scope(run: Run) -> str:
         parts.append(t("gap.layers", layers=", ".join(run.options.layers)))
     if run.left_out:
         # A playbook that answers one question, such as a trace, picks its own hosts. Otherwise the operator limited them.
-        parts.append(t("gap.path" if run.playbook.question else "gap.limit", n=run.left_out))
+        parts.append(t("gap.path" if run.playbook.vm_options else "gap.limit", n=run.left_out))
     return "; ".join(parts)
 
 

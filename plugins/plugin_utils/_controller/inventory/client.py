@@ -22,7 +22,7 @@ from ....module_utils._host.api.server import KEYSTONE_UNREACHABLE
 # Raises HTTPError for an error status, and OSError if there is no response.
 Send = Callable[[str, str, Mapping[str, str], bytes | None], bytes]
 
-_REFUSED = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
+_AUTH_FAILURE_STATUSES = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN)
 _HINTS: dict[int, str] = {
     HTTPStatus.NOT_FOUND: ": api_url usually ends in /midonet-api",
     HTTPStatus.SERVICE_UNAVAILABLE: ": it cannot reach ZooKeeper or Keystone",
@@ -154,7 +154,7 @@ class Client:
         message = f"{self.url}{path} returned {status}{_HINTS.get(status, '')}"
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             return ApiUnavailable(message, status)
-        if status not in _REFUSED:
+        if status not in _AUTH_FAILURE_STATUSES:
             return ApiError(message, status)
         if _blames_keystone(response):
             return ApiUnavailable(f"MidoNet's API at {self.url} cannot reach Keystone", status)

@@ -15,7 +15,7 @@ from .client import ApiError, Client
 Resolve = Callable[[str], list[str]]
 
 # Agents choose their own names, so only plain ones are accepted. Others could act as a host pattern, a template or an ssh option.
-_PLAIN_NAME = re.compile(r"\w[\w.-]*", re.ASCII)
+_SAFE_NAME = re.compile(r"\w[\w.-]*", re.ASCII)
 # The (section, key) in MidoNet's central configuration that lists each group's servers.
 _SERVER_SETTINGS = {"zookeeper": ("zookeeper", "zookeeper_hosts"), "cassandra": ("cassandra", "servers")}
 
@@ -65,9 +65,9 @@ def _agent_hosts(agents: Iterable[Mapping[str, Any]], ports: list[dict[str, Any]
     for agent in sorted(agents, key=lambda agent: agent.get("alive") is True):
         host_id = str(agent.get("id"))
         name = str(agent.get("name") or "")
-        if not _PLAIN_NAME.fullmatch(name):
+        if not _SAFE_NAME.fullmatch(name):
             name = host_id
-        if not _PLAIN_NAME.fullmatch(name):
+        if not _SAFE_NAME.fullmatch(name):
             continue
         groups = ["gateway"] if host_id in with_uplink else []
         if host_id in with_vms or not groups:
@@ -118,15 +118,15 @@ def _configured_servers(client: Client, hosts: list[Host]) -> dict[str, list[str
         ApiError: The API did not respond.
     """
     agent = max(hosts, key=lambda host: bool(host["alive"]), default=None)
-    if agent is None or not _PLAIN_NAME.fullmatch(str(agent["id"])):
+    if agent is None or not _SAFE_NAME.fullmatch(str(agent["id"])):
         return {}
     try:
         settings = client.text(f"/conf/runtime/{agent['id']}", "text/plain")
     except ApiError as error:
-        if error.status is None:
+        if error.status is None:  # no HTTP response at all
             raise
         return {}
-    return {group: _server_names(_find_setting(settings, *path)) for group, path in _SERVER_SETTINGS.items()}
+    return {group: _server_names(_find_setting(settings, section, key)) for group, (section, key) in _SERVER_SETTINGS.items()}
 
 
 def _find_setting(settings: str, section: str, key: str) -> str:
@@ -147,7 +147,7 @@ def _server_names(setting: str) -> list[str]:
     """
     names = [server.strip().partition(":")[0] for server in setting.split(",")]
     is_loopback = re.compile(r"localhost|127\.[\d.]+").fullmatch
-    return [name for name in dict.fromkeys(names) if _PLAIN_NAME.fullmatch(name) and not is_loopback(name)]
+    return [name for name in dict.fromkeys(names) if _SAFE_NAME.fullmatch(name) and not is_loopback(name)]
 
 
 def _find_or_add_host(hosts: list[Host], name: str, resolve: Resolve) -> Host:

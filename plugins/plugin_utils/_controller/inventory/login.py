@@ -51,7 +51,7 @@ class _Login(Struct, frozen=True):
     """One way of getting a token."""
 
     name: str  # as used in error messages, such as "the token from Keystone"
-    token: Callable[[], str]  # raises ApiError
+    get_token: Callable[[], str]  # raises ApiError
 
 
 def read_as_administrator(client: Client, settings: Settings, read: Callable[[], T]) -> T:
@@ -70,7 +70,7 @@ def read_as_administrator(client: Client, settings: Settings, read: Callable[[],
     keystone_outage = None
     for login in _logins(client, settings):
         try:
-            client.token = login.token()
+            client.token = login.get_token()
         except _KeystoneDown as outage:  # the API may need no login
             keystone_outage = outage
             continue

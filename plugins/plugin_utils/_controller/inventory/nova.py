@@ -30,13 +30,13 @@ _AUTOMATIC_REASONS = ("AUTO: ", "Auto-disabled", "Masakari")
 _STOPPED_STATUSES = ("SHUTOFF", "SUSPENDED", "SHELVED", "SHELVED_OFFLOADED", "SOFT_DELETED")
 
 
-def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
+def compute_hosts(cloud: str, is_in_maintenance: Callable[[str], bool], deadline_s: float) -> ComputeHosts:
     """Fetch the compute hosts that an operator has disabled in Nova, and the out-of-service hosts whose VMs are all stopped.
 
     Args:
         cloud: An entry of clouds.yaml, or "" for the default.
-        is_declared: Returns whether the user has declared a host to be in maintenance. Only such hosts and disabled hosts have their VMs
-            checked.
+        is_in_maintenance: Returns whether the user has declared a host to be in maintenance. Only such hosts and disabled hosts have
+            their VMs checked.
 
     Raises:
         ApiError: The query failed or took more than `deadline_s` seconds. The message contains no secrets.
@@ -48,8 +48,8 @@ def compute_hosts(cloud: str, is_declared: Callable[[str], bool], deadline_s: fl
         disabled = [str(service["host"]) for service in services if _was_disabled_by_operator(service)]
         # Hosts that Nova shows as up are included, because a host stays up for service_down_time after it is switched off.
         hosts = [str(service["host"]) for service in services]
-        out_of_service = [host for host in hosts if host in disabled or is_declared(host)]
-        return ComputeHosts(disabled, [host for host in out_of_service if _is_idle(connection, host)])
+        out_of_service = [host for host in hosts if host in disabled or is_in_maintenance(host)]
+        return ComputeHosts(disabled=disabled, idle=[host for host in out_of_service if _is_idle(connection, host)])
 
     return query_openstack(cloud, deadline_s, "listing Nova's compute services", query)
 

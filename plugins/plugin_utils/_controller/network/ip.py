@@ -34,8 +34,8 @@ PRIVATE_NETWORKS = (
 LOCAL_LINKS = ("lo", "virbr", "docker", "lxcbr", "lxdbr", "br-int", "metadata", "veth", "cni", "flannel", "podman")
 # Every gateway's agent reaches the vty (terminal) of its Nth BGP daemon at 172.23.0.(2+4N), from 172.23.0.(1+4N): MidoNet's
 # RoutingHandler, with links named mbgpN… up to 5.0 and bgp-XXXXXXX… from 5.2.
-TERMINAL_LINKS = ("mbgp", "bgp-")
-TERMINALS = IPNetwork("172.23.0.0/16")
+BGP_VTY_LINKS = ("mbgp", "bgp-")
+BGP_VTY_NETWORK = IPNetwork("172.23.0.0/16")
 
 # A length or a dotted mask. netaddr would take whatever int() takes, such as " 8", "-0" and "2_4".
 _LENGTH_OR_MASK = re.compile(r"[0-9.]+")
@@ -241,9 +241,9 @@ class Networks:
             self._by_size.setdefault((network.version, network.size), {})[network.first] = str(network)
 
     def __contains__(self, address: str) -> bool:
-        return bool(self.of(address))
+        return bool(self.longest_match(address))
 
-    def of(self, text: str) -> str:
+    def longest_match(self, text: str) -> str:
         """Return the most specific network that contains an address, in CIDR notation, or "" if there is none."""
         address = address_or_none(text)
         if address is None:
@@ -284,7 +284,7 @@ def is_host_local(text: str, link: str) -> bool:
     address = address_or_none(text)
     if address is None or link.startswith(LOCAL_LINKS):
         return True
-    if link.startswith(TERMINAL_LINKS) and address in TERMINALS:
+    if link.startswith(BGP_VTY_LINKS) and address in BGP_VTY_NETWORK:
         return True
     return bool(address.is_link_local() or address.is_multicast() or is_local(text))
 

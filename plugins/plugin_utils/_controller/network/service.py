@@ -16,10 +16,10 @@ Fragment = Literal["first", "later"]
 
 PROTOCOL_NAMES: dict[int | None, str] = {ICMP: "icmp", TCP: "tcp", UDP: "udp", SCTP: "sctp"}
 _PROTOCOL_NUMBERS = {name: number for number, name in PROTOCOL_NAMES.items()}
-_ANSWERED_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
+_REQUEST_REPLY_PORTS = (53, 123, 161)  # DNS, NTP and SNMP
 _PING = (ECHO_REQUEST, 0)
-_BYTES = range(256)
-_PORTS = range(65536)
+_BYTE_RANGE = range(256)
+_PORT_RANGE = range(65536)
 _SERVICE_SYNTAX = re.compile(r"(\w+)(?:/(\d+))?(?:/(\d+))?(?:,sport=(\d+))?(?:,snat=(\d+))?(?:,fragment=(first|later))?", re.ASCII)
 
 
@@ -63,7 +63,8 @@ class Service(Struct, frozen=True):
     @property
     def is_narrower_than_port(self) -> bool:
         """Whether the service specifies more than a protocol and destination port: a fragment, ICMP type or source port."""
-        return self.is_one_way or self.client_port is not None or self.snat_port is not None
+        is_fragment_or_other_icmp = self.is_one_way
+        return is_fragment_or_other_icmp or self.client_port is not None or self.snat_port is not None
 
     @property
     def is_one_way(self) -> bool:
@@ -73,7 +74,7 @@ class Service(Struct, frozen=True):
     @property
     def may_be_one_way(self) -> bool:
         """Whether it is normal for the receiver to send nothing back, as with UDP other than DNS, NTP and SNMP."""
-        expects_reply = self.protocol in (None, ICMP, TCP) or self.port in _ANSWERED_PORTS
+        expects_reply = self.protocol in (None, ICMP, TCP) or self.port in _REQUEST_REPLY_PORTS
         return self.is_one_way or not expects_reply
 
 
@@ -94,7 +95,7 @@ def parse_service(text: str) -> Service:
     if match is None:
         raise ValueError(text)
     name, port_or_type, code, client_port, snat_port, fragment = match.groups()
-    protocol = _PROTOCOL_NUMBERS.get(name) or _parse_number(name, _BYTES)
+    protocol = _PROTOCOL_NUMBERS.get(name) or _parse_number(name, _BYTE_RANGE)
     service = Service(protocol, fragment=cast("Fragment | None", fragment))
     has_source_port = bool(client_port or snat_port)
     if not port_or_type and not has_source_port:
@@ -103,12 +104,12 @@ def parse_service(text: str) -> Service:
         return replace(service, port=_parse_port(port_or_type), client_port=_parse_port(client_port), snat_port=_parse_port(snat_port))
     has_icmp_type = service.protocol == ICMP and fragment != "later"
     if has_icmp_type and not has_source_port:
-        return replace(service, icmp=(_parse_number(port_or_type, _BYTES), _parse_number(code or "0", _BYTES)))
+        return replace(service, icmp=(_parse_number(port_or_type, _BYTE_RANGE), _parse_number(code or "0", _BYTE_RANGE)))
     raise ValueError(text)
 
 
 def _parse_port(text: str | None) -> int | None:
-    return _parse_number(text, _PORTS) if text else None
+    return _parse_number(text, _PORT_RANGE) if text else None
 
 
 def _parse_number(text: str, allowed: range) -> int:

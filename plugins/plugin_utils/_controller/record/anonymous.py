@@ -80,7 +80,7 @@ class Aliases:
     """The anonymiser for one record. Call scan() on every text first, and then rewrite() on each.
 
     Attributes:
-        given: The original value of each alias that has been used so far.
+        originals_by_alias: The original value of each alias that has been used so far.
     """
 
     def __init__(self, hosts: Iterable[str], places: Iterable[str] = ()) -> None:
@@ -90,40 +90,44 @@ class Aliases:
             hosts: The inventory host names. The first label of each gets a "host" alias, and its domain gets "name" aliases.
             places: The inventory's names for racks and similar locations.
         """
-        self.given: dict[str, str] = {}
-        self._addresses = _AddressAliases()
-        self._hosts: set[str] = set()
-        self._names: set[str] = set()
-        self._links: set[str] = set()
-        self._aliases: dict[str, str] = {}
+        self.originals_by_alias: dict[str, str] = {}
+        self._address_aliases = _AddressAliases()
+        self._host_names: set[str] = set()
+        self._other_names: set[str] = set()
+        self._interface_names: set[str] = set()
+        self._alias_by_name: dict[str, str] = {}
+        self._are_aliases_assigned = False
         self._names_by_first_piece: dict[str, list[str]] = {}
         for host in hosts:
             words = list(_identifying_words(host))
-            self._hosts.update(words[:1])
-            self._names.update(words[1:])
+            self._host_names.update(words[:1])
+            self._other_names.update(words[1:])
         for place in places:
-            self._names.update(_identifying_words(place))
+            self._other_names.update(_identifying_words(place))
 
     def scan(self, text: str) -> None:
         """Collect the names and IPv4 networks to replace in a text, and the interface names, which must be kept."""
         text = _unescaped(text)
         for alternatives in _LINK.findall(text):
-            self._links.update(filter(None, alternatives))
+            self._interface_names.update(filter(None, alternatives))
         for match in _NAME_IN_CONTEXT.finditer(text):
-            self._names.update(_identifying_words(match[match.lastindex or 0]))
+            name = match[match.lastindex or 0]  # each alternative of the pattern has one group
+            self._other_names.update(_identifying_words(name))
         for address, length in set(_NETWORK.findall(text)):
-            self._addresses.note_network(address, length)
+            self._address_aliases.note_network(address, length)
 
     def rewrite(self, text: str) -> str:
         """Return the text with names, addresses and IDs replaced by their aliases, keeping columns aligned.
 
         The first call assigns the aliases, so all texts must have been scanned by then.
         """
-        if not self._aliases:
+        if not self._are_aliases_assigned:
             self._assign_names()
-            self._addresses.assign_first_octets()
+            self._address_aliases.assign_first_octets()
+            self._are_aliases_assigned = True
         text = _unescaped(text)
         text = re.sub(self._pattern_for(text), self._replace, text)
+        # chrony repeats its source's address in hexadecimal, so derive that again from the alias.
         return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
 
     def _assign_names(self) -> None:
@@ -132,18 +136,17 @@ class Aliases:
         Names are numbered in sorted order, so that the diagnosis still breaks ties the same way. An alias that equals a real name is
         skipped.
         """
-        taken = set(map(_casefold, self._hosts | self._names))
-        ordinary = _ordinary_words().union(map(_casefold, self._links))
-        for prefix, names in (("host", self._hosts), ("name", self._names - self._hosts)):
-            to_replace = sorted(set(map(_casefold, names)) - ordinary - self._aliases.keys())
+        real_names = set(map(_casefold, self._host_names | self._other_names))
+        reserved = _reserved_words().union(map(_casefold, self._interface_names))
+        for prefix, names in (("host", self._host_names), ("name", self._other_names - self._host_names)):
+            to_replace = sorted(set(map(_casefold, names)) - reserved - self._alias_by_name.keys())
             width = len(str(len(to_replace)))
             candidates = (f"{prefix}{number:0{width}}" for number in count(1))
-            free = (alias for alias in candidates if alias not in taken)
-            self._aliases.update(zip(to_replace, free, strict=False))
-        self._aliases.setdefault("", "")  # marks the names as assigned, even if there are none
+            free = (alias for alias in candidates if alias not in real_names)
+            self._alias_by_name.update(zip(to_replace, free, strict=False))
 
         # Index the names by their first alphanumeric run ("web" for "web-01"), to find quickly which ones a text may contain.
-        for name in self._aliases:
+        for name in self._alias_by_name:
             first_piece = _ALPHANUMERIC_RUN.search(name)
             if first_piece:
                 self._names_by_first_piece.setdefault(first_piece[0], []).append(name)
@@ -168,9 +171,9 @@ class Aliases:
         groups = match.groupdict()
         kind = next(kind for kind in _KINDS if groups.get(kind) is not None)
         original = match[kind]
-        alias = self._aliases[_casefold(original)] if kind == "name" else self._addresses.alias_of(kind, original)
+        alias = self._alias_by_name[_casefold(original)] if kind == "name" else self._address_aliases.alias_of(kind, original)
         if alias != original:
-            self.given[alias] = original
+            self.originals_by_alias[alias] = original
 
         replacement = alias + (match["length"] or "")
         if match["blanks"]:
@@ -183,10 +186,10 @@ class _AddressAliases:
     """Aliases of addresses and IDs. Each digit or bit changes depending on those before it, so common prefixes stay common."""
 
     def __init__(self) -> None:
-        self._key = secrets.token_bytes(16)
-        self._first_octets: dict[int, int] = {}
+        self._secret_key = secrets.token_bytes(16)
+        self._first_octet_aliases: dict[int, int] = {}
         # Prefixes, as (first octet, following bits), whose next bit must not flip. This preserves network and broadcast addresses.
-        self._fixed_after: set[tuple[int, str]] = set()
+        self._prefixes_with_fixed_next_bit: set[tuple[int, str]] = set()
 
     def note_network(self, address: str, length: str) -> None:
         """Register an IPv4 address from the record, so that the aliases preserve the boundaries of its network.
@@ -198,22 +201,23 @@ class _AddressAliases:
             length: The prefix length that followed the address, or "" to guess it.
         """
         first, second, third, last = map(int, address.split("."))
-        self._first_octets[first] = first
+        self._first_octet_aliases[first] = first  # a placeholder until assign_first_octets() picks the alias
         prefix_length = int(length) if length else _implied_prefix_length(second, third, last)
         if not 8 <= prefix_length < 24:
             return
         network_bits = _middle_bits(second, third)[: prefix_length - 8]
         for host_bit in "01":  # the network address, and the broadcast address
             bits = network_bits.ljust(16, host_bit)
-            self._fixed_after.update((first, bits[:depth]) for depth in range(len(network_bits), 16))
+            self._prefixes_with_fixed_next_bit.update((first, bits[:depth]) for depth in range(len(network_bits), 16))
 
     def assign_first_octets(self) -> None:
         """Map each first octet in the record to a random one in the same address class, an unused one while any are left."""
         for octets in _CLASSES:
-            used = [octet for octet in octets if octet in self._first_octets]
+            used = [octet for octet in octets if octet in self._first_octet_aliases]
             aliases = random.SystemRandom().sample(octets, len(octets))
-            aliases.sort(key=lambda octet: (octet in _WELL_KNOWN_OCTETS, octet in self._first_octets))
-            self._first_octets.update(zip(used, aliases, strict=False))
+            # Unused octets come first. Well-known ones, such as 10 and 192, are the last resort.
+            aliases.sort(key=lambda octet: (octet in _WELL_KNOWN_OCTETS, octet in self._first_octet_aliases))
+            self._first_octet_aliases.update(zip(used, aliases, strict=False))
 
     def alias_of(self, kind: str, original: str) -> str:
         """Return the alias of an "ipv4", "ipv6" or "mac" address; any other kind is a UUID or the start of one."""
@@ -243,9 +247,9 @@ class _AddressAliases:
         new_bits = ""
         for depth, bit in enumerate(bits):
             leading_bits = bits[:depth]
-            flips = (first, leading_bits) not in self._fixed_after and self._keyed_byte(f"{first} {leading_bits}") % 2 == 1
+            flips = (first, leading_bits) not in self._prefixes_with_fixed_next_bit and self._keyed_byte(f"{first} {leading_bits}") % 2 == 1
             new_bits += _FLIPPED[bit] if flips else bit
-        return f"{self._first_octets.get(first, first)}.{int(new_bits[:8], 2)}.{int(new_bits[8:], 2)}.{last}"
+        return f"{self._first_octet_aliases.get(first, first)}.{int(new_bits[:8], 2)}.{int(new_bits[8:], 2)}.{last}"
 
     def _ipv6_alias(self, original: str) -> str:
         """Return the alias of an IPv6 address, which keeps its first group and its zeros; special addresses are unchanged."""
@@ -291,7 +295,7 @@ class _AddressAliases:
 
     def _keyed_byte(self, text: str) -> int:
         """Hash the text to a number from 0 to 255 that cannot be predicted without this instance's secret key."""
-        return hashlib.blake2b(text.encode(), key=self._key, digest_size=1).digest()[0]
+        return hashlib.blake2b(text.encode(), key=self._secret_key, digest_size=1).digest()[0]
 
 
 def _middle_bits(second_octet: int, third_octet: int) -> str:
@@ -336,12 +340,12 @@ def _casefold_character(character: str) -> str:
 
 
 def _unescaped(text: str) -> str:
-    """Decode JSON's Unicode escapes."""
+    """Decode JSON's escapes of non-ASCII characters, so that a name has the same spelling in JSON and in plain text."""
     return _ESCAPED.sub(lambda match: chr(int(match[1], 16)), text)
 
 
 @lru_cache(maxsize=1)
-def _ordinary_words() -> frozenset[str]:
+def _reserved_words() -> frozenset[str]:
     """Return the words in the collection's host code and roles, which must not be replaced because parsers may depend on them."""
     files = [*(COLLECTION / "plugins/module_utils/_host").rglob("*.*"), *(COLLECTION / "roles").glob("*/*.yml")]
     files += (COLLECTION / "roles").glob("*/files/*.*")

@@ -41,8 +41,8 @@ class _Budget:
         self._error_message = f"{archive} unpacks to more than {limit} bytes, or more than half of the free space in {directory.parent}"
 
     def charge(self, size: int) -> None:
-        """Deduct `size` bytes, even if a forged header makes it negative, and raise RecordError once the budget is exceeded."""
-        self._bytes_left -= abs(size)
+        """Deduct `size` bytes from the extraction budget, and raise RecordError once it is exceeded."""
+        self._bytes_left -= abs(size)  # a forged tar header with a negative size must not increase the budget
         if self._bytes_left < 0:
             raise RecordError(self._error_message)
 

@@ -39,7 +39,7 @@ class Directory:
             return _read(handle, path[-1], cap)
 
     @contextmanager
-    def holding(self, *directory: str) -> Iterator[None]:
+    def keep_open(self, *directory: str) -> Iterator[None]:
         """Keep a directory open while several files below it are read, which saves most of the system calls."""
         handle = None
         if directory not in self._open_directories:
@@ -80,7 +80,7 @@ class Directory:
 
     @contextmanager
     def _descriptor(self, directory: tuple[str, ...], create: bool = False) -> Iterator[int]:
-        """Provide a subdirectory's file descriptor for a `with` block, reusing the one that holding() keeps open, if any."""
+        """Provide a subdirectory's file descriptor for a `with` block, reusing the one that keep_open() keeps open, if any."""
         if directory in self._open_directories:
             yield self._open_directories[directory]
             return

@@ -65,10 +65,11 @@ class CheckResults(Struct):
     @property
     def counts(self) -> dict[str, Counter[str]]:
         """The number of subjects with each status, including those that passed or were skipped, by check ID."""
-        counts: dict[str, Counter[str]] = {check: Counter() for check in (*self.asserts, *self.findings)}
+        evaluated_checks = self.asserts.keys()
+        counts: dict[str, Counter[str]] = {check: Counter() for check in (*evaluated_checks, *self.findings)}
         for finding in self.reported():
             counts[finding.check][finding.status] += 1
-        for count in self.quiet_counts:
+        for count in self.quiet_counts:  # the subjects that passed or were skipped
             counts[count.check][count.status] += count.number
         return counts
 
@@ -79,12 +80,14 @@ class CheckResults(Struct):
 
     def unreported_of(self, check: str) -> Iterator[Finding]:
         """Yield a finding for each subject that passed a check or was skipped, if these subjects were kept and not just counted."""
-        if not self.quiet_subjects.get(check):
+        passed_or_skipped = self.quiet_subjects.get(check)
+        if not passed_or_skipped:
             return
-        [layer] = {count.layer for count in self.quiet_counts if count.check == check}
-        for unreported in self.quiet_subjects[check]:
+        [layer] = {count.layer for count in self.quiet_counts if count.check == check}  # a check belongs to exactly one layer
+        assertion = self.asserts[check]
+        for unreported in passed_or_skipped:
             yield Finding(
-                check, unreported.subject, unreported.status, layer, self.asserts[check], reason=unreported.reason, values=unreported.values
+                check, unreported.subject, unreported.status, layer, assertion, reason=unreported.reason, values=unreported.values
             )
 
     def passed_pairs(self, check: str) -> list[tuple[str, str]]:

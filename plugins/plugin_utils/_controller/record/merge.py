@@ -40,7 +40,7 @@ from .secret_numbering import SecretNumbers
 _SHARED_SETTINGS = ("kind", "limits", "waivers", "maintenance", "checks", "roles", "threshold", "accept_incomplete", "require")
 
 # Keys of the manifest that contain the author's local paths. Only old records have the last one.
-_LOCAL_KEYS = ("given", "last_healthy", "recheck")
+_KEYS_WITH_LOCAL_PATHS = ("given", "last_healthy", "recheck")
 
 _AGENT_GROUPS = frozenset({"compute", "gateway"})
 _DUPLICATE_NOTE = "is in more than one record: the most complete output is used, or the latest if they are equal"
@@ -110,9 +110,9 @@ def merge(records_by_name: Mapping[str, Record], target: Path, rewrite: Rewrite 
 
     merged = Record.create(target, rewrite_json(_merged_manifest(records, best_outputs), rewrite))
     try:
-        numbers = SecretNumbers()
+        secret_numbers = SecretNumbers()
         for host in sorted(best_outputs):
-            _copy_output(best_outputs[host], merged, numbers, rewrite)
+            _copy_output(best_outputs[host], merged, secret_numbers, rewrite)
         _copy_error_logs(records, merged, rewrite)
         # Confirmation rounds apply only to the original set of outputs, so they are kept only when a single record is copied.
         is_copy = len(records) == 1
@@ -162,7 +162,7 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
 
     copy, _notes = merge({str(record.path): record}, target, aliases.rewrite)
     manifest = rewrite_json(record.manifest, aliases.rewrite)
-    for key in _LOCAL_KEYS:
+    for key in _KEYS_WITH_LOCAL_PATHS:
         manifest[key] = {}
     manifest["maintenance"] = []  # patterns contain fragments of host names, which have no aliases
     copy.update_manifest(manifest)
@@ -192,7 +192,7 @@ def _best_outputs(records: Iterable[Record]) -> tuple[dict[str, _RecordedHost], 
             earlier = best_outputs.get(host)
             if earlier:
                 duplicates.append(host)
-            if earlier is None or recorded.rank <= earlier.rank:
+            if earlier is None or recorded.rank <= earlier.rank:  # a lower rank is more complete
                 best_outputs[host] = recorded
     return best_outputs, duplicates
 
@@ -207,7 +207,9 @@ def _isolated_slices(records_by_name: Mapping[str, Record], best_outputs: Mappin
         return []
 
     def is_isolated(record: Record) -> bool:
-        return not agents.isdisjoint(record.hosts()) and not record.run.fleet_probes
+        has_agent_hosts = not agents.isdisjoint(record.hosts())
+        pinged_other_slices = record.run.fleet_probes
+        return has_agent_hosts and not pinged_other_slices
 
     return [name for name, record in records_by_name.items() if is_isolated(record)]
 
@@ -251,7 +253,7 @@ def rewrite_json(data: object, rewrite: Rewrite) -> dict[str, Any]:
     return rewritten
 
 
-def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers, rewrite: Rewrite) -> None:
+def _copy_output(recorded: _RecordedHost, merged: Record, secret_numbers: SecretNumbers, rewrite: Rewrite) -> None:
     """Copy one host's host.json and evidence files into the merged record, passing their text through `rewrite`.
 
     Redacted secrets are renumbered, because each source record has its own numbering.
@@ -264,7 +266,7 @@ def _copy_output(recorded: _RecordedHost, merged: Record, numbers: SecretNumbers
         except OSError:
             continue  # a link or directory, which the record's reader reports
         text = data.decode("utf-8", "surrogateescape")
-        text = rewrite(numbers.renumber(text, str(recorded.record.path)))
+        text = rewrite(secret_numbers.renumber(text, str(recorded.record.path)))
         try:
             merged.files.write("hosts", target_directory, file, data=text.encode("utf-8", "surrogateescape"))
         except OSError as error:

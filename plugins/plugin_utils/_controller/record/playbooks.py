@@ -19,7 +19,7 @@ class Playbook(Struct, frozen=True):
     Attributes:
         name: The playbook's name, which is the `kind` in manifests, diagnoses and tasks.
         options: The playbook-specific options that it accepts, without the midonet_ prefix.
-        question: The options that name the VMs to investigate; empty if the playbook is not about particular VMs.
+        vm_options: The options that name the VMs to investigate; empty if the playbook is not about particular VMs.
         collects: The run collects from the whole fleet, so it is incomplete unless it finishes.
         diagnoses: The run produces a diagnosis, instead of leaving that to a later run.
         shows_progress: Progress is printed during the run.
@@ -27,19 +27,19 @@ class Playbook(Struct, frozen=True):
         simulates_cloud: The run includes the checks that simulate the whole cloud.
         splits: The run collects from the servers, and leaves the other hosts to separate runs (slices).
         watches: The fleet is watched over time, even without midonet_minutes.
-        is_brief: Round 2 is left out.
+        skips_second_round: Round 2 is left out.
         is_offline: No host is contacted.
         merges: The run combines existing records into one.
         is_role: The run is a single role in the user's own playbook, without a report.
         reads_only_topology: Nothing but the virtual topology is collected.
-        fetches: A regular expression for the files needed from midonet_handover; empty if none are.
+        handover_file_pattern: A regular expression for the files needed from midonet_handover; empty if none are.
         skipped_commands: ID prefixes of commands that are unnecessary here and slow, at least on a host that is cut off.
         changed_commands: Overrides for the settings of commands, as {command ID: {setting: value}}.
     """
 
     name: str
     options: tuple[str, ...] = ()
-    question: tuple[str, ...] = ()
+    vm_options: tuple[str, ...] = ()
     collects: bool = False
     diagnoses: bool = True
     shows_progress: bool = False
@@ -47,24 +47,24 @@ class Playbook(Struct, frozen=True):
     simulates_cloud: bool = True
     splits: bool = False
     watches: bool = False
-    is_brief: bool = False
+    skips_second_round: bool = False
     is_offline: bool = False
     merges: bool = False
     is_role: bool = False
     reads_only_topology: bool = False
-    fetches: str = ""
+    handover_file_pattern: str = ""
     skipped_commands: tuple[str, ...] = ()
     changed_commands: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
     @property
-    def can_test(self) -> bool:
+    def can_test_connectivity(self) -> bool:
         """Whether the playbook can include a connectivity test."""
         return "connectivity" in self.options
 
     @property
     def collects_from_fleet(self) -> bool:
         """Whether the playbook covers the fleet in general, rather than particular VMs or only the topology."""
-        return not self.question and not self.reads_only_topology
+        return not self.vm_options and not self.reads_only_topology
 
     @property
     def has_history(self) -> bool:
@@ -83,7 +83,7 @@ DRY_RUN = Playbook("plan")
 
 PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, shows_early_causes=True),
-    Playbook("smoke", options=("connectivity", "wait", "dry_run"), collects=True, shows_progress=True, is_brief=True),
+    Playbook("smoke", options=("connectivity", "wait", "dry_run"), collects=True, shows_progress=True, skips_second_round=True),
     Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse", is_offline=True),
     Playbook("report", is_offline=True),
@@ -93,14 +93,14 @@ PLAYBOOKS = (
     Playbook("role", is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
     Playbook(
-        "gather", options=("handover", "slice", "dry_run"), collects=True, diagnoses=False, shows_progress=True, fetches=r"plan\.tar\.gz"
+        "gather", options=("handover", "slice", "dry_run"), collects=True, diagnoses=False, shows_progress=True, handover_file_pattern=r"plan\.tar\.gz"
     ),
-    Playbook("merge", options=("handover",), collects=True, merges=True, fetches=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
-    Playbook("locate", options=("probe", "debug_minutes", "since"), question=("vm",), skipped_commands=("underlay.names",)),
+    Playbook("merge", options=("handover",), collects=True, merges=True, handover_file_pattern=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
+    Playbook("locate", options=("probe", "debug_minutes", "since"), vm_options=("vm",), skipped_commands=("underlay.names",)),
     Playbook(
         "trace",
         options=("probe", "debug_minutes", "capture", "mm_trace", "since"),
-        question=("from_", "to"),
+        vm_options=("from_", "to"),
         simulates_cloud=False,
         skipped_commands=("underlay.names", "underlay.ping_servers"),
         changed_commands={

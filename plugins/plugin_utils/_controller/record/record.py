@@ -124,8 +124,8 @@ class Record:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.files = Directory(path)
-        self._for_one_host = False
-        self._problems: dict[str, None] = {}
+        self._skips_manifest = False
+        self._problems: dict[str, None] = {}  # used as an ordered set
         self._memos: dict[str, tuple[object, Any]] = {}
 
     def memo(self, name: str, key: object, build: Callable[[], T]) -> T:
@@ -133,11 +133,15 @@ class Record:
         if not self.has_memo(name, key):
             self._memos.pop(name, None)  # free the old value first, as it may be large
             self._memos[name] = key, build()
-        return cast(T, self._memos[name][1])
+        _key, value = self._memos[name]
+        return cast(T, value)
 
     def has_memo(self, name: str, key: object) -> bool:
         """Return whether memo() has a cached value for this name and cache key."""
-        return name in self._memos and self._memos[name][0] == key
+        if name not in self._memos:
+            return False
+        cached_key, _value = self._memos[name]
+        return cached_key == key
 
     # ---- creating and opening
 
@@ -194,7 +198,7 @@ class Record:
         addresses.
         """
         record = cls(Path(path))
-        record._for_one_host = True
+        record._skips_manifest = True
         return record
 
     # ---- the run
@@ -212,25 +216,28 @@ class Record:
 
     @cached_property
     def original_run(self) -> Run:
-        """The validated manifest with the criteria (checks, thresholds, waivers and so on) that the run was collected with."""
+        """The validated manifest with the checks, thresholds, waivers and other settings that the run was collected with."""
         return self._parse_manifest(self.manifest)
 
     @cached_property
     def run(self) -> Run:
-        """The validated manifest with the criteria (checks, thresholds, waivers and so on) of the current analysis.
+        """The validated manifest with the checks, thresholds, waivers and other settings of the current analysis.
 
-        A later analysis can override the original criteria through the manifest's `judged_by`. An invalid field gets its default, and is
+        A later analysis can override the original settings through the manifest's `judged_by`. An invalid field gets its default, and is
         listed in `problems`.
         """
-        criteria = {name: value for name, value in self.original_run.judged_by.items() if name in Criteria.__struct_fields__}
-        return self._parse_manifest(self.manifest | criteria) if criteria else self.original_run
+        overrides = {name: value for name, value in self.original_run.judged_by.items() if name in Criteria.__struct_fields__}
+        return self._parse_manifest(self.manifest | overrides) if overrides else self.original_run
 
     def _parse_manifest(self, manifest: Mapping[str, Any]) -> Run:
-        """Convert a raw manifest to a Run, dropping invalid values and listing them in `problems`."""
+        """Convert a raw manifest to a Run, dropping invalid values and listing them in `problems`.
+
+        For a few keys, {} means "not set", as in anonymised records. These get their defaults without being reported.
+        """
         content = {key: value for key, value in manifest.items() if not (value == {} and key in _UNSET_IF_EMPTY)}
         return salvage(content, Run, lambda problem: self._add_problem(f"manifest.json: {problem}"))
 
-    def assume(self, changes: Mapping[str, Any]) -> None:
+    def override_manifest(self, changes: Mapping[str, Any]) -> None:
         """Override top-level keys of the manifest in memory, without writing it.
 
         Values may be plain data or Structs. The cached properties that depend on the manifest are reset.
@@ -242,10 +249,12 @@ class Record:
     def update_manifest(self, changes: Mapping[str, Any]) -> None:
         """Set top-level keys of the manifest to plain data or Structs, and write it, keeping all other keys.
 
+        The format version and each host's directory name are also filled in.
+
         Raises:
             RecordError: The manifest cannot be written.
         """
-        self.assume({**changes, "format": FORMAT})
+        self.override_manifest({**changes, "format": FORMAT})
         for name, entry in as_dict(self.manifest.get("hosts")).items():
             as_dict(entry)["directory"] = safe_name(name)
         self.write_json("manifest.json", self.manifest)
@@ -278,7 +287,7 @@ class Record:
 
         The entry is empty if the manifest does not list the host, or if the record was opened with for_writing().
         """
-        if self._for_one_host:
+        if self._skips_manifest:
             return PlannedHost()
         return self.run.hosts.get(name) or PlannedHost()
 
@@ -330,10 +339,10 @@ class Record:
     def outputs(self, name: str) -> dict[tuple[str, int], Output]:
         """Return all of a host's outputs, keyed by (command ID, round); the last of any duplicates wins."""
         directory = self.directory(name)
-        with self.files.holding("hosts", directory):
+        with self.files.keep_open("hosts", directory):
             return self._read_outputs(directory, self.evidence_files(directory))
 
-    def outputs_beside(self, name: str, command_id: str) -> dict[tuple[str, int], Output]:
+    def outputs_in_file_of(self, name: str, command_id: str) -> dict[tuple[str, int], Output]:
         """Return a host's outputs from only the evidence file that holds this command, keyed by (command ID, round).
 
         This is cheaper than outputs(). The result includes the other commands of the same role, and is empty if the file is missing.
@@ -408,7 +417,7 @@ class Record:
         if any(self.has_output(host, command_id) for command_id in keep):  # much cheaper than parsing all outputs
             kept = [output for output in self.outputs(host).values() if output.command_id in keep]
         for file in self.evidence_files(directory):
-            self.write_text(f"hosts/{directory}/{file}", text.append("", [], host))
+            self.write_text(f"hosts/{directory}/{file}", text.append(existing="", outputs=[], host=host))
         self.add_evidence(host, kept)
         self.write_json(f"hosts/{directory}/host.json", {})
 
@@ -420,7 +429,7 @@ class Record:
             outputs = text.load(self.read_text(path)).outputs
             kept = [output for output in outputs if output.command_id not in command_ids]
             if len(kept) < len(outputs):
-                self.write_text(path, text.append("", kept, host))
+                self.write_text(path, text.append(existing="", outputs=kept, host=host))
 
     def add_evidence(self, host: str, outputs: Iterable[Output]) -> None:
         """Append outputs to a host's evidence files (one per role), without changing its collection status."""
@@ -503,7 +512,7 @@ class Record:
         Raises:
             KeyError: The host is not in the record. A record opened with for_writing() accepts any name.
         """
-        return safe_name(name) if self._for_one_host else self._directories[name]
+        return safe_name(name) if self._skips_manifest else self._directories[name]
 
     @cached_property
     def _directories(self) -> dict[str, str]:

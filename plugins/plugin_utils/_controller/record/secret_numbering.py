@@ -13,14 +13,14 @@ import re
 from ....module_utils._host.redaction.pseudonyms import MARK
 from .record import Record, RecordError, is_host_output_file
 
-_NUMBERED = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
+_REDACTION_MARK = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 
 
 class SecretNumbers:
     """The numbers assigned to the distinct redacted secrets of one record, starting at 1."""
 
     def __init__(self) -> None:
-        self._known: dict[tuple[str, str], int] = {}
+        self._number_by_secret: dict[tuple[str, str], int] = {}
 
     def renumber(self, text: str, source: str = "") -> str:
         """Return the text with the hash or old number in each redaction mark replaced by the secret's new number.
@@ -31,12 +31,14 @@ class SecretNumbers:
         """
 
         def numbered_mark(match: re.Match[str]) -> str:
+            """Return a redaction mark with its secret's number, assigning the next free number to a new secret."""
+            hash_or_old_number = match[1]
             is_hash = "sha8=" in match[0]
-            scope = "" if is_hash else source
-            assigned = self._known.setdefault((match[1], scope), len(self._known) + 1)
+            scope = "" if is_hash else source  # an old number is only unique within its source record
+            assigned = self._number_by_secret.setdefault((hash_or_old_number, scope), len(self._number_by_secret) + 1)
             return f"{MARK}({assigned})***"
 
-        return _NUMBERED.sub(numbered_mark, text) if MARK in text else text
+        return _REDACTION_MARK.sub(numbered_mark, text) if MARK in text else text
 
 
 def number_secrets(record: Record) -> None:
@@ -48,7 +50,7 @@ def number_secrets(record: Record) -> None:
     if not record.run.playbook.diagnoses or record.run.secrets == "numbered":
         return
     numbers = SecretNumbers()
-    with contextlib.suppress(RecordError), record.files.holding("hosts"):
+    with contextlib.suppress(RecordError), record.files.keep_open("hosts"):
         for host in record.hosts():
             _number_in_directory(record, record.directory(host), numbers)
         record.update_manifest({"secrets": "numbered"})
@@ -56,7 +58,7 @@ def number_secrets(record: Record) -> None:
 
 def _number_in_directory(record: Record, directory: str, numbers: SecretNumbers) -> None:
     """Replace secrets' hashes with numbers in one host's output files, rewriting only the files that change."""
-    with record.files.holding("hosts", directory):
+    with record.files.keep_open("hosts", directory):
         for file in filter(is_host_output_file, record.files.names("hosts", directory)):
             path = f"hosts/{directory}/{file}"
             text = record.read_text(path)

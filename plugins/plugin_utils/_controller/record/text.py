@@ -106,20 +106,20 @@ def _load_as_written(text: str) -> EvidenceText | None:
         header = _WRITTEN_HEADER.match(text, position)
         if header is None:
             return None
-        position = text.find("\n====", header.end() - 1) + 1
+        position = text.find("\n====", header.end() - 1) + 1  # the start of the next header or the end line
         content = text[header.end() : position]
         if has_escapes:
             content = _unescaped(content)
 
-        command_id, round_number, state_word, code, ms, started, reason = header.groups("")
+        command_id, round_number, state_word, exit_code, duration_ms, started, reason = header.groups("")
         if command_id:
             state: State = "ok" if state_word == "ok" else "failed"
-            outputs.append(Output(command_id, int(round_number), state, int(code), int(ms), content, "", False, reason, started))
+            outputs.append(Output(command_id, int(round_number), state, int(exit_code), int(duration_ms), stdout=content, reason=reason, started=started))
         elif content and outputs and not outputs[-1].stderr:  # the stderr section of the previous command
             outputs[-1].stderr = content
         else:
             return None
-    return EvidenceText(tuple(outputs), preamble_match[1])
+    return EvidenceText(tuple(outputs), host=preamble_match[1])
 
 
 def _load_any(text: str) -> EvidenceText:
@@ -193,17 +193,17 @@ class _Reader(Struct):
     """The state of the general parser, which reads an evidence file section by section.
 
     Attributes:
-        by_program: The file has the title that append() writes, so it must also have the end line.
-        ended: The end line has been seen since the last command.
-        takes_stderr: The last section was a command's stdout, so a stderr section may follow.
+        is_generated: The file has the title that append() writes, so it must also have the end line.
+        saw_end_line: The end line has been seen since the last command.
+        stderr_may_follow: The last section was a command's stdout, so a stderr section may follow.
     """
 
     outputs: list[Output] = field(default_factory=list)
     problems: list[str] = field(default_factory=list)
     host: str = ""
-    by_program: bool = False
-    ended: bool = False
-    takes_stderr: bool = False
+    is_generated: bool = False
+    saw_end_line: bool = False
+    stderr_may_follow: bool = False
     line_number: int = 1
 
     def read_section(self, name: str, attributes: str, body: str) -> None:
@@ -215,17 +215,17 @@ class _Reader(Struct):
             body: The lines up to the next header.
         """
         is_command = name not in ("stderr", "end")
-        is_stderr = name == "stderr" and self.takes_stderr
+        is_stderr = name == "stderr" and self.stderr_may_follow
         if is_command:
             self.outputs.append(self._parse_output(name, attributes, body))
-            self.ended = False
+            self.saw_end_line = False
         elif is_stderr:
             self.outputs[-1].stderr = _original_output(body, attributes.split())
         elif name == "end":
-            self.ended = True
+            self.saw_end_line = True
         else:
             self.problems.append(f"line {self.line_number}: a stderr section that follows no command")
-        self.takes_stderr = is_command
+        self.stderr_may_follow = is_command
         self.line_number += 1
         self.check_lines(body, is_output=is_command or is_stderr)
 
@@ -250,7 +250,7 @@ class _Reader(Struct):
 
     def finish(self) -> EvidenceText:
         """Return the parsed file, dropping the last output if a generated file lacks its end line and so was truncated."""
-        if self.by_program and not self.ended:
+        if self.is_generated and not self.saw_end_line:
             # Truncated output would make the lost ports or processes appear to be missing.
             lost = self.outputs.pop().command_id if self.outputs else "nothing"
             self.problems.append(f"the end line is missing: the file was cut off; left out: {lost}")
@@ -259,7 +259,7 @@ class _Reader(Struct):
     def _read_comment(self, line: str) -> None:
         """Parse the comment that gives the format version or the host's name, and ignore any other comment."""
         if line.startswith(_TITLE):
-            self.by_program = True
+            self.is_generated = True
             version = line.removeprefix(_TITLE).strip()
             if version != str(FORMAT):
                 self.problems.append(f"format {version[:20]!r} is not {FORMAT}; some data may be missing")

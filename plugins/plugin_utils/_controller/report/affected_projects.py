@@ -39,7 +39,7 @@ def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> Af
     ports = {port for cause in causes for port in affected_ports(cause) if port in topology.ports}
     affected_counts = Counter(topology.ports[port].project or "" for port in ports)
     drawn = _projects_within_limits(topology, sorted(affected_counts, key=lambda project: (-affected_counts[project], project)))
-    drawings = Drawings(topology, _marks(topology, causes))
+    drawings = Drawings(topology, _cause_labels_by_uuid(topology, causes))
     return AffectedProjects(list(map(drawings.draw_project, drawn)), len(affected_counts) - len(drawn))
 
 
@@ -55,7 +55,7 @@ def _projects_within_limits(topology: Topology, projects: Sequence[str]) -> list
     return fitting[:_MAX_PROJECTS]
 
 
-def _marks(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:
+def _cause_labels_by_uuid(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:
     """Return a label for each faulty object and affected port, by UUID, that refers to the relevant causes by number."""
     texts = defaultdict(list)
     for cause in causes:

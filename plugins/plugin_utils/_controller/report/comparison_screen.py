@@ -51,8 +51,10 @@ class _Comparison(TerminalPage):
         causes = comparison["causes"]
         self._add_causes(" +  ", "new", causes["new"], "red")
         self._add_causes(" =  ", "still", causes["still"], "yellow")
-        self._add_causes(" -  ", "gone", [cause for cause in causes["gone"] if cause["judged"]], "green")
-        self._add_causes(" ?  ", "unsure", [cause for cause in causes["gone"] if not cause["judged"]], "yellow")
+        confirmed_gone = [cause for cause in causes["gone"] if cause["judged"]]
+        not_rechecked = [cause for cause in causes["gone"] if not cause["judged"]]
+        self._add_causes(" -  ", "gone", confirmed_gone, "green")
+        self._add_causes(" ?  ", "unsure", not_rechecked, "yellow")
         self._add_other_problems(comparison)
         if not connections["from_log"]:
             self._add_context(comparison)
@@ -71,22 +73,22 @@ class _Comparison(TerminalPage):
 
     def _add_connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
         """Add the first few changed connections of each kind (lost, opened, unknown, gained), and count the rest."""
-        for kind, (lead, style) in _CONNECTION_MARKS.items():
-            matching = _each_reason_first([change for change in changes if change["kind"] == kind])
+        for kind, (prefix, style) in _CONNECTION_MARKS.items():
+            matching = _distinct_reasons_first([change for change in changes if change["kind"] == kind])
             matching.sort(key=lambda change: bool(_suppression_reason(change)))  # waived and accepted ones last
             if matching:
                 self.blank()
             for change in matching[:_MAX_CAUSES]:
-                self._add_connection(lead, change, style, is_first=change is matching[0])
-            self.more(lead, matching[_MAX_CAUSES:], style)
+                self._add_connection(prefix, change, style, is_first=change is matching[0])
+            self.more(prefix, matching[_MAX_CAUSES:], style)
 
-    def _add_connection(self, lead: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
+    def _add_connection(self, prefix: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
         """Add one changed connection and the NSDB writes behind it, dimmed if the change is waived or accepted.
 
         Trace commands are long, so at most the first change of a kind (`is_first`) shows one. The HTML page has them all.
         """
         suppression = _suppression_reason(change)
-        self.put(lead, plain(change["text"]), "dim" if suppression else style, max_lines=6)
+        self.put(prefix, plain(change["text"]), "dim" if suppression else style, max_lines=6)
         for event in change["events"]:
             self.put("      ", plain(event["text"]), max_lines=4)
         if suppression:
@@ -126,16 +128,16 @@ class _Comparison(TerminalPage):
             sides.append(t(f"{section}.{name}", when=moment(side["started"]), hosts=side["hosts"], causes=side["causes"]))
         self.columns([t("compare.title"), *sides], "bold")
 
-    def _add_causes(self, lead: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
+    def _add_causes(self, prefix: str, kind: str, causes: Sequence[Mapping[str, Any]], style: str) -> None:
         """Add the titles of the first few causes of one kind ("new", "still", "gone" or "unsure"), with details for new causes."""
         if not causes:
             return
         self.blank()
         for cause in causes[:_MAX_CAUSES]:
-            self.put(lead, t(f"compare.{kind}", title=plain(cause["title"])), style, max_lines=2)
+            self.put(prefix, t(f"compare.{kind}", title=plain(cause["title"])), style, max_lines=2)
             if kind == "new":
                 self._add_cause_details(cause)
-        self.more(lead, causes[_MAX_CAUSES:], style)
+        self.more(prefix, causes[_MAX_CAUSES:], style)
 
     def _add_cause_details(self, cause: Mapping[str, Any]) -> None:
         """Add a new cause's details, the earlier state of its first findings, its number of symptoms, and its fix."""
@@ -152,24 +154,23 @@ class _Comparison(TerminalPage):
         """Add a line with the values of a finding that changed between the records, or with its earlier status if none did."""
         where = plain(finding["subject"]["text"])
         changed = [_format_change(name, value) for name, value in finding["values"].items()]
-        status = finding["before"]
-        if status:
-            status = t(f"status.{status}")
-        text = f"{where}: {', '.join(changed[:_MAX_FINDINGS])}" if changed else t("compare.was", where=where, status=status)
+        earlier_status = finding["before"]
+        status_text = t(f"status.{earlier_status}") if earlier_status else earlier_status
+        text = f"{where}: {', '.join(changed[:_MAX_FINDINGS])}" if changed else t("compare.was", where=where, status=status_text)
         self.put("      ", text, max_lines=2, right=finding["check"])
 
     def _add_other_problems(self, comparison: Mapping[str, Any]) -> None:
         """Summarise the changed findings that belong to no cause: a line per kind of change, naming the most frequent checks."""
         details = CheckDetails.of(comparison)
         self.blank()
-        for kind, (lead, style) in _FINDING_MARKS.items():
+        for kind, (prefix, style) in _FINDING_MARKS.items():
             counts = Counter(change["check"] for change in comparison["findings"][kind] if not change["cause"])
             checks = [check for check, _count in sorted(counts.items(), key=lambda item: (-item[1], item[0]))]
             names = [f"{label(check, details)} ({counts[check]:,})" for check in checks[:_MAX_OTHERS]]
             if len(checks) > _MAX_OTHERS:
                 names.append(count(len(checks) - _MAX_OTHERS, "other kind"))
             if names:
-                self.put(lead, t(f"compare.{kind}", kinds=listed(names)), style, max_lines=2)
+                self.put(prefix, t(f"compare.{kind}", kinds=listed(names)), style, max_lines=2)
 
     def _add_context(self, comparison: Mapping[str, Any]) -> None:
         """Add the changes that are not problems in themselves: values, hosts, checks and thresholds."""
@@ -210,7 +211,7 @@ class _Comparison(TerminalPage):
         )
 
 
-def _each_reason_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+def _distinct_reasons_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     """Reorder changed connections so that the first change for each distinct reason comes before all the others.
 
     One edit to the topology can produce up to three changes, which would otherwise push another edit off the screen.

@@ -31,7 +31,7 @@ def facts_key(record: Record) -> str:
     digest.update(to_json([record.run.hosts, record.run.nova]).encode())
     # Read errors are cached with the facts, so repairing the manifest must invalidate the cache.
     digest.update(to_json([problem for problem in record.problems if problem.startswith("manifest.json")]).encode())
-    with record.files.holding("hosts"):
+    with record.files.keep_open("hosts"):
         for host in record.hosts():
             digest.update(f"\n{host!r} {record.cache_key(host)}".encode("utf-8", "surrogatepass"))
     return digest.hexdigest()

@@ -53,7 +53,7 @@ def topology_of(record: Record) -> Topology:
 
 def _topology_key(record: Record) -> dict[str, object]:
     """Return the topology's cache key, with one entry for each host that may have read it. VM names are not part of the key."""
-    with record.files.holding("hosts"):
+    with record.files.keep_open("hosts"):
         return {host: _reader_key(record, host) for host in record.hosts() if _may_have_read_topology(record, host)}
 
 
@@ -61,7 +61,7 @@ def _reader_key(record: Record, host: str) -> object:
     """Return one host's part of the topology's cache key: its snapshot file, its groups, and any failure of the host or its API."""
     entry = record.host(host)
     failure = (entry.state, entry.reason) if entry.state in NOT_COLLECTED else None
-    api_failure = no_response_reason(Evidence(record.outputs_beside(host, _API_PROBE), {}), _API_PROBE)
+    api_failure = no_response_reason(Evidence(record.outputs_in_file_of(host, _API_PROBE), {}), _API_PROBE)
     return record.evidence_cache_key(host, _SNAPSHOT_COMMAND), entry.groups, failure, api_failure
 
 
@@ -83,7 +83,7 @@ def facts_of_hosts(record: Record, errors: list[str]) -> Iterator[facts.HostFact
 def _facts_of_batch(record: Record, hosts: Sequence[str], errors: list[str]) -> list[facts.HostFacts]:
     """Return the facts of a batch of hosts. A host whose facts crash our code is left out, and reported in `errors`."""
     try:
-        with record.files.holding("hosts"):
+        with record.files.keep_open("hosts"):
             return _cached_facts(record, hosts)
     except RecordError:
         raise
@@ -110,7 +110,7 @@ def _memo_name_and_key(record: Record, host: str) -> tuple[str, object]:
 
 def _read_host_output(record: Record, host: str, skip: Collection[str] = ()) -> tuple[Any, dict[str, Any]]:
     """Read a host's command outputs and its entry in the record, as the two arguments of facts.build()."""
-    with record.files.holding("hosts", record.directory(host)):
+    with record.files.keep_open("hosts", record.directory(host)):
         entry = record.host(host)
         outputs = record.outputs(host)
     return outputs, {**asdict(entry), "skip": skip}

@@ -243,7 +243,7 @@ class Options(CommandOptions, frozen=True):
 
     def is_offline(self, playbook: Playbook) -> bool:
         """Return whether, with these options, the playbook works on existing records and contacts no host."""
-        if playbook.question:  # locate and trace
+        if playbook.vm_options:  # locate and trace
             return bool(self.record)
         if playbook.reads_only_topology:  # compare, which reads the live topology only if given midonet_since and no record
             return bool(self.before or self.after or not self.since)
@@ -257,10 +257,10 @@ class Options(CommandOptions, frozen=True):
         Raises:
             UserError: A required endpoint is missing, or both endpoints are the same.
         """
-        missing = [f"-e {variable_of(field)}=…" for field in playbook.question if not getattr(self, field)]
+        missing = [f"-e {variable_of(field)}=…" for field in playbook.vm_options if not getattr(self, field)]
         if missing:
             raise UserError(f"{' '.join(missing)} is missing: name a VM by PROJECT/NAME, name, UUID, address, MAC address or tap")
-        names = tuple(getattr(self, field) for field in playbook.question)
+        names = tuple(getattr(self, field) for field in playbook.vm_options)
         if len(set(names)) < len(names):
             raise UserError(f"midonet_from and midonet_to are both {self.to}")
         return names

@@ -196,7 +196,7 @@ def _attempts(record: Record, available: Collection[str], reads_part: bool = Fal
     servers = candidates["zookeeper"]
     midonet_hosts = {*candidates["api"], *candidates["gateway"], *candidates["compute"]}
     hosts_by_source: dict[Source, list[str]] = {
-        "part": clients if reads_part or record.run.playbook.question else [],
+        "part": clients if reads_part or record.run.playbook.vm_options else [],
         "root": [host for host in clients if servers and host in midonet_hosts],
         "whole": servers,
         "shorter": servers,

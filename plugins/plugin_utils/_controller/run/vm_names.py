@@ -47,7 +47,7 @@ def directory_of(record: Record) -> NameDirectory:
 
     The results of the run's lookup take precedence, because Nova's names are newer than libvirt's.
     """
-    with record.files.holding("hosts"):
+    with record.files.keep_open("hosts"):
         keys = {host: key for host in record.hosts() if (key := record.evidence_cache_key(host, LIBVIRT_COMMAND))}
         libvirt_owners = record.memo("libvirt", keys, lambda: list(_owners_in_libvirt(record, keys)))
     directory = record.memo("names", (keys, to_json(record.run.lookup)), lambda: directory_of_lookup(record.run.lookup))
@@ -58,7 +58,7 @@ def directory_of(record: Record) -> NameDirectory:
 def _owners_in_libvirt(record: Record, hosts: Iterable[str]) -> Iterator[Owner]:
     """Yield the UUID, name and project of each VM in the recorded libvirt output of these hosts."""
     for host in hosts:
-        vms, _is_complete = vms_on(host, record.outputs_beside(host, LIBVIRT_COMMAND))
+        vms, _is_complete = vms_on(host, record.outputs_in_file_of(host, LIBVIRT_COMMAND))
         yield from map(owner_of, vms)
 
 

@@ -406,7 +406,7 @@ def test_the_main_table_takes_its_turn_among_the_rules(rule: str, address: str, 
     parsed = routing_rules.parse_ip_rule(f"{rule}\n32766: from all lookup main\n").data
     rules = [{**one, "usual": one["table"] == "main", "routes": None} for one in sorted(parsed, key=lambda one: one["priority"])]
     table = routing.RouteTable([{"destination": "10.0.0.0/24", "type": "unicast", "link": "eth0", "metric": 0}], rules)
-    route, is_certain = table.decide(address)
+    route, is_certain = table.lookup_with_certainty(address)
     assert (route["type"], is_certain) == (kind, True)
 
 

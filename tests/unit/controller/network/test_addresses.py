@@ -67,7 +67,7 @@ def test_asking_for_the_family_of_a_prefix_never_raises():
 def test_the_narrowest_network_of_the_same_version_is_found():
     networks = ip.Networks(["10.0.0.0/23", "10.0.1.0/24", "172.16.0.9/12", "fd00::/64", "junk", None])
     inside = {"10.0.1.7": "10.0.1.0/24", "10.0.0.7": "10.0.0.0/23", "172.31.255.1": "172.16.0.0/12", "fd00::1": "fd00::/64"}
-    assert {address: networks.of(address) for address in inside} == inside
+    assert {address: networks.longest_match(address) for address in inside} == inside
     assert not any(address in networks for address in ("10.0.2.7", "172.32.0.1", "::10.0.1.7", "zk1"))
 
 

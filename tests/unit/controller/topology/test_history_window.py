@@ -77,7 +77,7 @@ def test_an_unbound_vm_is_a_loss_unless_nova_has_shelved_it(record, status, word
     window = HistoryWindow(cloud(), at("16:28:50"))
     [vm] = window.unbound_vms()
     window.now.ports[vm.port_id].server = "a-vm"
-    record.assume({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
+    record.override_manifest({"lookup": {"states": {"a-vm": {"status": status}} if status else {}}})
     changes = pipeline.compare(window, record)["connections"]["changes"]
     assert [change["reason"].split()[-1] for change in changes if change["object"] == vm.port_id] == words
 

@@ -201,8 +201,8 @@ def _find_blocking_rules(host: Host, routes: list[Route]) -> tuple[str, str]:
     inner_link = routes[0]["link"] or ""
     outer_link = egress(host, destination="").link  # without a destination, the default route applies
     # _find_blocking_rule() fills in each protocol that it tries.
-    outbound = FirstPacket(protocol="", source=vm_address, link=inner_link, forwarded_by=outer_link)
-    inbound = FirstPacket(protocol="", destination=vm_address, link=outer_link, forwarded_by=inner_link)
+    outbound = FirstPacket(protocol="", source=vm_address, link=inner_link, forward_link=outer_link)
+    inbound = FirstPacket(protocol="", destination=vm_address, link=outer_link, forward_link=inner_link)
     return _find_blocking_rule(host, outbound), _find_blocking_rule(host, inbound)
 
 

@@ -186,7 +186,7 @@ def _is_in_use(link: RouterLink) -> bool:
 
     This excludes the devices that the kernel adds to a namespace by itself, which have no address.
     """
-    if link["name"].startswith(ip.TERMINAL_LINKS):
+    if link["name"].startswith(ip.BGP_VTY_LINKS):
         return True
     return link["name"] != "lo" and bool(link["addresses"])
 
@@ -213,7 +213,7 @@ def _can_carry_session(address_with_length: str) -> bool:
     if address is None or address.is_link_local():
         return False
     # The vty link only lets the agent configure the daemon.
-    return address not in ip.TERMINALS
+    return address not in ip.BGP_VTY_NETWORK
 
 
 # --- AS numbers

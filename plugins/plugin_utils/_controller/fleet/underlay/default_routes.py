@@ -64,7 +64,7 @@ def _default_route_entry(host: Host, usual_routes: UsualRoutes) -> DefaultRoute:
     reason = _why_incomplete(host, early_rules)
     usual_gateway = None
     if not count:
-        _destination, usual_gateway = usual_routes.towards(host)
+        _destination, usual_gateway = usual_routes.suggest_route(host)
     return DefaultRoute(
         host=host.name,
         default_routes=certain(count, is_complete=not reason),

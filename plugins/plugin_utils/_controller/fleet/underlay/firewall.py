@@ -23,7 +23,7 @@ from .observed_traffic import Traffic
 from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, source_classes, source_networks, verdict_of
 from .packet_matches import FirstPacket
 from .peers import PeerLists
-from .required_traffic import RequiredTraffic, client_services, networks_of, server_services, tunnel_services
+from .required_traffic import RequiredTraffic, required_client_traffic, networks_of, required_server_traffic, required_tunnel_traffic
 
 
 class FirewallPort(HostEntry, kw_only=True):
@@ -96,11 +96,11 @@ def build_firewall_ports(
     for host in fleet.hosts:
         firewall = _HostFirewall(host, traffic)
         if host.is_agent:
-            ports += map(firewall.evaluate, tunnel_services(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists))
-        ports += map(firewall.evaluate, server_services(fleet, host, traffic, peer_lists))
+            ports += map(firewall.evaluate, required_tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists))
+        ports += map(firewall.evaluate, required_server_traffic(fleet, host, traffic, peer_lists))
         if host.is_agent:
             # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.
-            for servers in client_services(host, one_per_port=not firewall.filters_outgoing):
+            for servers in required_client_traffic(host, one_per_port=not firewall.filters_outgoing):
                 ports.append(min(map(firewall.evaluate, servers), key=_severity_rank))
     return ports, about(evidence=["underlay.firewall"], shared=fleet.topology_evidence("topology.rest"))
 
@@ -163,7 +163,7 @@ class _HostFirewall:
         verdict = test.verdict
         measured = UNMEASURED
         if verdict.outcome != "accept":
-            measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.stops)
+            measured = self._traffic.observed_outcome(port.host, port.key, test.clients, stopped_by=verdict.blocking_action)
         is_tunnel = port.service == "tunnel"
         if self._rules and verdict.outcome == "undecidable" and is_aimed_at(self._rules, verdict.rule, test.packet, is_tunnel):
             port = replace(port, is_aimed=True, new_packets=_newly_stopped_packets(self._rules, verdict.rule))
@@ -183,13 +183,13 @@ class _HostFirewall:
     def _why_untrusted(self, service: RequiredTraffic, port: FirewallPort) -> str:
         """Return the reason why a verdict other than "accept" should not be reported, or "" if it can be trusted.
 
-        Either the host may not need the traffic at all (service.doubt), or its addresses are not fully known.
+        Either the host may not need the traffic at all, or its addresses are not fully known.
         """
         host = self._host
         if port.verdict == "accept":
             return ""
-        if service.doubt:
-            return service.doubt
+        if service.why_maybe_unneeded:
+            return service.why_maybe_unneeded
         # The ingress address and interface are unknown if the host listed only some of them.
         if not host.is_complete("addresses"):
             return host.why_missing("addresses")
@@ -243,13 +243,13 @@ def _try_known_senders(firewall: Firewall, service: RequiredTraffic, networks: l
     Args:
         networks: ("address/length", interface) for each of the host's addresses.
     """
-    if not service.senders and not service.unmeasured:
+    if not service.senders and not service.unmeasured_senders:
         return [_PacketTest(service.packet, verdict_of(firewall, service.packet, networks))]
     address_by_client = service.senders
     clients_by_address = group_by(address_by_client, lambda client: address_by_client[client])
     # Senders whose traffic was not measured form separate groups, so that other senders' measurements do not vouch for them.
     tests = []
-    for addresses in (*source_classes(firewall, tuple(clients_by_address)), *source_classes(firewall, service.unmeasured)):
+    for addresses in (*source_classes(firewall, tuple(clients_by_address)), *source_classes(firewall, service.unmeasured_senders)):
         packet = replace(service.packet, source=min(addresses))
         clients = [client for address in addresses for client in clients_by_address.get(address, ())]
         tests.append(_PacketTest(packet, verdict_of(firewall, packet, networks), clients))

@@ -109,7 +109,7 @@ def look_up_routes(
         other_routes = list(finder.distinct_routes(_exclude_targets(other_peers, targets)))
         for route in routes + other_routes:
             if route.found is False:
-                route.usual_destination, route.usual_gateway = usual_routes.towards(host, str(route.address))
+                route.usual_destination, route.usual_gateway = usual_routes.suggest_route(host, str(route.address))
         routes_to.extend(routes + [route for route in other_routes if not is_unremarkable(route)])
         neighbours.extend(next_hops(host, routes, get_actual_macs))
         used_links.extend(_used_links(host, routes + other_routes, endpoint, uplink_names.get(host.name, ())))

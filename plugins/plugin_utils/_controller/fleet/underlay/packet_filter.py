@@ -31,7 +31,7 @@ Stopped = Literal["none", "some", "all"]
 _RATE_LIMIT = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|recent|statistic|quota)|limit rate|numgen|quota) ")
 _RATE_OR_RANDOM_MATCH = re.compile(r"(?:^| )(?:-m (?:limit|hashlimit|statistic)|limit rate|numgen) ")
 _ADDRESS_LIST = re.compile(r"match-set|[sd]addr (?:!= )?@")
-_STOPPING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
+_BLOCKING_TARGETS: dict[str, Outcome] = {"DROP": "drop", "REJECT": "reject"}
 # Targets that end a base chain without blocking the packet, which goes on to the next base chain.
 _PASSING_TARGETS = frozenset("ACCEPT SNAT MASQUERADE NETMAP NFQUEUE QUEUE SYNPROXY TPROXY".split())
 _INCOMING_HOOKS = ("ingress", "prerouting", "input", "forward")
@@ -47,7 +47,7 @@ class FilterResult(Struct, frozen=True):
     Attributes:
         rule: The text of the deciding rule or chain policy.
         packets: The packet counter of that rule or policy, or None if it is unknown.
-        stops: "drop" or "reject" if the rule blocks the packet or may block it. Empty if the packet is accepted.
+        blocking_action: "drop" or "reject" if the rule blocks the packet or may block it. Empty if the packet is accepted.
         chain: The chain whose rule or policy blocks the packet.
         visited: The chains that a blocked packet may have entered.
     """
@@ -55,7 +55,7 @@ class FilterResult(Struct, frozen=True):
     outcome: Outcome
     rule: str
     packets: int | None = None
-    stops: str = ""
+    blocking_action: str = ""
     chain: str = ""
     visited: frozenset[str] = frozenset()
 
@@ -67,7 +67,7 @@ class _ChainResult(Struct, frozen=True):
     rule: str
     packets: int | None  # the rule's packet counter
     packet: FirstPacket
-    chain: str = ""  # only set if the chain blocks the packet
+    chain: str = ""  # set if a blocking rule or the chain's policy decided
 
 
 class _Branches(Struct):
@@ -92,41 +92,41 @@ def verdict_of(firewall: Firewall, packet: FirstPacket, networks: Sequence[tuple
         return FilterResult("accept", "no firewall is loaded")
     traversal = _Traversal(_rules_by_chain(firewall), networks)
     surviving = {packet}
-    stops: list[_ChainResult] = []
+    blocking_decisions: list[_ChainResult] = []
     accepted = FilterResult("accept", "no rule matches")
     for chain in _base_chains(chains, packet.outgoing):
         decisions = traversal.run_base_chain(chain, surviving)
         accepts = [decision for decision in decisions if decision.outcome == "accept"]
-        stops += [decision for decision in decisions if decision.outcome != "accept"]
+        blocking_decisions += [decision for decision in decisions if decision.outcome != "accept"]
         surviving = {decision.packet for decision in accepts}
         if not surviving:
-            return _certain_stop(stops, traversal.visited)
+            return _blocked_verdict(blocking_decisions, traversal.visited)
         accepted = FilterResult("accept", accepts[0].rule, accepts[0].packets)
-    return _possible_stop(stops, traversal.visited) or accepted
+    return _undecidable_verdict(blocking_decisions, traversal.visited) or accepted
 
 
-def _certain_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult:
+def _blocked_verdict(blocking_decisions: list[_ChainResult], visited: frozenset[str]) -> FilterResult:
     """Build the verdict for a packet that is blocked whichever way the undecidable matches go.
 
     The verdict cites the last blocking rule, which is the unconditional one, but prefers a rule whose packet counter is not 0.
 
     Args:
-        stops: The blocking decisions, in the order of traversal.
+        blocking_decisions: The blocking decisions, in the order of traversal.
         visited: The names of the chains that the packet entered.
     """
-    with_hits = [stop for stop in stops if stop.packets != 0]
-    last = with_hits[-1] if with_hits else stops[-1]
-    return FilterResult(last.outcome, last.rule, last.packets, last.outcome, last.chain, visited)
+    with_hits = [decision for decision in blocking_decisions if decision.packets != 0]
+    last = with_hits[-1] if with_hits else blocking_decisions[-1]
+    return FilterResult(last.outcome, last.rule, last.packets, blocking_action=last.outcome, chain=last.chain, visited=visited)
 
 
-def _possible_stop(stops: list[_ChainResult], visited: frozenset[str]) -> FilterResult | None:
+def _undecidable_verdict(blocking_decisions: list[_ChainResult], visited: frozenset[str]) -> FilterResult | None:
     """Return an "undecidable" verdict that cites the first rule that may block the packet, or None if there is no such rule.
 
     A rule whose packet counter is 0 has never matched anything, and is ignored.
     """
-    for stop in stops:
-        if stop.packets != 0:
-            return FilterResult("undecidable", stop.rule, stop.packets, stop.outcome, stop.chain, visited)
+    for decision in blocking_decisions:
+        if decision.packets != 0:
+            return FilterResult("undecidable", decision.rule, decision.packets, blocking_action=decision.outcome, chain=decision.chain, visited=visited)
     return None
 
 
@@ -141,9 +141,10 @@ def host_rule(firewall: Facts, packet: Facts) -> tuple[str, bool]:
         The rule's text and whether it is certain to block the packet, or ("", False) if the packet is accepted.
     """
     verdict = verdict_of(cast(Firewall, firewall), FirstPacket(**packet))
-    if not verdict.stops:
+    if not verdict.blocking_action:
         return "", False
-    return verdict.rule, verdict.outcome == verdict.stops
+    is_certain = verdict.outcome != "undecidable"
+    return verdict.rule, is_certain
 
 
 def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
@@ -160,7 +161,7 @@ def link_rule(firewall: Facts, hook: str, packet: Facts) -> tuple[str, bool]:
     nftables = firewall.get("nftables")
     if not nftables:
         return "", False
-    # Present this hook as the only one that an incoming packet passes.
+    # Reuse the simulation of incoming packets: attach this hook's chains to "ingress", and detach all other chains.
     chains = [{**chain, "hook": "ingress" if chain["hook"] == hook else None} for chain in nftables["chains"]]
     return host_rule({**nftables, "chains": chains}, packet)
 
@@ -169,7 +170,7 @@ def is_unfiltered(firewall: Firewall, outgoing: bool) -> bool:
     """Return whether the base chains for this direction have no rules and no blocking policy."""
     hooks = _hooks(outgoing)
     policies = {chain["name"]: chain["policy"] for chain in _chains(firewall) if chain["hook"] in hooks}
-    if any(policy in _STOPPING_TARGETS for policy in policies.values()):
+    if any(policy in _BLOCKING_TARGETS for policy in policies.values()):
         return False
     return not any(rule["chain"] in policies for rule in _rules(firewall))
 
@@ -221,8 +222,8 @@ def is_aimed_at(firewall: Firewall, rule_text: str, packet: FirstPacket, is_tunn
         return False
     if is_tunnel and _RATE_OR_RANDOM_MATCH.search(rule_text):
         return True
-    naming_field = "port" if packet.port else "protocol"
-    return any(match["field"] == naming_field and not match["negated"] for match in rule["matches"])
+    service_field = "port" if packet.port else "protocol"
+    return any(match["field"] == service_field and not match["negated"] for match in rule["matches"])
 
 
 def chain_names(firewall: Firewall) -> set[str]:
@@ -311,7 +312,7 @@ def _applies_to(chain: Chain, packet: FirstPacket) -> bool:
     A packet that DNAT sends on to another address passes the forward hook instead of the input hook. A chain that is bound to interfaces
     only sees their packets; if the packet's interface is unknown, the chain is assumed to see it.
     """
-    is_forwarded = packet.forwarded_by is not None
+    is_forwarded = packet.forward_link is not None
     if chain["hook"] == "input" and is_forwarded:
         return False
     if chain["hook"] == "forward" and not is_forwarded:
@@ -325,12 +326,12 @@ class _Traversal:
     def __init__(self, rules_by_chain: dict[str, list[Rule]], networks: Sequence[tuple[str, str]]) -> None:
         self._rules_by_chain = rules_by_chain
         self._networks = networks
-        self._results: dict[tuple[str, FirstPacket], _Branches] = {}
+        self._results_by_chain_and_packet: dict[tuple[str, FirstPacket], _Branches] = {}
 
     @property
     def visited(self) -> frozenset[str]:
         """The names of the chains that any packet has passed through so far."""
-        return frozenset(name for name, _packet in self._results)
+        return frozenset(name for name, _packet in self._results_by_chain_and_packet)
 
     def run_base_chain(self, chain: Chain, packets: set[FirstPacket]) -> list[_ChainResult]:
         """Run packets through a base chain, and return every decision that its rules or its policy may make.
@@ -338,12 +339,12 @@ class _Traversal:
         A packet that the chain does not see counts as accepted.
         """
         policy = chain["policy"] or "ACCEPT"
-        policy_outcome = _STOPPING_TARGETS.get(policy, "accept")
+        policy_outcome = _BLOCKING_TARGETS.get(policy, "accept")
         policy_text = _policy_text(chain)
         decisions = []
         for packet in packets:
             if not _applies_to(chain, packet):
-                decisions.append(_ChainResult("accept", "", None, packet))
+                decisions.append(_ChainResult("accept", rule="", packets=None, packet=packet))
                 continue
             branches = self._run_chain(chain["name"], packet, _MAX_JUMPS)
             decisions += branches.decisions
@@ -356,15 +357,15 @@ class _Traversal:
 
         Reaching the end of the chain counts as returning. `jumps_left` limits the depth of further jumps.
         """
-        if (name, packet) in self._results:
-            return self._results[name, packet]
+        if (name, packet) in self._results_by_chain_and_packet:
+            return self._results_by_chain_and_packet[name, packet]
         branches = _Branches(continuing={packet})
         for rule in self._rules_by_chain.get(name, ()):
             self._run_rule(rule, branches, jumps_left)
             if not branches.continuing:
                 break
         result = _Branches(branches.decisions, returned=branches.continuing | branches.returned)
-        self._results[name, packet] = result
+        self._results_by_chain_and_packet[name, packet] = result
         return result
 
     def _run_rule(self, rule: Rule, branches: _Branches, jumps_left: int) -> None:
@@ -380,17 +381,21 @@ class _Traversal:
                 branches.continuing.add(packet)
             if matches is not False:
                 self._apply_target(rule, packet, branches, jumps_left)
-        # Each undecidable MARK rule can double the number of branches.
+        # Each undecidable MARK rule can double the number of branches. Treating the mark as unknown merges them again.
         if len(branches.continuing) > _MAX_MARKS:
             branches.continuing = {replace(packet, mark=None) for packet in branches.continuing}
 
     def _apply_target(self, rule: Rule, packet: FirstPacket, branches: _Branches, jumps_left: int) -> None:
-        """Apply a matching rule's target to the packet, and add the result to `branches`."""
+        """Apply a matching firewall rule's target to the packet, and add the result to `branches`.
+
+        The packet either gets a verdict (`decisions`), goes back to the calling chain (`returned`), or moves on to the next rule
+        (`continuing`). NAT targets accept the packet. Targets such as LOG and MARK do not end the chain.
+        """
         target = rule["target"] or ""
         text = rule["text"] or target
-        if target in _STOPPING_TARGETS:
-            branches.decisions.append(_ChainResult(_STOPPING_TARGETS[target], text, rule["packets"], packet, rule["chain"]))
-        elif target in self._rules_by_chain:
+        if target in _BLOCKING_TARGETS:
+            branches.decisions.append(_ChainResult(_BLOCKING_TARGETS[target], text, rule["packets"], packet, rule["chain"]))
+        elif target in self._rules_by_chain:  # the name of a user-defined chain
             self._jump(target, rule["goto"], packet, branches, jumps_left)
         elif target == "RETURN":
             branches.returned.add(packet)
@@ -410,7 +415,7 @@ class _Traversal:
         """
         if jumps_left == 0:
             text = f"chains are nested too deeply at {chain}"
-            branches.decisions += [_ChainResult("drop", text, None, packet), _ChainResult("accept", text, None, packet)]
+            branches.decisions += [_ChainResult("drop", text, packets=None, packet=packet), _ChainResult("accept", text, packets=None, packet=packet)]
             return
         called = self._run_chain(chain, packet, jumps_left - 1)
         branches.decisions += called.decisions
@@ -433,7 +438,7 @@ class _Traversal:
         if packet.outgoing:
             return replace(packet, destination=address)
         link = next((link for network, link in self._networks if ip.is_in_range(address, network)), "")
-        return replace(packet, destination=address, forwarded_by=link)
+        return replace(packet, destination=address, forward_link=link)
 
 
 def _split_destination(destination: str) -> tuple[str, str]:

@@ -37,7 +37,7 @@ class FirstPacket(Struct, frozen=True):
         link: The ingress interface, or the egress interface of an outgoing packet.
         mark: The firewall mark, or None after a rule has set it to an unknown value.
         state: The conntrack state.
-        forwarded_by: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
+        forward_link: The interface through which the packet leaves again after DNAT, or None if it is not forwarded.
         is_echo_reply: Whether an ICMP packet is the reply to a ping, rather than the request.
     """
 
@@ -49,7 +49,7 @@ class FirstPacket(Struct, frozen=True):
     outgoing: bool = False
     mark: int | None = 0
     state: str = "NEW"
-    forwarded_by: str | None = None
+    forward_link: str | None = None
     is_echo_reply: bool = False
 
     def reversed(self) -> FirstPacket:
@@ -115,7 +115,7 @@ def _match_source_type(value: str, packet: FirstPacket) -> bool:
 
 def _match_destination_type(value: str, packet: FirstPacket) -> bool:
     """Return whether the destination has the address type in a --dst-type match; it is local if the packet is for this host."""
-    return _match_address_type(value, is_local=not packet.outgoing and packet.forwarded_by is None)
+    return _match_address_type(value, is_local=not packet.outgoing and packet.forward_link is None)
 
 
 def _match_address_type(value: str, is_local: bool) -> bool:
@@ -141,9 +141,9 @@ def _match_out_link(value: str, packet: FirstPacket) -> bool | None:
     """
     if packet.outgoing:
         return _match_link(value, packet.link)
-    if packet.forwarded_by is None:
+    if packet.forward_link is None:
         return False
-    return _match_link(value, packet.forwarded_by)
+    return _match_link(value, packet.forward_link)
 
 
 def _match_link(value: str, link: str) -> bool | None:

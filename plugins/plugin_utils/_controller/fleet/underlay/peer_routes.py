@@ -75,11 +75,11 @@ class RouteFinder:
         self._has_all_routes = host.lists_all("routes")
         self._tunnel_source = ""
         self._tunnel_link = ""
-        self._required_link = None
+        self._required_tunnel_link = None
         if endpoint:
             self._tunnel_source = endpoint.address or ""
             self._tunnel_link = endpoint.link or ""
-            self._required_link = _required_link(host, endpoint)
+            self._required_tunnel_link = _required_link(host, endpoint)
 
     def all_routes(self, targets: Iterable[Target]) -> Iterator[RouteTo]:
         """Yield the route to each distinct IPv4 target, except the host's own addresses."""
@@ -92,14 +92,14 @@ class RouteFinder:
 
         A peer whose route is faulty or uncertain always gets its own entry.
         """
-        unremarkable_routes: set[int] = set()
+        healthy_route_ids: set[int] = set()
         for target in self._remote_targets(tunnel_peers):
             route, is_certain = self._look_up(target)
-            if is_certain and id(route) in unremarkable_routes:
+            if is_certain and id(route) in healthy_route_ids:
                 continue
             route_to = self._build_entry(target, route, is_certain)
             if is_certain and _is_usable(route) and is_unremarkable(route_to):
-                unremarkable_routes.add(id(route))
+                healthy_route_ids.add(id(route))
             yield route_to
 
     def _remote_targets(self, targets: Iterable[Target]) -> Iterator[Target]:
@@ -114,8 +114,8 @@ class RouteFinder:
         Tunnel packets are sent from the host's tunnel address, which can change the routing rules that match.
         """
         if target.purpose == "tunnel":
-            return self._table.decide(target.address, self._tunnel_source, self._tunnel_link)
-        return self._table.decide(target.address)
+            return self._table.lookup_with_certainty(target.address, self._tunnel_source, self._tunnel_link)
+        return self._table.lookup_with_certainty(target.address)
 
     def _build_entry(self, target: Target, route: Route | None, is_certain: bool) -> RouteTo:
         """Build the entry for a target from the result of its route lookup.
@@ -129,7 +129,7 @@ class RouteFinder:
             address=target.address,
             purpose=target.purpose,
             is_host_route=False,
-            tunnel_link=self._required_link if target.purpose == "tunnel" else None,
+            tunnel_link=self._required_tunnel_link if target.purpose == "tunnel" else None,
             measured=UNMEASURED,
         )
         if not self._has_all_routes:

@@ -39,31 +39,31 @@ class PeerLists:
     def __init__(self, fleet: Fleet, is_limited: bool) -> None:
         """Index the tunnel zones' members; `is_limited` is true if the run covers only part of the inventory."""
         self._fleet = fleet
-        self._is_limited = is_limited
-        self._outside_run = agents_outside_run(fleet)
+        self._is_limited_run = is_limited
+        self._agent_ids_outside_run = agents_outside_run(fleet)
         self._zones = overlay_zones(fleet)
-        self._members = [member for member in fleet.topology.zone_members.known if member.zone_id in self._zones]
-        self._memberships = group_by(self._members, lambda member: fleet.name_by_host_id(member.host_id))
-        self._by_zones: dict[frozenset[str], tuple[Peers, tuple[str, ...]]] = {}
+        self._zone_members = [member for member in fleet.topology.zone_members.known if member.zone_id in self._zones]
+        self._memberships_by_host = group_by(self._zone_members, lambda member: fleet.name_by_host_id(member.host_id))
+        self._tunnel_peers_cache: dict[frozenset[str], tuple[Peers, tuple[str, ...]]] = {}
 
-    def of_tunnels(self, host: Host, zone_type: str | None) -> tuple[Peers, tuple[str, ...]]:
+    def tunnel_peers(self, host: Host, zone_type: str | None) -> tuple[Peers, tuple[str, ...]]:
         """Find the members of the host's tunnel zones of one type, "gre" or "vxlan".
 
         Returns:
             All members, and the addresses of the members that are alive but not included in this run.
         """
-        host_zone_ids = (member.zone_id for member in self._memberships.get(host.name, ()))
+        host_zone_ids = (member.zone_id for member in self._memberships_by_host.get(host.name, ()))
         zone_ids = frozenset(zone_id for zone_id in host_zone_ids if self._zones[zone_id].type == zone_type)
-        if zone_ids not in self._by_zones:
-            members = [member for member in self._members if member.zone_id in zone_ids]
+        if zone_ids not in self._tunnel_peers_cache:
+            members = [member for member in self._zone_members if member.zone_id in zone_ids]
             is_complete = self._fleet.knows_zones("topology.rest", "topology.rest_details")
             gap = "" if is_complete else "the tunnel zone was only partly read"
             addresses = _sorted_addresses(member.address for member in members)
-            outside_run = _sorted_addresses(member.address for member in members if member.host_id in self._outside_run)
-            self._by_zones[zone_ids] = Peers(addresses, gap), outside_run
-        return self._by_zones[zone_ids]
+            outside_run = _sorted_addresses(member.address for member in members if member.host_id in self._agent_ids_outside_run)
+            self._tunnel_peers_cache[zone_ids] = Peers(addresses, gap), outside_run
+        return self._tunnel_peers_cache[zone_ids]
 
-    def of_servers(self, host: Host, servers: Iterable[str]) -> Peers:
+    def cluster_members(self, host: Host, servers: Iterable[str]) -> Peers:
         """Resolve the members of a ZooKeeper ensemble or Cassandra ring, given as the names or addresses that the host uses.
 
         The result's `gap` names the members, other than the host itself, that have no known address.
@@ -86,7 +86,7 @@ class PeerLists:
                 addresses.setdefault(lookup["name"], set()).update(lookup["addresses"])
         return addresses
 
-    def of_clients(self, groups: tuple[str, ...], network: str) -> Peers:
+    def clients(self, groups: tuple[str, ...], network: str) -> Peers:
         """Return the source addresses of a server's clients: the hosts in the inventory groups, and all agents in NSDB.
 
         The result's `gap` explains why clients may be missing.
@@ -103,12 +103,13 @@ class PeerLists:
         gaps = [_describe_unresolved(unknown), *self._gaps_of_limited_run(groups)]
         clients = [address for addresses in by_client.values() for address in addresses]
         if clients:
-            clients.append(network.partition("/")[0])  # for the server's own tools
+            server_address = network.partition("/")[0]
+            clients.append(server_address)  # command-line tools on the server connect from this address
         return Peers(_sorted_addresses(clients), ", and ".join(filter(None, gaps)))
 
     def _gaps_of_limited_run(self, groups: tuple[str, ...]) -> Iterator[str]:
         """Yield the reasons why a run on part of the inventory may not know all the clients in these groups."""
-        if not self._is_limited:
+        if not self._is_limited_run:
             return
         if not (self._fleet.topology.hosts.was_read and self._fleet.knows_hosts("topology.rest")):
             yield "NSDB's list of agents was not read"

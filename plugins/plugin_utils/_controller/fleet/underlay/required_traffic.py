@@ -43,18 +43,18 @@ class RequiredTraffic(Struct):
         packet: A typical client's packet. If its source is empty, it may come from anywhere.
         senders: The address of each known client, keyed by its name or else by the address.
         senders_guessed: Whether the senders are only candidates, because no configuration lists the clients.
-        unmeasured: The addresses of further senders, whose traffic the run did not measure.
+        unmeasured_senders: The addresses of further senders, whose traffic the run did not measure.
         peers: All the addresses that a firewall fix must admit.
-        doubt: Why the host may not need this traffic. Empty if it certainly does.
+        why_maybe_unneeded: Why the host may not need this traffic. Empty if it certainly does.
     """
 
     name: str
     packet: FirstPacket
     senders: Mapping[str, str] = field(default_factory=dict)
     senders_guessed: bool = False
-    unmeasured: tuple[str, ...] = ()
+    unmeasured_senders: tuple[str, ...] = ()
     peers: Peers = field(default_factory=Peers)
-    doubt: str = ""
+    why_maybe_unneeded: str = ""
 
     @property
     def key(self) -> str:
@@ -77,7 +77,7 @@ def networks_of(host: Host) -> Iterator[tuple[str, str]]:
 # --- tunnels
 
 
-def tunnel_services(
+def required_tunnel_traffic(
     fleet: Fleet, host: Host, endpoints: Mapping[str, Endpoint], probed_peers: Sequence[str], peer_lists: PeerLists
 ) -> Iterator[RequiredTraffic]:
     """Yield the incoming and the outgoing tunnel traffic that an agent host needs.
@@ -90,7 +90,7 @@ def tunnel_services(
     incoming = [_zone_tunnel(fleet, host, endpoints, probed_peers, peer_lists)] if is_zone_member else _guessed_tunnels(fleet, host)
     for received in incoming:
         yield received
-        yield RequiredTraffic(received.name, received.packet.reversed(), doubt=received.doubt)
+        yield RequiredTraffic(received.name, received.packet.reversed(), why_maybe_unneeded=received.why_maybe_unneeded)
 
 
 def _zone_tunnel(
@@ -99,16 +99,16 @@ def _zone_tunnel(
     """Return the incoming tunnel traffic of a zone member: from its peers to its tunnel address, in the zone's protocol.
 
     The sample packet comes from the first peer that the host pings, or else from a zone member outside the run. If there is neither and the
-    zones were not fully read, the result's `doubt` explains why the traffic may not be needed.
+    zones were not fully read, the result's `why_maybe_unneeded` explains why the traffic may not be needed.
     """
     endpoint = endpoints[host.name]
     senders = {peer: str(endpoints[peer].address) for peer in probed_peers if peer in endpoints}
-    peers, outside_run = peer_lists.of_tunnels(host, endpoint.zone_type)
+    peers, outside_run = peer_lists.tunnel_peers(host, endpoint.zone_type)
     sender_addresses = tuple(senders.values()) or outside_run
     first_sender = sender_addresses[0] if sender_addresses else ""
     packet = tunnel_packet(host, endpoint.zone_type, first_sender, str(endpoint.address), endpoint.link or "")
-    doubt = "" if first_sender else _why_zones_are_incomplete(fleet)
-    return RequiredTraffic("tunnel", packet, senders, unmeasured=outside_run, peers=peers, doubt=doubt)
+    why_maybe_unneeded = "" if first_sender else _why_zones_are_incomplete(fleet)
+    return RequiredTraffic("tunnel", packet, senders, unmeasured_senders=outside_run, peers=peers, why_maybe_unneeded=why_maybe_unneeded)
 
 
 def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
@@ -121,15 +121,16 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     if len(zone_types) != 1:
         ports = host.tunnel_ports
         zone_types = {zone_type for zone_type, name in tunnels.PORT_OF_TYPE.items() if _has_traffic(ports.get(name))}
-    if len(zone_types) == 1:
-        doubt = _why_zones_are_incomplete(fleet)
+    is_protocol_known = len(zone_types) == 1
+    if is_protocol_known:
+        why_maybe_unneeded = _why_zones_are_incomplete(fleet)
     else:
         reason = fleet.topology.origin.reason or "it is not in a tunnel zone"
-        doubt = f"its tunnel protocol is unknown: {reason}"
+        why_maybe_unneeded = f"its tunnel protocol is unknown: {reason}"
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
     packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
     peers = Peers(gap="no tunnel zone is known to have this host")
-    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, peers=peers, doubt=doubt) for packet in packets]
+    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, peers=peers, why_maybe_unneeded=why_maybe_unneeded) for packet in packets]
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
@@ -145,7 +146,7 @@ def tunnel_packet(host: Host, zone_type: str | None, source: str = "", destinati
     An empty source, destination or link means that the value is unknown.
     """
     if zone_type == "gre":
-        return FirstPacket("gre", None, source, destination, link)
+        return FirstPacket("gre", source=source, destination=destination, link=link)
     return FirstPacket("udp", agents.tunnel_udp_port(host), source, destination, link)
 
 
@@ -156,17 +157,17 @@ def _has_traffic(port: Port | None) -> bool:
 # --- connections to the host's servers
 
 
-def server_services(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+def required_server_traffic(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
     """Yield the incoming traffic that the host's ZooKeeper, Cassandra, API and metadata services need.
 
     Ports come from the host's configuration, or else are the defaults.
     """
     if host.is_in("zookeeper"):
-        yield _nsdb_service(fleet, host, "zookeeper", zookeeper_port(host), traffic, peer_lists)
-        yield from _ensemble_services(fleet, host, peer_lists)
+        yield _nsdb_client_traffic(fleet, host, "zookeeper", zookeeper_port(host), traffic, peer_lists)
+        yield from _ensemble_traffic(fleet, host, peer_lists)
     if host.is_in("cassandra"):
-        yield _nsdb_service(fleet, host, "cassandra", cassandra_port(host), traffic, peer_lists)
-        yield from _gossip_service(fleet, host, peer_lists)
+        yield _nsdb_client_traffic(fleet, host, "cassandra", cassandra_port(host), traffic, peer_lists)
+        yield from _gossip_traffic(fleet, host, peer_lists)
     if host.is_in("api"):
         senders = _candidate_senders(fleet, host, _CLIENT_GROUPS["api"])
         peers = Peers(gap="nothing lists the API's clients, such as Neutron's servers")
@@ -175,7 +176,7 @@ def server_services(fleet: Fleet, host: Host, traffic: Traffic, peer_lists: Peer
         yield RequiredTraffic("metadata", FirstPacket("tcp", metadata.PORT, _METADATA_CLIENT, metadata.ADDRESS, metadata.INTERFACE))
 
 
-def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:
+def _nsdb_client_traffic(fleet: Fleet, host: Host, name: str, port: int, traffic: Traffic, peer_lists: PeerLists) -> RequiredTraffic:
     """Return the client traffic that the host's NSDB server must accept; `name` is "zookeeper" or "cassandra".
 
     The senders are the other hosts that tried to connect to the port during the run.
@@ -190,22 +191,22 @@ def _nsdb_service(fleet: Fleet, host: Host, name: str, port: int, traffic: Traff
         if source:
             senders[client] = source
     network = next((network for network, _link in networks_of(host) if network.startswith(f"{packet.destination}/")), "")
-    return RequiredTraffic(name, packet, senders, peers=peer_lists.of_clients(_CLIENT_GROUPS[name], network))
+    return RequiredTraffic(name, packet, senders, peers=peer_lists.clients(_CLIENT_GROUPS[name], network))
 
 
-def _ensemble_services(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+def _ensemble_traffic(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
     """Yield the quorum and election traffic that a ZooKeeper server must accept from its peers, if it has any."""
     servers = [server["host"] for server in host.zookeeper_config["servers"] or ()]
     if len(servers) <= 1:
         return
-    peers = peer_lists.of_servers(host, servers)
+    peers = peer_lists.cluster_members(host, servers)
     packet = _client_packet(fleet, host, {*servers, *peers.addresses}, ("zookeeper",))
     ports = ensemble_ports(host)
     yield _traffic_from_peers(fleet, host, "zookeeper_peers", replace(packet, port=ports.peer), peers)
     yield _traffic_from_peers(fleet, host, "zookeeper_election", replace(packet, port=ports.election), peers)
 
 
-def _gossip_service(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
+def _gossip_traffic(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator[RequiredTraffic]:
     """Yield the gossip traffic that a Cassandra node must accept, but only if the node is running and appears to be cut off.
 
     If the other nodes see it as up, gossip evidently gets through, possibly over TLS, so there is nothing to test.
@@ -213,11 +214,12 @@ def _gossip_service(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator
     nodes = [node for node in fleet.hosts if node.is_in("cassandra")]
     members = [member for node in nodes for member in node.cassandra["ring"] or ()]  # every node's view of the ring
     down_addresses = {member["address"] for member in members if member["up"] is False and fleet.name_by_address(member["address"]) == host.name}
-    if len(members) == len(host.cassandra["ring"] or ()):  # no other node reported its view, as under --limit
+    has_only_own_view = len(members) == len(host.cassandra["ring"] or ())  # as under --limit
+    if has_only_own_view:
         down_addresses |= _address_if_isolated(host)
     if down_addresses and host.cassandra["running"]:
         packet = replace(_client_packet(fleet, host, down_addresses, ("cassandra",)), port=gossip_port(host))
-        peers = peer_lists.of_servers(host, (member["address"] for member in members))
+        peers = peer_lists.cluster_members(host, (member["address"] for member in members))
         yield _traffic_from_peers(fleet, host, "cassandra_gossip", packet, peers)
 
 
@@ -255,10 +257,10 @@ def _client_packet(fleet: Fleet, host: Host, configured_addresses: set[str], cli
     networks = [network for network, _link in networks_of(host)]
     listening = next((assigned for assigned in host.addresses if assigned["address"] in configured_addresses), None)
     if listening is None:
-        return FirstPacket("tcp", source=_local_client(fleet, host, client_groups, networks))
+        return FirstPacket("tcp", source=_client_address_in_networks(fleet, host, client_groups, networks))
     address = listening["address"]
     networks = [network for network in networks if network.startswith(f"{address}/")]
-    source = _local_client(fleet, host, client_groups, networks) or _remote_client(fleet, host, client_groups)
+    source = _client_address_in_networks(fleet, host, client_groups, networks) or _any_client_address(fleet, host, client_groups)
     return FirstPacket("tcp", source=source, destination=address, link=listening["link"] or "")
 
 
@@ -268,11 +270,11 @@ def _candidate_senders(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> dic
     Returns:
         Each client's address, keyed by itself to fit RequiredTraffic.senders.
     """
-    addresses = (_local_client(fleet, host, groups, [network]) for network, _link in networks_of(host))
+    addresses = (_client_address_in_networks(fleet, host, groups, [network]) for network, _link in networks_of(host))
     return {address: address for address in addresses if address}
 
 
-def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: Sequence[str]) -> str:
+def _client_address_in_networks(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: Sequence[str]) -> str:
     """Return the first address, in fleet order, that another host in the groups has in one of the networks, or ""."""
     candidates: list[FleetAddress] = []
     for network in networks:
@@ -285,11 +287,11 @@ def _local_client(fleet: Fleet, host: Host, groups: tuple[str, ...], networks: S
     return min(candidates, key=lambda candidate: candidate.position).address
 
 
-def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
+def _any_client_address(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
     """Return the address on the default route's interface of some other host in the groups, or "" if none is known."""
     for other in fleet.hosts:
         if other is not host and other.is_in(*groups):
-            source = egress(other, "").source
+            source = egress(other, destination="").source
             if source:
                 return source
     return ""
@@ -298,7 +300,7 @@ def _remote_client(fleet: Fleet, host: Host, groups: tuple[str, ...]) -> str:
 # --- connections from the host's agent
 
 
-def client_services(host: Host, one_per_port: bool) -> Iterator[list[RequiredTraffic]]:
+def required_client_traffic(host: Host, one_per_port: bool) -> Iterator[list[RequiredTraffic]]:
     """Yield the agent's outgoing connections to its configured NSDB servers, as one list for each service and port.
 
     Args:

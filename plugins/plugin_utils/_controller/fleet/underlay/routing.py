@@ -19,7 +19,7 @@ from ..hosts import Host
 
 UNKNOWN_TABLES = "routing rules refer to unknown tables"
 # Words of a rule that do not restrict which packets it matches.
-_NO_SELECTORS = ("suppress_prefixlength", "protocol", "proto")
+_NON_SELECTOR_KEYWORDS = ("suppress_prefixlength", "protocol", "proto")
 
 
 class Egress(Struct, frozen=True):
@@ -96,10 +96,10 @@ class RouteTable:
             source: The packet's source address, or "" if it is unknown.
             link: The interface to prefer among the next hops of a multipath route.
         """
-        route, _is_certain = self.decide(address, source, link)
+        route, _is_certain = self.lookup_with_certainty(address, source, link)
         return route
 
-    def decide(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
+    def lookup_with_certainty(self, address: str, source: str = "", link: str = "") -> tuple[Route | None, bool]:
         """Find the route to an IPv4 address by trying the policy rules in order, and then the main table.
 
         Args:
@@ -167,15 +167,15 @@ def _rule_matches(rule: RoutingRule, address: str, source: str) -> bool | None:
     """
     mark, _slash, _mask = (rule["mark"] or "0").partition("/")
     conditions: list[bool | None] = [
-        rule["in_link"] in (None, "lo"),
-        not rule["out_link"],
+        rule["in_link"] in (None, "lo"),  # "iif lo" selects locally generated packets
+        not rule["out_link"],  # "oif" only selects sockets that are bound to an interface
         mark.strip("0x") == "",  # the mark is zero
     ]
     if rule["destination"]:
         conditions.append(ip.is_in_network(rule["destination"], address))
     if rule["source"]:
         conditions.append(ip.is_in_network(rule["source"], source) if source else None)
-    has_unknown_selector = any(not word.startswith(_NO_SELECTORS) for word in rule["other"])
+    has_unknown_selector = any(not word.startswith(_NON_SELECTOR_KEYWORDS) for word in rule["other"])
     if has_unknown_selector:
         conditions.append(None)
     matches = all_of(conditions)
@@ -251,7 +251,7 @@ class UsualRoutes:
         counts = Counter((route["destination"], route["gateway"]) for host in self._hosts for route in host.routes if route["gateway"])
         return [route for route, _count in counts.most_common(_MAX_ROUTES)]
 
-    def towards(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
+    def suggest_route(self, host: Host, address: str = "") -> tuple[str | None, str | None]:
         """Suggest a route from the host to an address, choosing the fleet's most common route that the host could use.
 
         Returns:

@@ -202,7 +202,7 @@ def _build_ping_filter_test(
             addresses = probe.from_address, probe.to_address
         else:
             addresses = egress(fleet.by_name[probe.host], probe.address).source, probe.address
-        return frozenset(map(networks.of, addresses)) - {""}
+        return frozenset(map(networks.longest_match, addresses)) - {""}
 
     tcp_only = {subnets_of(path) for path in paths if _answers_only_tcp(path, traffic)}
     if not tcp_only:

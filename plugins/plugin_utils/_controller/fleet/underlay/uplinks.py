@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Annotated
 
-from ...network.ip import TERMINAL_LINKS
+from ...network.ip import BGP_VTY_LINKS
 from ..agent.bindings import Purposes, leads_off_host
 from ..builders import fleet_fact, intermediate
 from ..entry import Built, HostEntry, about
@@ -27,7 +27,7 @@ class Uplink(HostEntry, kw_only=True):
 
 
 # Taps, the agent's tunnel and internal ports, and the links to BGP namespaces.
-_NON_UPLINK_PREFIXES = ("tap", "tn", "midonet", "midorecirc", "metadata", *TERMINAL_LINKS)
+_NON_UPLINK_PREFIXES = ("tap", "tn", "midonet", "midorecirc", "metadata", *BGP_VTY_LINKS)
 
 
 @intermediate("uplink_names")
@@ -75,7 +75,7 @@ def build_uplinks(fleet: Fleet, uplink_names: Mapping[str, list[str]]) -> Built[
 def _uplinks_of(fleet: Fleet, gateway: Host, names: list[str]) -> Iterator[Uplink]:
     """Yield an entry for each of a gateway's uplinks, or one with only a reason if neither NSDB nor the datapath was read."""
     for name in sorted(set(names)):
-        # An interface that does not exist is a different fault.
+        # Skip a bound interface that is missing from the host: it has no settings to compare.
         if not gateway.lacks_link(name):
             yield _build_uplink(gateway, name)
     if not fleet.topology.bindings.was_read and gateway.datapath_port_names is None:

@@ -99,12 +99,12 @@ def build_ensemble(fleet: Fleet, ensemble_states: list[EnsembleState]) -> Built[
 def build_zookeeper_voters(fleet: Fleet) -> Built[list[Voter] | None]:
     """List the ensemble's voters, and whether the other voters can reach their election ports; null without a second round."""
     servers = fleet.in_group("zookeeper")
-    witnesses = [host for host in servers if host.zookeeper["peers"] is not None]
-    if not witnesses:
+    probing_servers = [host for host in servers if host.zookeeper["peers"] is not None]
+    if not probing_servers:
         return None, about("not_applicable", NO_SECOND_ROUND, (_PEERS_COMMAND_ID,))
-    results = _election_port_results(fleet, witnesses)
+    results = _election_port_results(fleet, probing_servers)
     voters = [_build_voter(host, results.get(host.name, {})) for host in servers if _is_voter(fleet, host)]
-    return voters, about(evidence=["agent.processes"], shared=[{"host": host.name, "item": _PEERS_COMMAND_ID} for host in witnesses])
+    return voters, about(evidence=["agent.processes"], shared=[{"host": host.name, "item": _PEERS_COMMAND_ID} for host in probing_servers])
 
 
 @fleet_fact("zookeeper_access")
@@ -113,12 +113,12 @@ def build_zookeeper_access(fleet: Fleet) -> Built[list[Access]]:
     servers = [host for host in fleet.in_group("zookeeper") if host.zookeeper["serving"] is not False]
     authenticating = [host for host in servers if host.zookeeper["requires_authentication"]]
     # Clients use the same credentials everywhere, so a session on any of these servers shows that authentication works.
-    are_refused = _have_no_sessions(fleet, authenticating) if authenticating else False
+    clients_are_refused = _have_no_sessions(fleet, authenticating) if authenticating else False
     entries = [
         Access(
             host=host.name,
-            refuses_clients=host.zookeeper["requires_authentication"] and are_refused,  # None if unknown
-            all_refuse=bool(are_refused) and len(authenticating) == len(servers),
+            refuses_clients=host.zookeeper["requires_authentication"] and clients_are_refused,  # None if unknown
+            all_refuse=bool(clients_are_refused) and len(authenticating) == len(servers),
             reason=None if host.zookeeper["config"] else host.why_missing("zookeeper"),
         )
         for host in servers
@@ -150,7 +150,7 @@ def _corrected_states(fleet: Fleet, servers: list[Host], voter_count: int) -> li
     This concerns a leader that accepts no clients, and servers that cannot be queried because they only accept TLS.
     """
     states = [_reported_state(fleet, host) for host in servers]
-    leader = _leader_without_clients(fleet, states, voter_count)
+    leader = _infer_unreported_leader(fleet, states, voter_count)
     if leader:
         leader.mode = "leader"
         leader.serving = True
@@ -193,7 +193,7 @@ def _servers_with_sessions(fleet: Fleet) -> set[str]:
     return {fleet.name_by_address(ip.host_of(session["server"])) for session in sessions}
 
 
-def _leader_without_clients(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> EnsembleState | None:
+def _infer_unreported_leader(fleet: Fleet, states: list[EnsembleState], voter_count: int) -> EnsembleState | None:
     """Find, by elimination, a leader that does not report itself as the leader; return None if there is none.
 
     With leaderServes=no, the leader responds like a server without a quorum, and a TLS-only leader cannot be queried at all. Either is
@@ -225,7 +225,7 @@ def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: 
     modes = {state.host: state.mode for state in states}
     serving, down, unknown = _voters_by_state(states, voter_count)
     standalone = sorted(name for name, mode in modes.items() if mode == "standalone")
-    leaders = [name for name, mode in modes.items() if _is_leader(mode, name in serving)]
+    leaders = [name for name, mode in modes.items() if _is_leader(mode, is_serving=name in serving)]
     # The leader may be one of the servers that did not respond or report their mode.
     possible_leaders = unknown + [name for name in serving if modes[name] is None]
     # Voters that are excluded by --limit, or missing from the inventory.
@@ -270,24 +270,31 @@ def _leader_confirms_all_voters(ensemble: Ensemble) -> bool:
 
 
 def _voters_by_state(states: list[EnsembleState], voter_count: int) -> tuple[list[str], list[str], list[str]]:
-    """Split the names of the voters into (serving the ensemble, not serving it, unknown)."""
-    names: dict[bool | None, list[str]] = {True: [], False: [], None: []}
+    """Split the names of the voting ZooKeeper servers into (serving the ensemble, not serving it, unknown).
+
+    If several voters are configured, a server in standalone mode counts as not serving, because its data is not the ensemble's.
+    """
+    serving = []
+    down = []
+    unknown = []
     for state in states:
         if state.observer:
             continue
-        if state.mode == "standalone" and voter_count > 1:
-            # A standalone server does not serve the ensemble's data.
-            names[False].append(state.host)
+        has_left_ensemble = state.mode == "standalone" and voter_count > 1
+        if has_left_ensemble or state.serving is False:
+            down.append(state.host)
+        elif state.serving:
+            serving.append(state.host)
         else:
-            names[state.serving].append(state.host)
-    return names[True], names[False], names[None]
+            unknown.append(state.host)
+    return serving, down, unknown
 
 
 def _is_leader(mode: str | None, is_serving: bool) -> bool:
     """Return whether a server leads the ensemble; a standalone server counts as its own leader while it is serving."""
     if mode == "standalone":
         return is_serving
-    # A leader that refused another command is still the leader. A separate check reports that it is not serving.
+    # A server that reports leader mode counts even if it is not serving, which a separate check reports.
     return mode == "leader"
 
 
@@ -329,29 +336,29 @@ def election_address(server: Server) -> str:
     return f"{address}:{server['election_port']}"
 
 
-def _election_port_results(fleet: Fleet, witnesses: list[Host]) -> dict[str, dict[str, str]]:
-    """Return the results of connecting to the election ports, as {voter: {witness: result}}.
+def _election_port_results(fleet: Fleet, probing_servers: list[Host]) -> dict[str, dict[str, str]]:
+    """Return the results of connecting to the election ports, as {voter: {prober: result}}.
 
-    A witness is a ZooKeeper server that tried to connect to the other voters. A result is "open", or a failure such as "timeout".
+    A prober is a ZooKeeper server that tried to connect to the other voters. A result is "open", or a failure such as "timeout".
     """
     results: dict[str, dict[str, str]] = {}
-    for witness in witnesses:
-        attempts = _attempts_by_voter(fleet, witness)
-        # A witness that reaches no other voter is itself cut off, and does not count.
+    for prober in probing_servers:
+        attempts = _attempts_by_voter(fleet, prober)
+        # A prober that reaches no other voter is itself cut off, and does not count.
         if "open" not in attempts.values():
             continue
         for voter, result in attempts.items():
-            results.setdefault(voter, {})[witness.name] = result
+            results.setdefault(voter, {})[prober.name] = result
     return results
 
 
-def _attempts_by_voter(fleet: Fleet, witness: Host) -> dict[str, str]:
+def _attempts_by_voter(fleet: Fleet, prober: Host) -> dict[str, str]:
     """Return the results of one server's connections to the other voters' election ports, by the voter's inventory name.
 
     Connections that could not be attempted, because a tool is missing or a name did not resolve, are left out. A voter outside the run is
     keyed by its address and port.
     """
-    by_server = {attempt["server"]: attempt["result"] for attempt in witness.zookeeper["peers"] or ()}
+    by_server = {attempt["server"]: attempt["result"] for attempt in prober.zookeeper["peers"] or ()}
     return {fleet.name_by_address(ip.host_of(server)) or server: str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
 
 
@@ -360,16 +367,16 @@ def _is_voter(fleet: Fleet, host: Host) -> bool:
     return not is_observer(fleet, host) and bool(other_voters(fleet, host))
 
 
-def _build_voter(host: Host, result_by_witness: dict[str, str]) -> Voter:
-    """Build a voter's entry from the results that other servers (the witnesses) got when connecting to its election port."""
-    failures = {witness: result for witness, result in result_by_witness.items() if result != "open"}
+def _build_voter(host: Host, result_by_prober: dict[str, str]) -> Voter:
+    """Build a voter's entry from the results that other servers got when connecting to its election port."""
+    failures = {prober: result for prober, result in result_by_prober.items() if result != "open"}
     voter = Voter(host=host.name, running=host.zookeeper["running"], results=sorted(set(failures.values())))
-    if result_by_witness:
-        voter.witnesses = len(result_by_witness)
+    if result_by_prober:
+        voter.witnesses = len(result_by_prober)
         voter.closed_for = sorted(failures)
         voter.closed_count = len(failures)
     if voter.running is None:
         voter.reason = host.why_missing("zookeeper")
-    elif not result_by_witness:
+    elif not result_by_prober:
         voter.reason = "no connected voter tested it"
     return voter

@@ -39,8 +39,8 @@ class _Member(Struct, frozen=True):
     """A server of the ensemble with its two samples."""
 
     host: Host
-    first: Sample
-    second: Sample
+    first_sample: Sample
+    second_sample: Sample
 
     @property
     def is_leader(self) -> bool:
@@ -49,12 +49,12 @@ class _Member(Struct, frozen=True):
     @property
     def has_unchanged_zxid(self) -> bool:
         """Whether the server applied no transaction between its two samples."""
-        return self.first["zxid"] == self.second["zxid"]
+        return self.first_sample["zxid"] == self.second_sample["zxid"]
 
     @property
     def has_backlog(self) -> bool:
         """Whether requests were queued at the first sample, and the queue was no shorter at the second."""
-        return 0 < self.first["outstanding"] <= self.second["outstanding"]
+        return 0 < self.first_sample["outstanding"] <= self.second_sample["outstanding"]
 
     def is_comparable_to(self, other: _Member) -> bool:
         """Return whether two servers should have had the same number of znodes in both samples.
@@ -62,10 +62,10 @@ class _Member(Struct, frozen=True):
         They must be at the same zxid in the second sample. Their first zxids may differ if neither node count changed, because the sessions
         that the collector opens to time a server advance the zxid without adding a node.
         """
-        if self.second["zxid"] != other.second["zxid"]:
+        if self.second_sample["zxid"] != other.second_sample["zxid"]:
             return False
-        node_counts_are_steady = all(member.first["nodes"] == member.second["nodes"] for member in (self, other))
-        return node_counts_are_steady or self.first["zxid"] == other.first["zxid"]
+        node_counts_are_steady = all(member.first_sample["nodes"] == member.second_sample["nodes"] for member in (self, other))
+        return node_counts_are_steady or self.first_sample["zxid"] == other.first_sample["zxid"]
 
 
 class _Disagreement(Struct, frozen=True):
@@ -114,29 +114,30 @@ def _uncompared_replica(host: Host) -> Replica:
 def _compare_replica(member: _Member, leader: _Member, members: Sequence[_Member]) -> Replica:
     """Build a server's entry by comparing its progress with the leader's, and its data with that of servers at the same zxid."""
     peers = [other for other in members if other is not member and other.is_comparable_to(member)]
-    disagreements = _outvoted_by(member, peers)
-    disagreement = next(iter(disagreements.values()), _Disagreement("", 0, 0))
+    disagreements = _disagreements_if_outvoted(member, peers)
+    no_disagreement = _Disagreement(differs_in="", amount=0, usual_amount=0)
+    disagreement = next(iter(disagreements.values()), no_disagreement)
     return Replica(
         host=member.host.name,
         sampled_twice=True,
         leader=leader.host.name,
-        zxid=hex(member.second["zxid"]),
-        leader_zxid=hex(leader.second["zxid"]),
-        seconds=member.second["after_s"],
+        zxid=hex(member.second_sample["zxid"]),
+        leader_zxid=hex(leader.second_sample["zxid"]),
+        seconds=member.second_sample["after_s"],
         progress=_progress_of_leader(leader, members) if member.is_leader else _progress_of_follower(member, leader),
-        waiting=sum(other.second["outstanding"] for other in members if other.has_backlog),
+        waiting=sum(other.second_sample["outstanding"] for other in members if other.has_backlog),
         comparable=bool(peers),
         differs_in=disagreement.differs_in,
         amount=disagreement.amount,
         usual_amount=disagreement.usual_amount,
-        twins=list(disagreements),
+        twins=list(disagreements),  # the names of the peers whose data differs
     )
 
 
 # --- the same data at the same transaction
 
 
-def _outvoted_by(member: _Member, peers: Sequence[_Member]) -> dict[str, _Disagreement]:
+def _disagreements_if_outvoted(member: _Member, peers: Sequence[_Member]) -> dict[str, _Disagreement]:
     """Return how the member's data differs from each disagreeing peer's, by peer name, or {} if the member is in the majority.
 
     In a tie, the member only wins if the leader is on its side.
@@ -149,9 +150,9 @@ def _outvoted_by(member: _Member, peers: Sequence[_Member]) -> dict[str, _Disagr
             disagreements[peer.host.name] = disagreement
         else:
             supporters.append(peer)
-    tie_breaker = 0.5 if any(supporter.is_leader for supporter in supporters) else 0
-    support = len(supporters) + tie_breaker
-    return disagreements if len(disagreements) >= support else {}
+    has_majority = len(supporters) > len(disagreements)
+    wins_tie = len(supporters) == len(disagreements) and any(supporter.is_leader for supporter in supporters)
+    return {} if has_majority or wins_tie else disagreements
 
 
 def _find_disagreement(member: _Member, peer: _Member) -> _Disagreement | None:
@@ -164,9 +165,9 @@ def _find_disagreement(member: _Member, peer: _Member) -> _Disagreement | None:
     same_version = member_facts["version"] == peer_facts["version"]
     # Versions can differ by one node: 3.8.0 has /zookeeper/config, which 3.4.8 lacks.
     tolerance = 0 if same_version else 1
-    node_differences = (member.first["nodes"] - peer.first["nodes"], member.second["nodes"] - peer.second["nodes"])
+    node_differences = (member.first_sample["nodes"] - peer.first_sample["nodes"], member.second_sample["nodes"] - peer.second_sample["nodes"])
     if all(abs(difference) > tolerance for difference in node_differences):
-        return _Disagreement("nodes", member.second["nodes"], peer.second["nodes"])
+        return _Disagreement("nodes", member.second_sample["nodes"], peer.second_sample["nodes"])
 
     # The other counts come from mntr, which runs between the samples and reports no zxid. They are only comparable without writes.
     if not (member.has_unchanged_zxid and peer.has_unchanged_zxid) or any(node_differences):
@@ -209,7 +210,8 @@ def _lags_behind(member: _Member, other: _Member) -> bool:
     """
     if member.host.collected_at is None or other.host.collected_at is None:
         return False
-    was_collected_later = member.host.collected_at + member.second["after_s"] >= other.host.collected_at + _SAMPLING_MARGIN_S
-    # Until the first write after an election, the leader reports its new epoch and the followers their last transaction.
-    is_transaction = other.first["zxid"] & _COUNTER_MASK != 0
-    return was_collected_later and is_transaction and member.second["zxid"] < other.first["zxid"]
+    was_collected_later = member.host.collected_at + member.second_sample["after_s"] >= other.host.collected_at + _SAMPLING_MARGIN_S
+    # A zxid whose counter (lower half) is 0 only marks a new epoch. The leader reports it until the first write after an election,
+    # while its followers still report their last transaction.
+    is_transaction = other.first_sample["zxid"] & _COUNTER_MASK != 0
+    return was_collected_later and is_transaction and member.second_sample["zxid"] < other.first_sample["zxid"]

@@ -139,26 +139,26 @@ def _recent_refusal(host: Host) -> str:
 class _Connections(Struct, frozen=True):
     """The clients of all ZooKeeper servers, and the servers whose clients are unknown."""
 
-    clients: set[str]  # addresses, and the names of servers that have a client on their own host
-    unresponsive_servers: list[Host]
+    client_addresses_and_names: set[str]  # a client on loopback is listed by the inventory name of its host
+    servers_without_client_list: list[Host]
     servers_outside_inventory: list[str]
 
 
 def _gather_connections(fleet: Fleet, servers: list[Host]) -> _Connections:
     """Merge the ZooKeeper servers' client lists, noting the servers that gave no complete list or are not in the inventory."""
     clients: set[str] = set()
-    unresponsive = []
+    without_client_list = []
     outside_inventory: set[str] = set()
     for host in servers:
         outside_inventory.update(server["host"] for server in configured_servers(host) if not fleet.name_by_address(server["host"]))
         addresses = _client_addresses(host)
         if addresses is None:
-            unresponsive.append(host)
+            without_client_list.append(host)
             continue
         for address in addresses:
-            # A client on the server's own host may connect from the loopback address.
+            # A loopback address identifies no host, so list such a client under the name of the server's own host.
             clients.add(host.name if ip.is_loopback(address) else address)
-    return _Connections(clients, unresponsive, sorted(outside_inventory))
+    return _Connections(clients, without_client_list, sorted(outside_inventory))
 
 
 def _client_addresses(host: Host) -> list[str] | None:
@@ -179,7 +179,7 @@ def _ensemble_client(host: Host, connections: _Connections) -> EnsembleClient:
     agent = host.agent
     entry = EnsembleClient(host=host.name, running=agent["running"], uptime_s=agent["uptime_s"], is_client=True)
     addresses = [assigned["address"] for assigned in host.addresses]
-    if connections.clients.isdisjoint([host.name, host.info["address"], *addresses]):
+    if connections.client_addresses_and_names.isdisjoint([host.name, host.info["address"], *addresses]):
         entry.reason = _why_connection_may_be_unseen(host, connections)
         entry.is_client = None if entry.reason else False
     if agent["running"] is None:
@@ -191,9 +191,9 @@ def _why_connection_may_be_unseen(host: Host, connections: _Connections) -> str 
     """Explain why a host that is in no client list may still be connected to ZooKeeper, or return None if it cannot be."""
     if not host.lists_all("addresses"):
         return host.why_missing("addresses")
-    if connections.unresponsive_servers:
-        names = ", ".join(server.name for server in connections.unresponsive_servers)
-        first = connections.unresponsive_servers[0]
+    if connections.servers_without_client_list:
+        names = ", ".join(server.name for server in connections.servers_without_client_list)
+        first = connections.servers_without_client_list[0]
         if first.facts["zookeeper"] is None:
             return f"{names} did not list clients: {first.why_missing('zookeeper')}"
         return f"{names} did not list clients"

@@ -36,7 +36,7 @@ class ConcurrentChanges:
 
     def __init__(self, record: Record) -> None:
         self._record = record
-        self._outputs = cache(record.outputs_beside)
+        self._outputs = cache(record.outputs_in_file_of)
         self._taps = cache(self._read_taps)
 
     @cached_property

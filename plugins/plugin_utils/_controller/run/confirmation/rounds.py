@@ -373,7 +373,7 @@ class Confirmation(Struct):
         Only the first round may, and only if all open problems are about single ports and no traffic must be sampled again. Sliced runs,
         locate and trace are excluded, and the API and the legacy NSDB layout do not support partial reads.
         """
-        if self.rounds_done or self.is_sliced_run or self.resampling.inconclusive or record.run.playbook.question:
+        if self.rounds_done or self.is_sliced_run or self.resampling.inconclusive or record.run.playbook.vm_options:
             return False
         topology = topology_of(record)
         if self.is_preliminary and not is_consistent_snapshot(topology):  # intent violations may then need all rounds in full

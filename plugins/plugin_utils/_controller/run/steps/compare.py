@@ -48,7 +48,7 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
         raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         # Choose the thresholds and waivers for analysing this record, without saving them in it.
-        record.assume({"judged_by": criteria_for(run, record, note_prefix=f"{short_path(record.path)}: ")})
+        record.override_manifest({"judged_by": criteria_for(run, record, note_prefix=f"{short_path(record.path)}: ")})
     earlier = before or loaders.history_window_of(after, options.since or LAST_HOUR)
     # Nova knows only the present, so it is not queried for a record of an earlier run.
     is_live = not options.after and not topology_readers.Progress.of(after).is_replayed

@@ -184,7 +184,7 @@ def _run_on_api_host(run: RunState, plan: Plan, title: str, command_id: str, par
     step = Step(title, {plan.api_host: RunTestCommand(command_id, {"test_run": plan.run, **params}, _api_timeout_s(run, plan))})
     yield step
     not_run = Output(command_id, state="not_run", reason=step.results[plan.api_host].error)
-    return run.record.outputs_beside(plan.api_host, command_id).get((command_id, 1), not_run)
+    return run.record.outputs_in_file_of(plan.api_host, command_id).get((command_id, 1), not_run)
 
 
 def _wait_timeout_s(run: RunState) -> int:

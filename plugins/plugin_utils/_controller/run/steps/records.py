@@ -56,7 +56,7 @@ def create(run: RunState) -> None:
     A dry run only prints the list of scripts.
     """
     invocation, options = run.invocation, run.options
-    if invocation.playbook.question:
+    if invocation.playbook.vm_options:
         run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
     commands = loaders.commands_of_run(options)
     manifest = _manifest(invocation)
@@ -237,7 +237,7 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
     copy, aliases = merging.anonymised(record, target)
     aliases_file = f"{target.name}.aliases.json"
     with contextlib.suppress(OSError):
-        Directory(directory).write(aliases_file, data=json.dumps(aliases.given, indent=1, sort_keys=True).encode())
+        Directory(directory).write(aliases_file, data=json.dumps(aliases.originals_by_alias, indent=1, sort_keys=True).encode())
     run.note(f"{short_path(target)} contains none of your names or addresses", "record")
     run.note(f"{short_path(directory / aliases_file)} maps the aliases back: keep it private")
     # Host name patterns would not match the aliases, so expand them to host names first.

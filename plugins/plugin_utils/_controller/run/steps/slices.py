@@ -56,7 +56,7 @@ def validate_options(playbook: Playbook, options: Options, extra_vars: Mapping[s
 def fetch(run: RunState) -> Iterator[Step]:
     """Copy the records of earlier jobs from midonet_handover to the run's scratch directory, if that option is set."""
     if run.options.handover:
-        yield from _transfer_files(Fetch(run.options.handover, run.invocation.playbook.fetches, str(run.invocation.scratch)))
+        yield from _transfer_files(Fetch(run.options.handover, run.invocation.playbook.handover_file_pattern, str(run.invocation.scratch)))
 
 
 def store(run: RunState) -> Iterator[Step]:

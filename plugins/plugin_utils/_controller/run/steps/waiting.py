@@ -99,11 +99,11 @@ def _diagnosis_so_far(record: Record) -> Diagnosis:
     """Return the diagnosis that the run would have if it finished now."""
     manifest = record.manifest
     # The connectivity test comes after the wait, so do not wait for results that only the test can provide.
-    record.assume({"finished": now(), "connectivity": False, "require": []})
+    record.override_manifest({"finished": now(), "connectivity": False, "require": []})
     try:
         return pipeline.diagnose(record)
     finally:
-        record.assume(manifest)
+        record.override_manifest(manifest)
 
 
 def hosts_to_collect(record: Record, diagnosis: Diagnosis) -> list[str]:
