@@ -86,10 +86,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._round_label = ""
         self._pending_hosts: set[str] = set()  # the hosts of the current round that have no result yet
         self._state_counts: Counter[str] = Counter()  # the number of hosts in each collection state
-        self._printed: set[str] = set()
-        self._record = ""
+        self._printed_messages: set[str] = set()
+        self._record_directory = ""
         self._progress: Progress | None = None
-        self._pid = os.getpid()
+        self._main_pid = os.getpid()
         self._ansible_sigint_handler: Any = None  # kept while ours is installed
         self._ad_hoc_callback: Any = None  # for the ansible command, the callback that it would use without ours
         self._results_by_table: dict[tables.Table, dict[str, tables.Result]] = {}
@@ -172,7 +172,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _show_playbook_result(self, result: Any) -> None:
         """Update the display after a successful task of a playbook.
 
-        The `plan` action announces each collection round and the end of collection. The `verdict` action supplies the closing line.
+        The `plan` action announces each collection round (under the key "counter") and the end of collection ("is_final"). The `verdict`
+        action supplies the closing line.
         """
         data, host, task = self._count_and_unpack(result)
         if _runs_module(task, "plan") and data.get("counter"):
@@ -218,10 +219,10 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         data, host, task = _unpack(result)
         if self._is_pending_collection(host, task):
             self._pending_hosts.remove(host)
-            if data.get("asked"):
+            if data.get("asked"):  # hosts that had no commands to run are left out of the summary
                 self._state_counts[data["state"]] += 1
             if self._progress:
-                self._progress.done(host, data.get("state") in ("complete", "partial"))
+                self._progress.done(host, responded=data.get("state") in ("complete", "partial"))
             if not self._pending_hosts:
                 self._end_round()
         return data, host, task
@@ -230,29 +231,29 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         """Return whether the task collects from a host that the current round is still waiting for."""
         return host in self._pending_hosts and _runs_module(task, "collect") and not task.run_once
 
-    def _begin_round(self, counter: dict[str, Any]) -> None:
+    def _begin_round(self, round_info: dict[str, Any]) -> None:
         """Start tracking a collection round, with a progress counter if the playbook shows one.
 
-        The first round of a record also prints a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
+        The first round of a run also prints a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
         that an interrupted run is still diagnosed.
 
         Args:
-            counter: The round as the `plan` action describes it: label, hosts, playbook, record (its directory), deadline_s, and watch_s
-                (the sampling time, if this round watches the hosts).
+            round_info: The round as the `plan` action describes it: label, hosts, playbook, record (the run's output directory),
+                deadline_s, and watch_s (the sampling time, if this round watches the hosts).
         """
         self._end_round()
-        self._round_label = counter["label"]
-        self._pending_hosts = set(counter["hosts"])
-        playbook = playbook_named(counter["playbook"])
+        self._round_label = round_info["label"]
+        self._pending_hosts = set(round_info["hosts"])
+        playbook = playbook_named(round_info["playbook"])
         if not playbook.shows_progress:
             return
-        if counter["record"] != self._record:
-            self._record = counter["record"]
-            deadline = t("progress.deadline", seconds=round(counter["deadline_s"]))
+        if round_info["record"] != self._record_directory:
+            self._record_directory = round_info["record"]
+            deadline = t("progress.deadline", seconds=round(round_info["deadline_s"]))
             self._print(_progress_line(t("progress.collecting"), len(self._pending_hosts), deadline))
         if playbook.diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._handle_sigint)
-        self._progress = Progress(len(self._pending_hosts), counter["watch_s"] or counter["deadline_s"], watches=bool(counter["watch_s"]))
+        self._progress = Progress(len(self._pending_hosts), round_info["watch_s"] or round_info["deadline_s"], watches=bool(round_info["watch_s"]))
 
     def _release_sigint(self) -> None:
         """Restore Ansible's own Ctrl-C handler, if ours is installed."""
@@ -266,7 +267,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         The process is replaced rather than reused, because the signal may have caught it in any state, even halfway through a fork.
         """
         signal.signal(signal.SIGINT, signal.SIG_DFL)
-        if os.getpid() != self._pid:  # a worker that has inherited this handler
+        if os.getpid() != self._main_pid:  # a worker that has inherited this handler
             signal.raise_signal(signal.SIGINT)
         for worker in multiprocessing.active_children():
             _kill_worker(worker)
@@ -275,7 +276,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             for stream in (0, 1, 2):
                 os.set_inheritable(stream, True)  # ansible-core 2.19 and later switch this off
             os.write(1, f"\n{t('progress.interrupted')}\n".encode())
-        options = json.dumps({"midonet_record": self._record, "midonet_rules": "record"})
+        # Analyse the run's directory with the checks and waivers that were saved in it.
+        options = json.dumps({"midonet_record": self._record_directory, "midonet_rules": "record"})
         command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
         os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
@@ -300,8 +302,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _print_once(self, text: str, colour: str) -> None:
         """Print a message only once, however many hosts report it."""
         line = plain(" ".join(text.split()))
-        if line not in self._printed:
-            self._printed.add(line)
+        if line not in self._printed_messages:
+            self._printed_messages.add(line)
             self._print(line, colour)
 
 

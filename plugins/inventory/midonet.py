@@ -135,6 +135,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         if self.get_option("cloud"):
+            # The rest of the run logs in with the same entry of clouds.yaml.
             choose_cloud(str(self.get_option("cloud")))
         key = self.get_cache_key(path)
         cached = self._cache.get(key) if self.get_option("cache") and cache else None
@@ -217,6 +218,7 @@ def _warn(line: str) -> None:
 def _resolve(name: str) -> list[str]:
     """Return the IPv4 addresses of a host name, or an empty list if it cannot be resolved."""
     try:
-        return socket.gethostbyname_ex(name)[2]
+        _canonical_name, _aliases, addresses = socket.gethostbyname_ex(name)
     except (OSError, UnicodeError):
         return []
+    return addresses

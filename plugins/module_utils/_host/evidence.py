@@ -43,7 +43,7 @@ FINISHED = ("ok", "failed")
 NOT_COLLECTED = ("not_reached", "failed")
 
 # The states of a command that did not finish, each with its wording for messages.
-_UNFINISHED = {
+_UNFINISHED_STATES = {
     "timeout": "timed out",
     "killed": "was killed",
     "abandoned": "hung and was abandoned",
@@ -74,18 +74,18 @@ class Evidence:
     Attributes:
         host: The host's entry in the record, with its name, groups and collection state.
         command_ids: The commands that the builder has read.
-        unparsed: The number of lines that no parser understood.
+        unparsed_line_count: The number of lines that no parser understood.
         gaps: The reasons why the facts are incomplete.
-        truncated: The commands whose output was cut short or only partly parsed, so that a missing entry proves nothing.
+        incomplete_commands: The commands whose output was cut short or only partly parsed, so that a missing entry proves nothing.
     """
 
     def __init__(self, outputs: Outputs, host: Mapping[str, Any]) -> None:
         self._outputs = outputs
         self.host = host
         self.command_ids: set[str] = set()
-        self.unparsed = 0
+        self.unparsed_line_count = 0
         self.gaps: list[str] = []
-        self.truncated: set[str] = set()
+        self.incomplete_commands: set[str] = set()
 
     # The host
 
@@ -123,11 +123,12 @@ class Evidence:
     def was_collected(self, command_id: str, round_number: int = 1) -> bool:
         """Return whether an optional command was collected.
 
-        If it was not, the facts still count as complete, and the command is only listed as a source if its first round was read.
+        If it was not, the facts still count as complete. output() adds the command to `command_ids`, the sources that the facts cite, so
+        that is undone for a missing command, unless its output from the first collection round has already been read.
         """
-        was_read = command_id in self.command_ids and (command_id, 1) in self._outputs
+        first_round_was_read = command_id in self.command_ids and (command_id, 1) in self._outputs
         if self.output(command_id, round_number) is None:
-            if not was_read:
+            if not first_round_was_read:
                 self.command_ids.remove(command_id)
             return False
         return True
@@ -178,7 +179,7 @@ class Evidence:
         output = self._outputs.get((command_id, 1))
         if output is None:
             return False
-        return bool(output.truncated) or output.state in _UNFINISHED
+        return bool(output.truncated) or output.state in _UNFINISHED_STATES
 
     def rounds_of(self, command_id: str) -> list[int]:
         """Return the numbers of the collection rounds that have output of the command, in ascending order."""
@@ -203,7 +204,7 @@ class Evidence:
     # Checked output
 
     def text(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str:
-        """Return a command's standard output, after checking that the command succeeded.
+        """Return a command's standard output, and keep track of any failure or truncation.
 
         The output may be empty. If it is truncated, or the command failed after printing something, it is still returned, and the facts are
         marked as incomplete.
@@ -229,7 +230,7 @@ class Evidence:
         if output.truncated:
             self.note_gap(f"{command_id} was truncated at its size limit")
         if round_number == 1 and self.ended_early(command_id):
-            self.truncated.add(command_id)
+            self.incomplete_commands.add(command_id)
         return text
 
     def text_optional(self, command_id: str, round_number: int = 1, accept: ExitCodes = (0,)) -> str | None:
@@ -244,60 +245,60 @@ class Evidence:
         Raises:
             Missing: The command's output is unavailable.
         """
-        return _shared_sections(self.text(command_id, accept=None))
+        return _cached_sections(self.text(command_id, accept=None))
 
     # Parsed output
 
-    def take(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T:
+    def unwrap(self, command_id: str, parsed: Parsed[T], allow_empty: bool = True) -> T:
         """Return the data in a parser's result, and mark the facts as incomplete if only part of the output was parsed.
 
         Args:
             command_id: The command whose output was parsed.
-            empty_is_known: True if empty output means "there are no entries", False if it means that the data is unknown.
+            allow_empty: True if empty output means "there are no entries", False if it means that the data is unknown.
 
         Raises:
-            Missing: The output is an error message, was not understood at all, or is empty while `empty_is_known` is False.
+            Missing: The output is an error message, was not understood at all, or is empty while `allow_empty` is False.
         """
         self.command_ids.add(command_id)
-        self.unparsed += len(parsed.unparsed)
+        self.unparsed_line_count += len(parsed.unparsed)
         if parsed.state == OK:
             return parsed.data
         if parsed.state == TOOL_ERROR:
             raise Missing(f"{command_id}: {parsed.error or 'the command printed an error'}")
         if parsed.state == NOT_UNDERSTOOD:
             raise Missing(f"{command_id} was not understood{_describe_first_unparsed(parsed)}")
-        if parsed.state == EMPTY and not empty_is_known:
+        if parsed.state == EMPTY and not allow_empty:
             raise Missing(with_detail(f"{command_id} printed nothing", self.error_line(command_id)))
         if parsed.state == PARTIAL:
             self.note_gap(f"{command_id} was only partly understood{_describe_first_unparsed(parsed)}")
-            self.truncated.add(command_id)
+            self.incomplete_commands.add(command_id)
         return parsed.data
 
-    def take_optional(self, command_id: str, parsed: Parsed[T], empty_is_known: bool = True) -> T | None:
-        """Return the data in a parser's result like take(), but mark the facts as incomplete and return None if it has none."""
-        return self.optional(lambda: self.take(command_id, parsed, empty_is_known))
+    def unwrap_optional(self, command_id: str, parsed: Parsed[T], allow_empty: bool = True) -> T | None:
+        """Return the data in a parser's result like unwrap(), but mark the facts as incomplete and return None if it has none."""
+        return self.optional(lambda: self.unwrap(command_id, parsed, allow_empty))
 
-    def read(self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True) -> T:
+    def read(self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), allow_empty: bool = True) -> T:
         """Parse a command's output and return the data.
 
         Args:
             accept: The exit codes that count as success; None accepts any.
-            empty_is_known: True if empty output means "there are no entries", False if it means that the data is unknown.
+            allow_empty: True if empty output means "there are no entries", False if it means that the data is unknown.
 
         Raises:
             Missing: The output is unavailable or cannot be parsed.
         """
         text = self.text(command_id, round_number, accept)
-        return self.take(command_id, parse(text), empty_is_known)
+        return self.unwrap(command_id, parse(text), allow_empty)
 
     def read_optional(
-        self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), empty_is_known: bool = True
+        self, command_id: str, parse: Parser[T], round_number: int = 1, accept: ExitCodes = (0,), allow_empty: bool = True
     ) -> T | None:
         """Parse a command's output like read(), but mark the facts as incomplete and return None if that fails.
 
         Use this for commands that a subsystem can do without.
         """
-        return self.optional(lambda: self.read(command_id, parse, round_number, accept, empty_is_known))
+        return self.optional(lambda: self.read(command_id, parse, round_number, accept, allow_empty))
 
     def read_if_present(self, command_id: str, parse: Parser[T]) -> T | None:
         """Parse a command's output whatever its exit code, or return None if there is no usable output.
@@ -316,22 +317,22 @@ class Evidence:
         if (command_id, 2) not in self._outputs:
             return None
         # Entries missing from the second sample only lose their delta, so it never counts as truncated.
-        truncated = set(self.truncated)
-        sample = self.read_optional(command_id, parse, 2, accept)
-        self.truncated = truncated
+        incomplete_before = set(self.incomplete_commands)
+        sample = self.read_optional(command_id, parse, round_number=2, accept=accept)
+        self.incomplete_commands = incomplete_before
         return sample
 
-    def parse_section(self, command_id: str, section: Section | None, parse: Parser[T], empty_is_known: bool = True) -> T | None:
+    def parse_section(self, command_id: str, section: Section | None, parse: Parser[T], allow_empty: bool = True) -> T | None:
         """Parse one section of a command's output, and return the data.
 
         The result is None if the section is absent or cannot be parsed. Only the latter marks the facts as incomplete. An empty section
-        counts as unparsable if `empty_is_known` is False.
+        counts as unparsable if `allow_empty` is False.
         """
         if section is None:
             return None
-        return self.take_optional(command_id, with_absolute_lines(parse(section.text), section), empty_is_known)
+        return self.unwrap_optional(command_id, with_absolute_lines(parse(section.text), section), allow_empty)
 
-    def parse_section_if_any(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
+    def parse_nonblank_section(self, command_id: str, section: Section | None, parse: Parser[T]) -> T | None:
         """Parse one section of a command's output like parse_section(), but treat a blank section as absent and return None."""
         if section is None or not section.text.strip():
             return None
@@ -347,8 +348,8 @@ class Evidence:
             self.note_gap(str(missing))
             return None
 
-    def without_gaps(self) -> Evidence:
-        """Return a separate view of the same output, for reads whose failure should not mark this subsystem as incomplete."""
+    def untracked_copy(self) -> Evidence:
+        """Return a fresh Evidence for the same output, for reads whose failure should not mark this subsystem as incomplete."""
         return Evidence(self._outputs, self.host)
 
     def note_gap(self, reason: str) -> None:
@@ -366,14 +367,13 @@ class Evidence:
         """Return the reasons why the facts are incomplete in one line, or "" if there are none."""
         return "; ".join(self.gaps)
 
-    def require_any(self, facts: Mapping[str, object], default_reason: str, besides: str = "") -> None:
-        """Raise Missing if every field of a subsystem's facts is None.
+    def require_any(self, facts: Mapping[str, object], default_reason: str, ignored_field: str = "") -> None:
+        """Raise Missing if every field of a subsystem's facts, apart from `ignored_field`, is None.
 
         Args:
             default_reason: The exception's message if no reason for missing data has been noted.
-            besides: The name of a field to ignore.
         """
-        if not has_any_value(facts, besides):
+        if not has_any_value(facts, ignored_field):
             raise Missing(self.describe_gaps() or default_reason)
 
 
@@ -410,9 +410,9 @@ def subsystem(name: str, commands: Sequence[str], groups: Sequence[str] = ()) ->
     return declare
 
 
-def has_any_value(facts: Mapping[str, object], besides: str = "") -> bool:
-    """Return whether any field is not None, ignoring the field named by `besides`."""
-    return any(value is not None for field, value in facts.items() if field != besides)
+def has_any_value(facts: Mapping[str, object], ignored_field: str = "") -> bool:
+    """Return whether any field other than `ignored_field` is not None."""
+    return any(value is not None for field, value in facts.items() if field != ignored_field)
 
 
 def not_collected(command_id: str) -> str:
@@ -433,7 +433,7 @@ def sections_by_name(text: str, is_name: Callable[[str], bool] | None = None) ->
     return {section.name: section for section in sections(text, is_name)}
 
 
-_shared_sections = memoised(sections_by_name)
+_cached_sections = memoised(sections_by_name)
 
 
 def is_path(header: str) -> bool:
@@ -544,8 +544,8 @@ def _describe_failure(command_id: str, output: Output, accept: ExitCodes) -> str
 
     `accept` lists the exit codes that count as success; None accepts any.
     """
-    if output.state in _UNFINISHED:
-        return with_detail(f"{command_id} {_UNFINISHED[output.state]}", output.reason)
+    if output.state in _UNFINISHED_STATES:
+        return with_detail(f"{command_id} {_UNFINISHED_STATES[output.state]}", output.reason)
     code = output.exit_code
     if accept is None or code is None or code in accept:
         return ""
@@ -559,7 +559,7 @@ def _describe_failure(command_id: str, output: Output, accept: ExitCodes) -> str
 
 def _was_not_obtained(output: Output) -> bool:
     """Return whether a command was skipped, did not finish, or printed nothing because the shell could not start it."""
-    if output.state in _UNFINISHED:
+    if output.state in _UNFINISHED_STATES:
         return True
     return output.exit_code in (NOT_EXECUTABLE, COMMAND_NOT_FOUND) and not _stdout(output).strip()
 

@@ -156,6 +156,7 @@ def build_each(hosts: Sequence[tuple[Outputs, Mapping[str, Any]]]) -> list[HostF
     all_facts: list[dict[str, Any]] = [{"about": {}} for _host in hosts]
     for name in SUBSYSTEMS:
         for (outputs, host), facts in zip(hosts, all_facts):
+            # A skipped subsystem gets no output, so that its facts come out as unknown.
             visible_outputs = {} if name in host.get("skip", ()) else outputs
             facts[name], facts["about"][name] = build_subsystem(name, visible_outputs, host)
     return cast("list[HostFacts]", all_facts)
@@ -180,53 +181,53 @@ def build_subsystem(name: str, outputs: Outputs, host: Mapping[str, Any]) -> tup
         (facts, collection status). The facts are None if the host lacks the subsystem, the output is unavailable or the builder crashed;
         the status gives the reason.
     """
-    builder = DECLARED_SUBSYSTEMS[name]
+    subsystem = DECLARED_SUBSYSTEMS[name]
     evidence = Evidence(outputs, host)
-    if not _may_have_subsystem(builder, outputs, host):
-        return None, _collection_status(evidence, "not_applicable", f"only collected from hosts in {', '.join(builder.groups)}")
+    if not _may_have_subsystem(subsystem, outputs, host):
+        return None, _collection_status(evidence, "not_applicable", f"only collected from hosts in {', '.join(subsystem.groups)}")
     try:
-        facts = builder.build(evidence)
+        facts = subsystem.build(evidence)
     except NotApplicable as reason:
         return None, _collection_status(evidence, "not_applicable", str(reason))
     except Missing as reason:
         return None, _collection_status(evidence, "unknown", _collection_failure(host) or str(reason))
     except Exception as crash:  # our bug: don't blame the host or lose the other subsystems
         return None, _collection_status(evidence, "unknown", "internal error", _describe_crash(crash))
-    if evidence.gaps or evidence.unparsed:
+    if evidence.gaps or evidence.unparsed_line_count:
         return facts, _collection_status(evidence, "partial", evidence.describe_gaps())
     return facts, _collection_status(evidence, "known", "")
 
 
-def _may_have_subsystem(builder: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> bool:
+def _may_have_subsystem(subsystem: Subsystem, outputs: Outputs, host: Mapping[str, Any]) -> bool:
     """Return whether a subsystem's facts should be built for the host.
 
     A subsystem that is limited to certain groups applies if the host is in one of them, if the host's groups are unknown, or if one of the
     subsystem's commands was collected anyway.
     """
-    if not builder.groups:
+    if not subsystem.groups:
         return True
     groups = set(host.get("groups") or ())
     # A host may have no groups left because it turned out to have no agent.
     groups_are_known = bool(groups or host.get("without_agent"))
-    if not groups_are_known or groups.intersection(builder.groups):
+    if not groups_are_known or groups.intersection(subsystem.groups):
         return True
-    return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in builder.commands)
+    return any((command_id, 1) in outputs or (command_id, 2) in outputs for command_id in subsystem.commands)
 
 
 def _collection_status(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> CollectionStatus:
     """Return a subsystem's collection status, including which commands its builder read and which of them were incomplete."""
-    return _cached_status(state, reason, frozenset(evidence.command_ids), frozenset(evidence.truncated), evidence.unparsed, crash)
+    return _cached_status(state, reason, frozenset(evidence.command_ids), frozenset(evidence.incomplete_commands), evidence.unparsed_line_count, crash)
 
 
 @lru_cache(maxsize=512)
 def _cached_status(
-    state: State, reason: str, command_ids: frozenset[str], truncated: frozenset[str], unparsed: int, crash: str | None
+    state: State, reason: str, command_ids: frozenset[str], incomplete_commands: frozenset[str], unparsed_line_count: int, crash: str | None
 ) -> CollectionStatus:
     """Return a cached CollectionStatus, which the caller must not change.
 
     The status is the same on most hosts, so they share one object.
     """
-    return CollectionStatus(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(truncated), unread=unparsed, crash=crash)
+    return CollectionStatus(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(incomplete_commands), unread=unparsed_line_count, crash=crash)
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:

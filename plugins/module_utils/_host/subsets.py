@@ -58,7 +58,8 @@ def wanted_subsystems(gather_subset: str | Iterable[str], all_subsystems: Iterab
             included.add(_validate_subset(word, subsets))
 
     if "all" in excluded:
-        # Applied first regardless of position: "!min,!all" selects nothing, as in setup.
+        # "!all" leaves "min" and the named subsets, or only "min" if "all" is also listed. Other exclusions apply afterwards, whatever
+        # their position: "!min,!all" selects nothing, as in setup.
         included = {"min"} if "all" in included else included | {"min"}
         excluded.remove("all")
     selected = _expand(included or {"all"}, subsets) - _expand(excluded, subsets)

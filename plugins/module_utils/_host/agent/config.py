@@ -129,15 +129,15 @@ def read_settings(evidence: Evidence) -> Settings | None:
         return None
     if evidence.exit_code(SETTINGS) == COMMAND_NOT_FOUND and not evidence.stdout(SETTINGS).strip():
         return None
-    # The exit code comes from grep.
+    # mn-conf's output is piped through grep, which exits with 1 if no line matches.
     text = evidence.text_optional(SETTINGS, accept=(0, 1))
     if text is None:
         return None
     dumps = sections(text, is_name=lambda name: name in ("local", "default"))
     dump = next((section for section in dumps if section.name), None)
-    values = evidence.parse_section_if_any(SETTINGS, dump, mn_conf.parse)
+    values = evidence.parse_nonblank_section(SETTINGS, dump, mn_conf.parse)
     if dump is None or values is None:
-        if not evidence.ended_early(SETTINGS):
+        if not evidence.ended_early(SETTINGS):  # text_optional() has already reported output that was cut short
             reason = evidence.error_line(SETTINGS) or "the tool printed nothing"
             evidence.note_gap(f"{SETTINGS}: {reason}")
         return None

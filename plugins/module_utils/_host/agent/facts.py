@@ -53,9 +53,9 @@ _LOG = "agent.log"
 # An agent that has been running for longer no longer counts as starting.
 _MAX_START_S = 300
 # ZooKeeper's client logs this every few seconds until it has had its first session.
-_NEVER_CONNECTED = "Session 0x0 for server"
+_NO_SESSION_YET_MESSAGE = "Session 0x0 for server"
 _SHUTDOWN_MESSAGE = re.compile(r"Shutting down the agent|KeeperState is Expired|have been disconnected for .* so exiting")
-_MAX_RETRY_S = 30
+_MAX_ZOOKEEPER_RETRY_INTERVAL_S = 30
 _COLLECTION_LAG_S = 5  # the time allowed between collecting the process list and the log
 # A failure of the minions, the agent's second process. Exit code 143 is excluded: it is the SIGTERM of an orderly stop.
 _MINIONS_EXIT = re.compile(r"minions-start`* exited with error code (?!143$|0$)")
@@ -87,7 +87,7 @@ def build(evidence: Evidence) -> Agent:
     packages = read_packages(evidence)
     config = read_config(evidence)
     settings = read_settings(evidence)
-    history = read_history(evidence, bool(processes["running"])) if has_agent else blank(History)
+    history = read_history(evidence, is_running=bool(processes["running"])) if has_agent else blank(History)
     log = log_summary.read(evidence, _LOG) if has_agent else None
     log_lacks_end = log_summary.lacks_end(evidence, _LOG)
     summary = None if log is None else log_summary.summarise(log, log_lacks_end, skip_event_logs=True)
@@ -201,8 +201,8 @@ def _is_starting(evidence: Evidence, processes: AgentProcess, log: logs.Log | No
     if evidence.generation == "legacy" and log_summary.has_event_log(log):
         records_since_launch = logged_within(uptime_s + _COLLECTION_LAG_S)
         return not any(map(_is_start_event, records_since_launch))
-    recent_records = logged_within(min(uptime_s, _MAX_RETRY_S))
-    return any(_NEVER_CONNECTED in record["message"] for record in recent_records)
+    recent_records = logged_within(min(uptime_s, _MAX_ZOOKEEPER_RETRY_INTERVAL_S))
+    return any(_NO_SESSION_YET_MESSAGE in record["message"] for record in recent_records)
 
 
 def _seconds_since_shutdown_began(processes: AgentProcess, log: logs.Log | None) -> float | None:
@@ -262,17 +262,20 @@ class Metadata(TypedDict):
     nova_result: Annotated[str | None, "The result of connecting to Nova, such as open, refused or timeout; null if not tried."]
 
 
-_CONNECT = "agent.nova_connect"
+_NOVA_CONNECT = "agent.nova_connect"
 
 
-_ASSIGN_TYPE = "/sys/class/net/metadata/addr_assign_type"
+_MAC_ASSIGN_TYPE_FILE = "/sys/class/net/metadata/addr_assign_type"
 _NET_ADDR_SET = "3"  # the kernel's addr_assign_type for a MAC address that a program has set
 
 
-@subsystem("metadata", [RESOURCES, _CONNECT], groups=["compute", "gateway"])
+@subsystem("metadata", [RESOURCES, _NOVA_CONNECT], groups=["compute", "gateway"])
 def build_metadata(evidence: Evidence) -> Metadata:
-    """Build the facts about the agent's metadata proxy: its interface towards the VMs, and its connection to Nova."""
-    assign_type = read_resources(evidence).get(_ASSIGN_TYPE)
+    """Build the facts about the agent's metadata proxy: its interface towards the VMs, and its connection to Nova.
+
+    The interface's addr_assign_type in sysfs shows whether a program, such as udev, has replaced its MAC address.
+    """
+    assign_type = read_resources(evidence).get(_MAC_ASSIGN_TYPE_FILE)
     return Metadata(
         address_was_set=None if assign_type is None else assign_type.strip() == _NET_ADDR_SET,
         nova_result=_nova_result(evidence),
@@ -284,9 +287,9 @@ def _nova_result(evidence: Evidence) -> str | None:
 
     The result is None if the test was not run, its output is unusable, or the host has no tool to connect with.
     """
-    if not evidence.was_collected(_CONNECT, round_number=2):
+    if not evidence.was_collected(_NOVA_CONNECT, round_number=2):
         return None
-    attempts = evidence.read_optional(_CONNECT, daemons.parse_connect, round_number=2, accept=None)
+    attempts = evidence.read_optional(_NOVA_CONNECT, daemons.parse_connect, round_number=2, accept=None)
     if not attempts or attempts[0]["result"] == "no_tool":
         return None
     return attempts[0]["result"]

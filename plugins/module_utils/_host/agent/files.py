@@ -64,10 +64,10 @@ class _Requirement(NamedTuple):
     groups: tuple[str, ...]
 
 
-_COMMAND = "agent.files"
+_LIST_FILES = "agent.files"
 
 
-_FILE = re.compile(r"(-?[0-9]{1,19}) ([0-9]{1,19}) ([0-7]{1,5}) (\S{1,256}) (/.{1,1000})")
+_STAT_LINE = re.compile(r"(-?[0-9]{1,19}) ([0-9]{1,19}) ([0-7]{1,5}) (\S{1,256}) (/.{1,1000})")
 # The locations of each service's files. The first match wins.
 _LOCATIONS = {
     "bgp": r"/etc/(?:quagga|frr)/|/var/log/quagga/|/var/log/midolman/quagga\.",
@@ -77,7 +77,7 @@ _LOCATIONS = {
     "cassandra": r"/etc/cassandra/|/var/(?:log|lib)/cassandra/",
 }
 # An opt-in tool's undo directory, /var/run/midonet-undo.RUN.TOOL, or a file in it. The debug tool's directory has no RUN part.
-_TOOL_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
+_UNDO_PATH = re.compile(r"(?P<directory>/var/run/midonet-undo(?:\.\w+)?\.(?P<tool>\w+))(?P<file>/timer|/undo)?")
 _UNDONE_BY: dict[str, UndoneBy] = {"/timer": "timer", "/undo": "script", "": "nothing"}
 _REQUIREMENTS = (
     _Requirement("agent", ("midolman.conf",), groups=("compute", "gateway")),
@@ -89,21 +89,23 @@ _REQUIREMENTS = (
 )
 
 
-@subsystem("files", [_COMMAND])
+@subsystem("files", [_LIST_FILES])
 def build(evidence: Evidence) -> Files:
     """Build the facts about the host's files: which exist, which its services require, and which opt-in tools left behind.
+
+    An opt-in tool, such as debug logging or a capture, keeps a directory /var/run/midonet-undo.* until its changes are undone.
 
     Raises:
         Missing: The file listing is unavailable.
     """
-    listed_files = evidence.read(_COMMAND, parse_file_status, accept=(0, 1), empty_is_known=False)
-    errors = evidence.stderr(_COMMAND)
+    listed_files = evidence.read(_LIST_FILES, parse_file_status, accept=(0, 1), allow_empty=False)
+    errors = evidence.stderr(_LIST_FILES)
     for line in errors.splitlines():
         if line.strip():
-            evidence.note_gap(f"{_COMMAND}: {first_line(line.strip())}")
-    files = [file for file in listed_files if not _TOOL_PATH.fullmatch(file["path"])]
+            evidence.note_gap(f"{_LIST_FILES}: {first_line(line.strip())}")
+    files = [file for file in listed_files if not _UNDO_PATH.fullmatch(file["path"])]
     # A file may still exist in an unreadable directory, or in the truncated part of the list.
-    list_is_complete = "Permission denied" not in errors and _COMMAND not in evidence.truncated
+    list_is_complete = "Permission denied" not in errors and _LIST_FILES not in evidence.incomplete_commands
     return Files(found=files, needed=_needed_files(files, set(evidence.groups), list_is_complete), tools=_find_opt_in_tools(listed_files))
 
 
@@ -115,7 +117,7 @@ def _find_opt_in_tools(files: list[File]) -> list[OptInTool]:
     """
     tools = []
     for file in files:
-        match = _TOOL_PATH.fullmatch(file["path"])
+        match = _UNDO_PATH.fullmatch(file["path"])
         if match:
             undone_by = _UNDONE_BY[match["file"] or ""]
             tools.append(OptInTool(directory=match["directory"], tool=match["tool"], undone_by=undone_by, age_s=file["age_s"]))
@@ -124,7 +126,7 @@ def _find_opt_in_tools(files: list[File]) -> list[OptInTool]:
 
 def log_ages(evidence: Evidence) -> dict[str, int]:
     """Return the seconds since each of the host's listed log files was modified, by path."""
-    files = parse_file_status(evidence.without_gaps().stdout(_COMMAND)).data
+    files = parse_file_status(evidence.untracked_copy().stdout(_LIST_FILES)).data
     return {file["path"]: file["age_s"] for file in files if file["kind"] == "log" and file["age_s"] is not None}
 
 
@@ -145,7 +147,7 @@ def parse_file_status(text: str) -> Parsed[list[File]]:
     for line in body:
         if not line.text.strip():
             continue
-        match = _FILE.fullmatch(line.text)
+        match = _STAT_LINE.fullmatch(line.text)
         if match is None:
             scan.reject(line)
         elif not line.terminated:

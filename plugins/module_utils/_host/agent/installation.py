@@ -126,6 +126,6 @@ def _parse_package(line: str) -> ListedPackage | None:
     if match is None:
         return None
     name, version, state = match.groups()
-    # dpkg's first letter is the desired state, and its second the actual one.
+    # rpm's lines end in "installed". dpkg's first letter is the desired state, and its second the actual one.
     installed = state == "installed" or state[1:2] == "i"
     return ListedPackage(name=name, version=version or None, installed=installed)

@@ -135,7 +135,7 @@ def _throughput(measures: list[Measure]) -> Throughput | None:
         deltas = [_last_delta(series) for name, series in series_by_name.items() if name.endswith(name_suffixes)]
         if not deltas or None in deltas:
             return None
-        return sum(filter(None, deltas))
+        return sum(increase for increase in deltas if increase is not None)
 
     # Any one worker's counter gives the times of the reports.
     reports = next((series for name, series in series_by_name.items() if name.endswith(".packetsProcessed")), None)

@@ -55,7 +55,7 @@ def parse(text: str) -> Parsed[dict[str, str]]:
     # Without any setting in a section or block, the whole text may be an error message.
     has_dotted_name = any("." in name for name in reader.values)
     if not has_dotted_name and error_message(strip_ansi(text)):
-        return outcome(text, {}, False, [], scan.error)
+        return outcome(text, {}, understood=False, unparsed=[], error=scan.error)
     return scan.result(reader.values, understood)
 
 
@@ -127,7 +127,8 @@ def servers(value: str, port: int) -> list[str]:
 def _with_port(server: str, default_port: int) -> str:
     """Append the default port unless the server already has one, putting a bare IPv6 address in brackets."""
     ends_in_number = server.rpartition(":")[2].isdecimal()
-    if ends_in_number and (server.count(":") == 1 or "]:" in server):
+    has_port_separator = server.count(":") == 1 or "]:" in server  # "host:port" or "[IPv6]:port"
+    if ends_in_number and has_port_separator:
         return server
     is_bare_ipv6 = ":" in server and "[" not in server
     if is_bare_ipv6:

@@ -35,7 +35,7 @@ _TOKEN = re.compile(
     r'|(?P<triple>""".{0,100000}?""")|(?P<string>"(?:[^"\\\n]|\\.){0,100000}")|(?P<sign>[{}\[\]=:,])|(?P<plain>[^\s{}\[\]=:,#"]+)',
     re.DOTALL,
 )
-_NUMBER = re.compile(r"-?[0-9]{1,19}")
+_INTEGER = re.compile(r"-?[0-9]{1,19}")
 _DECIMAL = re.compile(r"-?[0-9]{1,17}(?:\.[0-9]{1,17})?(?:[eE][+-]?[0-9]{1,3})?")
 _KEYWORDS = {"true": True, "false": False, "null": None}
 _ESCAPE = re.compile(r'\\(["\\/bfnrt]|u[0-9a-fA-F]{4})')
@@ -87,15 +87,15 @@ def parse(text: str) -> Parsed[dict[str, Any]]:
     text = strip_ansi(text)
     error = error_message(text, ("[mn-conf]",))
     if error:
-        return outcome(text, {}, False, [], error)
+        return outcome(text, {}, understood=False, unparsed=[], error=error)
     reader = _Reader(text)
     unparsed: list[UnparsedLine] = []
     try:
         reader.read()
     except _SyntaxError as problem:
         unparsed.append(_unparsed_line_at(text, problem.offset))
-    complete = text.endswith("\n") or reader.ends_with_brace
-    understood = bool(reader.values) or reader.has_object
+    complete = text.endswith("\n") or reader.ends_with_outermost_brace
+    understood = bool(reader.values) or reader.has_complete_object
     return outcome(text, reader.values, understood, unparsed, truncated=not complete)
 
 
@@ -104,12 +104,12 @@ class _Reader:
 
     def __init__(self, text: str) -> None:
         self.values: dict[str, Any] = {}
-        self.has_object = False  # whether a complete object was read, even an empty one
-        self.ends_with_brace = False
+        self.has_complete_object = False  # whether a complete object was read, even an empty one
+        self.ends_with_outermost_brace = False
         self._text = text
         self._offset = 0
         self._path: list[str] = []  # the parts of the current object's dotted name
-        self._outer_depths: list[int] = []  # for each open brace, the length of the path outside it
+        self._enclosing_path_lengths: list[int] = []  # for each open brace, the length of the path outside it
 
     def read(self) -> None:
         """Read all settings into `values`, whether or not the whole text is enclosed in braces.
@@ -119,7 +119,7 @@ class _Reader:
         """
         while True:
             token = self._next_token()
-            is_inside_object = bool(self._outer_depths)
+            is_inside_object = bool(self._enclosing_path_lengths)
             if token.kind == "end" and not is_inside_object:
                 return
             if token.is_separator:
@@ -127,7 +127,7 @@ class _Reader:
             if token.is_name:
                 self._read_member(token)
             elif token.text == "{" and not is_inside_object and not self.values:
-                self._open_object([])
+                self._open_object(names=[])  # the optional brace around the whole text
             elif token.text == "}" and is_inside_object:
                 self._close_object()
             else:
@@ -155,14 +155,15 @@ class _Reader:
 
     def _open_object(self, names: list[str]) -> None:
         """Enter an object after its "{", adding the parts of its dotted name to the current path."""
-        self._outer_depths.append(len(self._path))
+        self._enclosing_path_lengths.append(len(self._path))
         self._path += names
 
     def _close_object(self) -> None:
         """Leave the innermost object after its "}", restoring the path of the enclosing one."""
-        del self._path[self._outer_depths.pop() :]
-        self.has_object = True
-        self.ends_with_brace = not self._outer_depths
+        enclosing_length = self._enclosing_path_lengths.pop()
+        del self._path[enclosing_length:]
+        self.has_complete_object = True
+        self.ends_with_outermost_brace = not self._enclosing_path_lengths
 
     def _read_member(self, first_token: _Token) -> None:
         """Read a setting ("name = value") or the start of an object ("name {" or "name = {"), given the name's first token."""
@@ -176,7 +177,7 @@ class _Reader:
             self._open_object(names)
         else:
             self._read_value(".".join([*self._path, *names]))
-        self.ends_with_brace = False
+        self.ends_with_outermost_brace = False
 
     def _read_name(self, token: _Token) -> list[str]:
         """Consume the dotted name that starts with `token`, and return its parts; a dot inside quotes does not split."""
@@ -251,7 +252,7 @@ def _scalar(tokens: list[_Token]) -> Any:
 
 def _literal(word: str) -> Any:
     """Convert an unquoted word to a number, a boolean or None (for "null"), or return it unchanged if it is none of these."""
-    if _NUMBER.fullmatch(word):
+    if _INTEGER.fullmatch(word):
         return int(word)
     if _DECIMAL.fullmatch(word) and math.isfinite(float(word)):
         return float(word)

@@ -104,7 +104,7 @@ def read_agent_process(evidence: Evidence) -> AgentProcess:
     newest = min(agents, key=lambda process: process["age_s"] or 0, default=None)
     has_watchdog = any(identify_program(process["command"]) == "watchdog" for process in processes)
     # A process that was not found may be in the truncated part of the list.
-    list_is_complete = daemons.PROCESSES not in evidence.truncated
+    list_is_complete = daemons.PROCESSES not in evidence.incomplete_commands
     return AgentProcess(
         running=bool(agents) if agents or list_is_complete else None,
         count=len(agents) if list_is_complete else None,

@@ -27,7 +27,7 @@ def read_hosts(evidence: Evidence) -> list[Host] | None:
     if not evidence.was_collected(HOSTS):
         return None
     if evidence.exit_code(HOSTS) == 0 and not evidence.stdout(HOSTS).strip():
-        return None
+        return None  # the command prints nothing if mm-ctl cannot list hosts
     return evidence.read_optional(HOSTS, parse_mm_ctl)
 
 
@@ -75,7 +75,7 @@ _CTL_ERROR = re.compile(
     r"|Command failed.*|.*ERROR: .*|Exception in thread .*|This command should be executed by root\.|.*command not found.*|.*No such file.*"
     r"|org\.apache\.commons\.cli\.\S*Exception.*|.*Unrecognized option.*"
 )
-_STACK = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: )\S.*")
+_STACK_TRACE_LINE = re.compile(r"(?:at |\.\.\. [0-9]+ more|Caused by: )\S.*")
 
 
 def parse_mm_ctl(text: str) -> Parsed[list[Host]]:
@@ -95,7 +95,7 @@ def parse_mm_ctl(text: str) -> Parsed[list[Host]]:
     hosts: list[Host] = []
     succeeded = False
     for line, stripped in scan.complete_lines(reject_truncated=False):
-        in_stack_trace = bool(scan.error) and _STACK.fullmatch(stripped) is not None
+        in_stack_trace = bool(scan.error) and _STACK_TRACE_LINE.fullmatch(stripped) is not None
         if heading := _HOST.fullmatch(stripped):
             host_id, local_mark = heading.groups()
             hosts.append(Host(id=host_id, local=local_mark is not None, name=None, alive=None, addresses=[], bindings=[]))
@@ -228,7 +228,8 @@ _TRACE_ERROR = re.compile(rf"\[mm-trace\] .*|{_SHELL_ERROR}")
 def parse_mm_trace(text: str) -> Parsed[list[Tracer]]:
     """Parse the output of `mm-trace list` into the agent's packet tracers.
 
-    Each tracer is printed as the command that created it. The output is empty if there are none.
+    Each tracer is printed as the command that created it. The output is empty if there are none. The confirmation "Removed N tracer(s)"
+    is also accepted as valid output.
 
     Example:
         mm-trace --debug --limit 100 --ip-protocol 6 --ip-src 10.0.0.1 --dst-port 80

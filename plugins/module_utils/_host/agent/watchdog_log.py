@@ -73,11 +73,11 @@ SAME_RESTART_S = 60
 _UNREADABLE_FILE = re.compile(r"(?i)no such file|cannot open|can't open|permission denied")
 _DIED = re.compile(r"[Cc]hild .{0,40}?(?:died|exited) with (?:exit )?(?:status|code):? ?(-?[0-9]{1,6})")
 # Excludes a requested shutdown: "Child received SIGTERM and exited gracefully".
-_KILLED = re.compile(r"[Cc]hild .{0,40}?received signal:? ?([0-9]{1,2})\b")
+_KILLED_BY_SIGNAL = re.compile(r"[Cc]hild .{0,40}?received signal:? ?([0-9]{1,2})\b")
 _UNRESPONSIVE = re.compile(r"[Cc]hild .{0,40}?(?:is unresponsive|not responding)")
 _STARTED = re.compile(r"(?:[Ss]pawned|Started) child")
-_STOP_REQUESTED = "Signal received"
-_TERMINATED = "received SIGTERM"
+_STOP_REQUEST_MESSAGE = "Signal received"
+_SIGTERM_MESSAGE = "received SIGTERM"
 _JVM_ERROR = re.compile(
     r"Unrecognized (?:VM )?option|Invalid (?:maximum|initial) heap size|Could not reserve enough space|Could not find or load main class"
     r"|There is insufficient memory|java\.lang\.\w{1,60}Error\b|Exception in thread .main.|Exception thrown by the agent"
@@ -194,13 +194,13 @@ class _Reader:
         self.messages_since_start: list[str] = []  # the watchdog's messages about its latest child
         self._started_s: float | None = None
         self._clock = clock
-        self._deaths_since_error = 0
+        self._exits_since_jvm_error = 0
 
     def add_child_output(self, line: str) -> None:
         """Read a line from the agent's start script or JVM, keeping the last fatal JVM error and the last few distinct unusual lines."""
         if _JVM_ERROR.search(line, 0, _MAX_LENGTH):
             self.log["jvm_error"] = line.strip("# \t")[:200]
-            self._deaths_since_error = 0
+            self._exits_since_jvm_error = 0
         if line.strip() and not _ROUTINE_OUTPUT.match(line):
             text = line.strip()[:200]
             earlier_lines = [other for other in self.log["last_output"] if other != text]
@@ -221,10 +221,10 @@ class _Reader:
         if event is not None:
             self.log["events"].append({**event, "time_s": _parse_timestamp(message, self._clock)})
             if event["event"] == "died":
-                self._deaths_since_error += 1
+                self._exits_since_jvm_error += 1
                 self._forget_old_output(self.log["events"][-1]["time_s"])
-        # The error only explains the first death after it.
-        if self._deaths_since_error > 1 or "SIGTERM" in message:
+        # A JVM error only explains the first exit after it, and never an exit that SIGTERM caused.
+        if self._exits_since_jvm_error > 1 or "SIGTERM" in message:
             self.log["jvm_error"] = None
 
     def _forget_old_output(self, died_s: float | None) -> None:
@@ -234,6 +234,7 @@ class _Reader:
 
 
 def _strip_timestamp(message: str) -> str:
+    """Remove a leading time, such as "2026-11-22 22:01:07 ", from a watchdog message."""
     return message.lstrip("0123456789-:, ")
 
 
@@ -260,7 +261,7 @@ def _find_last_exit(messages: list[str], clock: logtime.HostTime | None) -> Chil
 
 def _reports_exit(message: str) -> bool:
     """Return whether a watchdog message reports that the agent exited, including an orderly exit on SIGTERM."""
-    if _TERMINATED in message:
+    if _SIGTERM_MESSAGE in message:
         return True
     event = _parse_event(_strip_timestamp(message))
     return event is not None and event["event"] == "died"
@@ -273,14 +274,14 @@ def _cause_of_exit(text: str) -> EndedBy:
         "request" if the service was stopped, "watchdog" if the watchdog killed a hung agent, "signal" for any other fatal signal, and
         "exit" if the agent exited by itself.
     """
-    if _STOP_REQUESTED in text:
+    if _STOP_REQUEST_MESSAGE in text:
         return "request"
-    killed = _KILLED.search(text)
+    killed = _KILLED_BY_SIGNAL.search(text)
     # The watchdog also logs "unresponsive" for a child that has just died. So only blame it for SIGTERM or SIGKILL (9), which it sends.
-    may_be_watchdog_signal = _TERMINATED in text or (killed is not None and killed[1] == "9")
+    may_be_watchdog_signal = _SIGTERM_MESSAGE in text or (killed is not None and killed[1] == "9")
     if may_be_watchdog_signal and _UNRESPONSIVE.search(text):
         return "watchdog"
-    if _TERMINATED in text:
+    if _SIGTERM_MESSAGE in text:
         return "request"
     return "signal" if killed else "exit"
 
@@ -293,7 +294,7 @@ def _parse_event(message: str) -> Event | None:
     """
     if died := _DIED.search(message):
         return Event(event="died", time_s=None, status=int(died[1]))
-    if killed := _KILLED.search(message):
+    if killed := _KILLED_BY_SIGNAL.search(message):
         return Event(event="died", time_s=None, status=128 + int(killed[1]))
     if _UNRESPONSIVE.search(message):
         return Event(event="unresponsive", time_s=None, status=None)

@@ -43,8 +43,8 @@ def parse(text: str) -> Parsed[Response]:
     response["status"] = int(status.group(1))
     response["server"] = headers.get("server")
     rest = message[1 + len(header_lines) :]
-    # An empty line ends the headers.
-    if not rest or rest[0].text:
+    headers_end_with_empty_line = bool(rest) and not rest[0].text
+    if not headers_end_with_empty_line:
         return scan.result(response, understood=True, incomplete=True)
     response["body"] = _classify_body(rest[1:], headers, scan)
     return scan.result(response, understood=True)
@@ -84,7 +84,9 @@ def _read_headers(header_lines: list[Line], scan: Scan) -> dict[str, str]:
         if header:
             name, value = header.groups()
             headers.setdefault(name.lower(), value.strip())
-        elif not headers or line.text[0] not in " \t":
+            continue
+        continues_previous_header = bool(headers) and line.text[0] in " \t"
+        if not continues_previous_header:
             scan.reject(line)
     return headers
 

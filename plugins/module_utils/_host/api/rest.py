@@ -27,7 +27,7 @@ from ..parsing import json_text
 from ..parsing.json_text import get_int, get_str
 from ..parsing.lines import first_unparsed, list_outcome, outcome
 from ..parsing.parsed import NOT_UNDERSTOOD, PARTIAL, TOOL_ERROR, Parsed
-from ..parsing.parsed import OK as UNDERSTOOD
+from ..parsing.parsed import OK as PARSED_OK
 from ..parsing.sections import Section, spans, with_absolute_lines, without_codes
 from . import http_response
 
@@ -92,9 +92,9 @@ class Responses:
         self.complete_paths: set[str] = set()  # the paths whose bodies read_object() has parsed completely
         for command_id in COMMANDS:
             if evidence.was_collected(command_id):
-                self._index_responses(command_id, 1)
-        if evidence.was_collected(_RETIRED_PATH_COMMAND, 2):
-            self._index_responses(_RETIRED_PATH_COMMAND, 2)
+                self._index_responses(command_id, round_number=1)
+        if evidence.was_collected(_RETIRED_PATH_COMMAND, round_number=2):
+            self._index_responses(_RETIRED_PATH_COMMAND, round_number=2)
 
     def get(self, path: str) -> Response | None:
         """Return the response for a path such as "/hosts", or for "login", or None if it was not requested."""
@@ -113,7 +113,8 @@ class Responses:
         responses_by_id = {match[1]: self._by_path[match[0]] for match in matches}
         detail_count = sum(response.command_id == DETAILS for response in responses_by_id.values())
         if detail_count >= _MAX_DETAILS:
-            self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {template.split('/')[1]}")
+            collection = template.split("/")[1]  # such as "routers"
+            self._evidence.note_gap(f"{DETAILS} is limited to {_MAX_DETAILS} {collection}")
         return {uuid: response.path for uuid, response in responses_by_id.items() if status in (None, response.status)}
 
     def read_object(self, path: str, parse: Parser[T]) -> T | None:
@@ -129,9 +130,9 @@ class Responses:
         if response.status != OK:
             self._evidence.note_gap(f"{response.command_id}: {path}: {_describe_failure(response.status, parsed)}")
             return None
-        if parsed.state == UNDERSTOOD:
+        if parsed.state == PARSED_OK:
             self.complete_paths.add(path)
-        return self._evidence.take_optional(response.command_id, with_absolute_lines(parsed, body), empty_is_known=False)
+        return self._evidence.unwrap_optional(response.command_id, with_absolute_lines(parsed, body), allow_empty=False)
 
     def _index_responses(self, command_id: str, round_number: int) -> None:
         """Index the responses in one command's output by path, and mark the facts as incomplete if the login failed.
@@ -151,7 +152,9 @@ class Responses:
             head = text[start : min(end, start + _MAX_HEAD_LENGTH)]
             status, body_in_head, body_line = http_response.split(head)
             body_start = start + len(head) - len(body_in_head)
-            self._by_path[path] = Response(command_id, path, status, text, slice(body_start, end), first_line + body_line - 1)
+            self._by_path[path] = Response(
+                command_id, path, status, command_output=text, body_span=slice(body_start, end), body_line=first_line + body_line - 1
+            )
         login = self.get("login")
         if login is not None and login.status != OK:
             self._evidence.note_gap(f"{command_id}: API login failed ({login.status or 'no response'})")
@@ -185,7 +188,7 @@ def read_objects(text: str, convert: Callable[[Record], T | None]) -> Parsed[lis
     for value in reader.values():
         is_whole_body = not reader.is_in_list and not converted
         if is_whole_body and (error := _api_error(value)):
-            return outcome(text, [], False, [], error)
+            return outcome(text, [], understood=False, unparsed=[], error=error)
         result = convert(value) if isinstance(value, dict) else None
         if result is None:
             reader.reject()
@@ -197,18 +200,18 @@ def read_objects(text: str, convert: Callable[[Record], T | None]) -> Parsed[lis
 def _read_single_object(text: str, convert: Callable[[Record], T | None], default: T) -> Parsed[T]:
     """Parse and convert a JSON body that must hold exactly one object; otherwise the result is a failure with `default` as its data."""
     parsed = read_objects(text, convert)
-    if parsed.state not in (UNDERSTOOD, PARTIAL):
+    if parsed.state not in (PARSED_OK, PARTIAL):
         return Parsed(parsed.state, default, parsed.unparsed, parsed.error)
     if len(parsed.data) != 1:
         return Parsed(NOT_UNDERSTOOD, default, parsed.unparsed or first_unparsed(text), parsed.error)
     return Parsed(parsed.state, parsed.data[0], parsed.unparsed, parsed.error)
 
 
-def _api_error(record: Record) -> str | None:
+def _api_error(json_object: Record) -> str | None:
     """Return "code: message" if a JSON object is an API error, or else None; an object with an ID is a resource, not an error."""
-    message = get_str(record, "message")
-    code = get_int(record, "code")
-    if message is None or code is None or "id" in record:
+    message = get_str(json_object, "message")
+    code = get_int(json_object, "code")
+    if message is None or code is None or "id" in json_object:
         return None
     return f"{code}: {message[:200]}"
 
@@ -220,7 +223,7 @@ def parse_rest_hosts(text: str) -> Parsed[list[str]]:
 
         [{"id": "2ff0…", "name": "gateway1", "alive": true, "addresses": ["10.0.0.1"], …}]
     """
-    return read_objects(text, lambda record: get_str(record, "id") if "alive" in record else None)
+    return read_objects(text, lambda json_object: get_str(json_object, "id") if "alive" in json_object else None)
 
 
 class Application(TypedDict):
@@ -241,17 +244,17 @@ def parse_rest_application(text: str) -> Parsed[Application]:
     return _read_single_object(text, _application, Application(version=None, uri=None, resources=[], templates=[]))
 
 
-def _application(record: Record) -> Application | None:
+def _application(json_object: Record) -> Application | None:
     """Convert the API's root document, or return None if the object has neither links nor a URI.
 
     Every string field except "uri" and "version" is a link: to a collection ("hosts"), or a URL template ("portTemplate").
     """
-    links = sorted(name for name, value in record.items() if isinstance(value, str) and name not in ("uri", "version"))
-    if not links and "uri" not in record:
+    links = sorted(name for name, value in json_object.items() if isinstance(value, str) and name not in ("uri", "version"))
+    if not links and "uri" not in json_object:
         return None
     return Application(
-        version=get_str(record, "version"),
-        uri=get_str(record, "uri"),
+        version=get_str(json_object, "version"),
+        uri=get_str(json_object, "uri"),
         resources=[name for name in links if not name.endswith("Template")],
         templates=[name[: -len("Template")] for name in links if name.endswith("Template")],
     )
@@ -278,12 +281,12 @@ def parse_rest_system_state(text: str) -> Parsed[SystemState]:
     return _read_single_object(text, _system_state, SystemState(active=None, writable=None, version=None))
 
 
-def _system_state(record: Record) -> SystemState | None:
+def _system_state(json_object: Record) -> SystemState | None:
     """Convert the JSON object of /system_state, or return None if it has neither a state nor an availability."""
-    if "state" not in record and "availability" not in record:
+    if "state" not in json_object and "availability" not in json_object:
         return None
     return SystemState(
-        active=_STATES.get(get_str(record, "state") or ""),
-        writable=_AVAILABILITIES.get(get_str(record, "availability") or ""),
-        version=get_str(record, "version") or get_str(record, "writeVersion"),
+        active=_STATES.get(get_str(json_object, "state") or ""),
+        writable=_AVAILABILITIES.get(get_str(json_object, "availability") or ""),
+        version=get_str(json_object, "version") or get_str(json_object, "writeVersion"),
     )

@@ -19,7 +19,7 @@ from . import http_response, rest
 from .rest import DETAILS, LISTS, NOT_FOUND, OK, UNAUTHORIZED, Response, Responses
 
 ServerKind = Literal["tomcat", "cluster"]
-Culprit = Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"]
+LoginFailureCause = Literal["identity_service", "silence", "credentials", "own_credentials", "role", "token", "other"]
 
 
 class Config(TypedDict):
@@ -39,7 +39,7 @@ class Login(TypedDict):
     http_status: Annotated[int | None, "HTTP status of the login request."]
     accepted: Annotated[bool | None, "The login succeeded."]
     blamed: Annotated[
-        Culprit | None,
+        LoginFailureCause | None,
         "Why the login failed: identity_service (Keystone is unreachable), silence (no response), credentials, own_credentials (Keystone "
         "rejects the API's own), role (not an admin), token or other; null on success.",
     ]
@@ -74,16 +74,16 @@ class _Server(NamedTuple):
     running: bool | None
 
 
-class _Probe(NamedTuple):
+class _ProbeResult(NamedTuple):
     """The outcome of the anonymous request to the API's root."""
 
-    answers: bool | None
-    no_response: daemons.NoResponse | None = None
+    responds: bool | None
+    no_response_reason: daemons.NoResponse | None = None
     response: http_response.Response | None = None
 
 
-_HTTP = "api.http"
-_KEYSTONE = "api.keystone"
+_ANONYMOUS_REQUEST = "api.http"
+_FAKE_TOKEN_REQUEST = "api.keystone"
 _CONFIG = "api.config"
 _LOG = "api.log"
 
@@ -99,11 +99,11 @@ _ERROR_MESSAGE = re.compile(r'"message" ?: ?"([^"]{1,200})"')
 # An API that is waiting for ZooKeeper logs this at least every thirty seconds.
 _RECENT_S = 150
 # A shutdown message only counts if it is this close to the log's last record.
-_SHUTDOWN_S = 120
+_SHUTDOWN_WINDOW_S = 120
 _SERVER_KINDS: tuple[ServerKind, ...] = ("cluster", "tomcat")
 KEYSTONE_UNREACHABLE = ("Connection to Keystone failed", "Could not connect to Keystone")
-# The API's login errors, by culprit. The first match wins.
-_LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
+# The API's login errors, by cause. The first match wins.
+_LOGIN_ERRORS: dict[LoginFailureCause, tuple[str, ...]] = {
     "identity_service": KEYSTONE_UNREACHABLE,
     # Keystone returns 404 for an unknown token; the wording varies by release.
     "token": ("code=404", "Authentication error", "Token not found", "token has expired"),
@@ -111,7 +111,7 @@ _LOGIN_ERRORS: dict[Culprit, tuple[str, ...]] = {
 }
 
 
-@subsystem("api", [_HTTP, _KEYSTONE, _CONFIG, _LOG, LISTS, DETAILS], groups=["api"])
+@subsystem("api", [_ANONYMOUS_REQUEST, _FAKE_TOKEN_REQUEST, _CONFIG, _LOG, LISTS, DETAILS], groups=["api"])
 def build(evidence: Evidence) -> Api:
     """Build the facts about the REST API on this host: its process, configuration, log, and responses with and without a login.
 
@@ -135,26 +135,26 @@ def build(evidence: Evidence) -> Api:
         session_lost=None if log is None else _ends_with_session_loss(log),
         kind=server.kind,
         service=_service_name(evidence, log),
-        answers=probe.answers,
-        probe_failure=daemons.describe_no_response(probe.no_response, server.running),
+        answers=probe.responds,
+        probe_failure=daemons.describe_no_response(probe.no_response_reason, server.running),
         http_status=status,
-        http_json=_is_json(probe.response, evidence.ended_early(_HTTP)),
+        http_json=_is_json(probe.response, truncated=evidence.ended_early(_ANONYMOUS_REQUEST)),
         open=status == OK if status in (OK, UNAUTHORIZED) else None,
         reads_database=_reads_database(evidence, responses),
         host_ids=_host_ids(evidence),
-        login=_read_login(evidence, responses) or _keystone_failure(evidence.without_gaps(), status),
+        login=_read_login(evidence, responses) or _keystone_failure(evidence.untracked_copy(), status),
         system_state=responses.read_object("/system_state", rest.parse_rest_system_state),
         application=responses.read_object("/", rest.parse_rest_application),
         config=config,
         log=None if log is None else log_summary.summarise(log, log_summary.lacks_end(evidence, _LOG), skip_event_logs=True),
         trouble=None,
     )
-    if probe.no_response is None:
-        api["trouble"] = _problem_with_response(api, evidence.stdout(_HTTP), log)
+    if probe.no_response_reason is None:
+        api["trouble"] = _problem_with_response(api, evidence.stdout(_ANONYMOUS_REQUEST), log)
         if _reached_other_server(api):
             api["probe_failure"] = "the local request reached a web server without the API"
     elif server.running and _waits_for_zookeeper(log):
-        # A server that starts without ZooKeeper opens its port late (5.x) or at once (before), and waits.
+        # While it waits, 5.x refuses connections, and older releases accept them but do not respond. Neither is a fault of the probe.
         api["answers"] = False
         api["probe_failure"] = None
         api["trouble"] = "is waiting for ZooKeeper"
@@ -177,7 +177,7 @@ def _server_process(evidence: Evidence) -> _Server:
     for kind in _SERVER_KINDS:
         if any(identify_program(process["command"]) == kind for process in processes):
             return _Server(kind, running=True)
-    if daemons.PROCESSES in evidence.truncated:
+    if daemons.PROCESSES in evidence.incomplete_commands:
         return _Server(kind=None, running=None)  # the server may be in the truncated part of the list
     return _Server(kind=None, running=False)
 
@@ -277,30 +277,30 @@ def parse_web_xml(text: str) -> Parsed[dict[str, str]]:
             name = tag.text
         elif tag.name == "param-value" and name:
             values[name] = tag.text
-    return outcome(text, values, understood, [], truncated=not complete)
+    return outcome(text, values, understood, unparsed=[], truncated=not complete)
 
 
 # The anonymous request
 
 
-def _read_probe(evidence: Evidence, server: _Server, config: Config | None) -> _Probe:
+def _read_probe(evidence: Evidence, server: _Server, config: Config | None) -> _ProbeResult:
     """Return the outcome of the anonymous HTTP request to the API's root.
 
-    A running server counts as hung if both this request and the topology requests timed out. Whether the API responds is unknown (`answers`
-    is None) if the output is unusable, or if a refused connection may only mean that the API listens elsewhere.
+    A running server counts as hung if both this request and the topology requests timed out. Whether the API responds is unknown
+    (`responds` is None) if the output is unusable, or if a refused connection may only mean that the API listens elsewhere.
     """
-    no_response = daemons.no_response_reason(evidence, _HTTP)
-    all_requests_timed_out = evidence.timed_out(_HTTP) and evidence.timed_out(LISTS) and not evidence.stdout(_HTTP).strip()
+    no_response_reason = daemons.no_response_reason(evidence, _ANONYMOUS_REQUEST)
+    all_requests_timed_out = evidence.timed_out(_ANONYMOUS_REQUEST) and evidence.timed_out(LISTS) and not evidence.stdout(_ANONYMOUS_REQUEST).strip()
     if server.running and all_requests_timed_out:
-        no_response = "timeout"
-    if no_response is None:
-        response = evidence.read_optional(_HTTP, http_response.parse, accept=(0, 1), empty_is_known=False)
-        return _Probe(answers=None) if response is None else _Probe(answers=True, response=response)
-    if no_response == "refused":
-        is_conclusive = daemons.refusal_is_conclusive(evidence, _HTTP, server.running, _client_port(config), _DEFAULT_PORTS)
+        no_response_reason = "timeout"
+    if no_response_reason is None:
+        response = evidence.read_optional(_ANONYMOUS_REQUEST, http_response.parse, accept=(0, 1), allow_empty=False)
+        return _ProbeResult(responds=None) if response is None else _ProbeResult(responds=True, response=response)
+    if no_response_reason == "refused":
+        is_conclusive = daemons.refusal_is_conclusive(evidence, _ANONYMOUS_REQUEST, server.running, _client_port(config), _DEFAULT_PORTS)
         if not is_conclusive:
-            return _Probe(answers=None, no_response=no_response)
-    return _Probe(answers=False, no_response=no_response)
+            return _ProbeResult(responds=None, no_response_reason=no_response_reason)
+    return _ProbeResult(responds=False, no_response_reason=no_response_reason)
 
 
 def _reached_other_server(api: Api) -> bool:
@@ -358,37 +358,37 @@ def _keystone_failure(evidence: Evidence, anonymous_status: int | None) -> Login
     Args:
         anonymous_status: The HTTP status of the same request without a token.
     """
-    if not evidence.was_collected(_KEYSTONE):
+    if not evidence.was_collected(_FAKE_TOKEN_REQUEST):
         return None
-    response = evidence.stdout(_KEYSTONE)
+    response = evidence.stdout(_FAKE_TOKEN_REQUEST)
     if any(error in response for error in KEYSTONE_UNREACHABLE):
         return Login(http_status=UNAUTHORIZED, accepted=False, blamed="identity_service")
-    # A heading alone means no response. If the same request without a token got a response, the API is waiting for Keystone.
-    got_no_response = response.strip() == "### token" and not evidence.ended_early(_KEYSTONE)
+    # The command prints "### token" and then the response. If only the request with a token got none, the API is waiting for Keystone.
+    got_no_response = response.strip() == "### token" and not evidence.ended_early(_FAKE_TOKEN_REQUEST)
     if got_no_response and anonymous_status == UNAUTHORIZED:
         return Login(http_status=None, accepted=False, blamed="silence")
     return None
 
 
-def _classify_refusal(refusal: Response) -> Culprit:
+def _classify_refusal(refusal: Response) -> LoginFailureCause:
     """Return why the API refused a login or token, going by the error message in the response, or "other" if it is not recognised."""
     body = refusal.body.text
-    for culprit, errors in _LOGIN_ERRORS.items():
+    for cause, errors in _LOGIN_ERRORS.items():
         if any(error in body for error in errors):
-            return culprit
+            return cause
     return "other"
 
 
-def _classify_token_refusal(refusal: Response) -> Culprit:
-    """Return why the API refused a token that it had just issued."""
-    culprit = _classify_refusal(refusal)
-    if culprit == "credentials":
+def _classify_token_refusal(refusal: Response) -> LoginFailureCause:
+    """Return why the API refused a token that it had just issued, going by the error message in its 401 response."""
+    cause = _classify_refusal(refusal)
+    if cause == "credentials":
         # The client's credentials worked. The API then uses its own account to validate the token.
         return "own_credentials"
     if '"message":"' not in refusal.body.text:
         # 5.x returns no message to users without the admin role.
         return "role"
-    return culprit
+    return cause
 
 
 def _request_timed_out(evidence: Evidence, command_id: str) -> bool:
@@ -408,7 +408,7 @@ def _host_ids(evidence: Evidence) -> list[str] | None:
 
     A missing list makes the topology incomplete, so it is not also counted against the API's facts.
     """
-    responses = Responses(evidence.without_gaps())
+    responses = Responses(evidence.untracked_copy())
     hosts = responses.read_object("/hosts", rest.parse_rest_hosts)
     return hosts if "/hosts" in responses.complete_paths else None
 
@@ -418,7 +418,7 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
 
     It cannot if the anonymous request got a database error, or if /hosts got a server error or no response after a successful login.
     """
-    anonymous_response = evidence.stdout(_HTTP)
+    anonymous_response = evidence.stdout(_ANONYMOUS_REQUEST)
     if any(error in anonymous_response for error in _DATABASE_ERRORS):
         return False
     login = responses.get("login")
@@ -435,11 +435,11 @@ def _reads_database(evidence: Evidence, responses: Responses) -> bool | None:
 # The API's problem, worded to end a sentence about it
 
 
-def _problem_without_response(probe: _Probe) -> str | None:
+def _problem_without_response(probe: _ProbeResult) -> str | None:
     """Describe an API that did not respond, as a phrase that follows "The API", or return None if the probe was inconclusive."""
-    if probe.answers is None:
+    if probe.responds is None:
         return None
-    if probe.no_response == "refused":
+    if probe.no_response_reason == "refused":
         return "does not respond"
     return "accepts requests but does not respond to them"
 
@@ -474,7 +474,7 @@ def _waits_for_zookeeper(log: logs.Log | None) -> bool:
 def _ends_with_session_loss(log: logs.Log) -> bool:
     """Return whether the last minutes of the API's log report a shutdown because the ZooKeeper session was lost."""
     end_s = max((record["time_s"] or 0 for record in log["records"]), default=0)
-    last_records = (record for record in log["records"] if end_s - (record["time_s"] or 0) < _SHUTDOWN_S)
+    last_records = (record for record in log["records"] if end_s - (record["time_s"] or 0) < _SHUTDOWN_WINDOW_S)
     return any(record["signature"] == "zookeeper_session_lost" and "shutting down" in record["message"] for record in last_records)
 
 
@@ -487,7 +487,7 @@ def _find_startup_error(log: logs.Log | None) -> str | None:
         return None
     last_stack = stacks[-1]
     for line in last_stack:
-        # Guice numbers its errors.
+        # Guice, the API's dependency injection framework, lists the underlying errors as "1) …", "2) …".
         if line.startswith("1) "):
             return first_line(line[len("1) ") :])
     return first_line(last_stack[0])

@@ -16,9 +16,9 @@ from typing import Sequence
 
 _OTHER_FAMILY = re.compile(r"address-family (?!ipv4(?: unicast)?$)")
 _NEIGHBOUR_FILTER = re.compile(r"neighbor (\S+) (prefix-list|route-map|filter-list) (\S+) (in|out)")
-_LIST_ENTRY = re.compile(r"ip prefix-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
-_MAP_ENTRY = re.compile(r"route-map (\S+) (permit|deny) \d+")
-_PATH_ENTRY = re.compile(r"(?:ip|bgp) as-path access-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
+_PREFIX_LIST_ENTRY = re.compile(r"ip prefix-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
+_ROUTE_MAP_ENTRY = re.compile(r"route-map (\S+) (permit|deny) \d+")
+_AS_PATH_LIST_ENTRY = re.compile(r"(?:ip|bgp) as-path access-list (\S+) (?:seq \d+ )?(permit|deny) (.+)")
 _LITERAL_AS_PATH = re.compile(r"[\^_]?\d[\d_]*\$?")  # never matches an empty AS path, whereas any other pattern may
 _MATCH_PREFIX_LIST = "match ip address prefix-list "
 
@@ -43,13 +43,16 @@ class RouteFilters:
             elif is_ipv4 and (neighbour_filter := _NEIGHBOUR_FILTER.fullmatch(line)):
                 neighbour, kind, name, direction = neighbour_filter.groups()
                 self._filter_names[neighbour, kind, direction] = name
-            elif entry := _LIST_ENTRY.fullmatch(line):
-                self._prefix_lists.setdefault(entry[1], []).append((entry[2], entry[3]))
-            elif entry := _PATH_ENTRY.fullmatch(line):
-                self._as_path_lists.setdefault(entry[1], []).append((entry[2], entry[3]))
-            elif entry := _MAP_ENTRY.fullmatch(line):
-                clauses = []
-                self._route_maps.setdefault(entry[1], []).append((entry[2], clauses))
+            elif entry := _PREFIX_LIST_ENTRY.fullmatch(line):
+                name, action, prefix_range = entry.groups()
+                self._prefix_lists.setdefault(name, []).append((action, prefix_range))
+            elif entry := _AS_PATH_LIST_ENTRY.fullmatch(line):
+                name, action, pattern = entry.groups()
+                self._as_path_lists.setdefault(name, []).append((action, pattern))
+            elif entry := _ROUTE_MAP_ENTRY.fullmatch(line):
+                name, action = entry.groups()
+                clauses = []  # filled by the "match" lines that follow
+                self._route_maps.setdefault(name, []).append((action, clauses))
             elif line.startswith("match "):
                 clauses.append(line)
 

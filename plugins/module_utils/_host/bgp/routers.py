@@ -46,7 +46,7 @@ T = TypeVar("T")
 _NAMESPACES = "bgp.namespaces"
 _LINKS = "bgp.links"
 _ADDRESSES = "bgp.addresses"
-_NEIGHBOURS = "bgp.neighbours"
+_ARP_TABLE = "bgp.neighbours"
 _SUMMARY = "bgp.summary"
 _CONFIG = "bgp.config"
 _SESSIONS = "bgp.sessions"
@@ -58,7 +58,7 @@ _FILES = "bgp.files"
 
 # The commands that print one section per namespace. The ip commands print none for a VRF, because other subsystems cover the
 # host's own namespace.
-_IP_COMMANDS = (_LINKS, _ADDRESSES, _NEIGHBOURS)
+_IP_COMMANDS = (_LINKS, _ADDRESSES, _ARP_TABLE)
 # Optional or newer commands, whose absence does not make the facts incomplete.
 _OPTIONAL_COMMANDS = (_SESSIONS, _ROUTES, _PATHS, _ZEBRA)
 _NAMESPACE_COMMANDS = (*_IP_COMMANDS, _SUMMARY, _CONFIG, *_OPTIONAL_COMMANDS)
@@ -75,7 +75,7 @@ _MAX_ZEBRA_LINES = 1000
 _Sections = Optional[Dict[str, Section]]
 
 
-class _Namespace:
+class _NamespaceOutput:
     """The output of the BGP commands for one network namespace or VRF."""
 
     def __init__(self, evidence: Evidence, name: str, sections_by_command: Mapping[str, _Sections]) -> None:
@@ -101,17 +101,17 @@ class _Namespace:
         return is_waiting and self.evidence.timed_out(command_id)
 
     def reports_no_router(self, command_id: str) -> bool:
-        """Return whether this namespace's daemon responded to the command that it has no BGP instance configured."""
+        """Return whether this namespace's daemon replied that it has no BGP instance configured."""
         section = self.section(command_id)
         return section is not None and _NO_ROUTER.match(section.text.strip()) is not None
 
-    def read(self, command_id: str, parse: Parser[T], empty_is_known: bool = False) -> T | None:
+    def read(self, command_id: str, parse: Parser[T], allow_empty: bool = False) -> T | None:
         """Parse this namespace's section of a command's output, or return None if it is unusable or no BGP instance is configured.
 
         Missing output marks the facts as incomplete only if it was expected.
 
         Args:
-            empty_is_known: True if an empty section means "there are no entries", False if it means that the data is unknown.
+            allow_empty: True if an empty section means "there are no entries", False if it means that the data is unknown.
         """
         section = self.section(command_id)
         if section is None:
@@ -121,16 +121,16 @@ class _Namespace:
         if self.reports_no_router(command_id):
             return None
         parsed = with_absolute_lines(parse(section.text), section)
-        if parsed.state == EMPTY and not empty_is_known:
+        if parsed.state == EMPTY and not allow_empty:
             if command_id not in _OPTIONAL_COMMANDS:
                 self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_in_brackets(self.evidence, command_id)}")
             return None
-        return self.evidence.take_optional(command_id, parsed)
+        return self.evidence.unwrap_optional(command_id, parsed)
 
     def _expects_section(self, command_id: str) -> bool:
         """Return whether the command's output should have a section for this namespace.
 
-        None is expected from an optional command, from a command that failed altogether, or from an ip command for a VRF.
+        No section is expected from an optional command, from a command that failed altogether, or from an ip command for a VRF.
         """
         if command_id in _OPTIONAL_COMMANDS or self._sections_by_command.get(command_id) is None:
             return False
@@ -158,7 +158,7 @@ def build(evidence: Evidence) -> Bgp:
     routers = []
     software = None
     for name, process_list in sorted(process_lists.items()):
-        router, router_software = _read_router(_Namespace(evidence, name, sections_by_command), process_list)
+        router, router_software = _read_router(_NamespaceOutput(evidence, name, sections_by_command), process_list)
         routers.append(router)
         software = software or router_software
     _discard_output_of_other_namespaces(evidence, routers)
@@ -219,7 +219,7 @@ def parse_ip_netns(text: str) -> Parsed[list[str]]:
     bgp-0a1b2c3 (id: 0)
     """
     if error_message(text):
-        return outcome(text, [], False, [])
+        return outcome(text, [], understood=False, unparsed=[])
     return each_line(text, lambda line: line.partition(" ")[0] if _LISTED_NAMESPACE.fullmatch(line) else None)
 
 
@@ -266,7 +266,7 @@ def _read_config_files(evidence: Evidence) -> Files | None:
 # One router
 
 
-def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, Software | None]:
+def _read_router(namespace: _NamespaceOutput, process_list: Section) -> tuple[Router, Software | None]:
     """Build the facts about the BGP router in one namespace from the output of ip and vtysh.
 
     Returns:
@@ -275,7 +275,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
     daemon_pids = _daemon_pids(namespace.evidence, process_list)
     links = namespace.read(_LINKS, ip_link.parse)
     addresses = namespace.read(_ADDRESSES, ip_addr.parse)
-    neighbours = namespace.read(_NEIGHBOURS, ip_neigh.parse, empty_is_known=True)
+    arp_entries = namespace.read(_ARP_TABLE, ip_neigh.parse, allow_empty=True)
     summary = namespace.read(_SUMMARY, vtysh.parse_summary)
     config = namespace.read(_CONFIG, vtysh_config.parse_running_config)
     sessions = namespace.read(_SESSIONS, vtysh_neighbors.parse)
@@ -304,7 +304,7 @@ def _read_router(namespace: _Namespace, process_list: Section) -> tuple[Router, 
         router["local_as"] = summary["local_as"]
         router["peers"] = summary["peers"]
         for peer in summary["peers"]:
-            peer["neighbour_state"] = _neighbour_state(peer["address"], neighbours)
+            peer["neighbour_state"] = _neighbour_state(peer["address"], arp_entries)
     elif namespace.reports_no_router(_SUMMARY):
         router["has_router"] = False
         router["peers"] = []
@@ -356,26 +356,26 @@ def _cidr(address: ip_addr.Address) -> str:
     return f"{address['address']}/{address['prefix_length']}"
 
 
-def _neighbour_state(address: str, neighbours: list[ip_neigh.Neighbour] | None) -> str | None:
+def _neighbour_state(address: str, arp_entries: list[ip_neigh.Neighbour] | None) -> str | None:
     """Return the state of a peer's ARP entry in lower case, "absent" if it has no entry, or None if that is unknown.
 
     The state of an IPv6 peer is always unknown, because only the IPv4 neighbour table is collected.
     """
-    if neighbours is None or ":" in address:
+    if arp_entries is None or ":" in address:
         return None
-    for neighbour in reversed(neighbours):
+    for neighbour in reversed(arp_entries):
         if neighbour["address"] == address:
             return neighbour["state"].lower() if neighbour["state"] else None
     return "absent"
 
 
-def _has_outbound_filter(namespace: _Namespace) -> bool:
+def _has_outbound_filter(namespace: _NamespaceOutput) -> bool:
     """Return whether `show ip bgp neighbors` reports an outbound policy for any session in the namespace."""
     sessions = namespace.section(_SESSIONS)
     return sessions is not None and "Outbound path policy configured" in sessions.text
 
 
-def _find_router_config(config: vtysh_config.Config, namespace: _Namespace) -> Configured | None:
+def _find_router_config(config: vtysh_config.Config, namespace: _NamespaceOutput) -> Configured | None:
     """Return the first "router bgp" configuration in the namespace's VRF, which is the default VRF for a network namespace.
 
     The result is None if there is none, for example because bgpd is stopped. If the configuration was truncated, the list of routes that
@@ -385,7 +385,7 @@ def _find_router_config(config: vtysh_config.Config, namespace: _Namespace) -> C
     for router in config["routers"]:
         if (router["vrf"] or "default") == (vrf or "default"):
             # In a partial configuration, a filter would seem to be undefined.
-            return {**router, "denials": []} if _CONFIG in namespace.evidence.truncated else router
+            return {**router, "denials": []} if _CONFIG in namespace.evidence.incomplete_commands else router
     return None
 
 
@@ -399,13 +399,13 @@ def _read_zebra(evidence: Evidence, section: Section | None) -> Zebra | None:
     subsections = _zebra_subsections(section)
     version_section = subsections.pop("", None)
     route_table = next(iter(subsections.values()), None)
-    version = evidence.parse_section_if_any(_ZEBRA, version_section, zebra.parse_vtysh_version)
-    routes = evidence.parse_section_if_any(_ZEBRA, route_table, zebra.parse_vtysh_routes)
+    version = evidence.parse_nonblank_section(_ZEBRA, version_section, zebra.parse_vtysh_version)
+    routes = evidence.parse_nonblank_section(_ZEBRA, route_table, zebra.parse_vtysh_routes)
     if version is None and routes is None:
         return None
     complete = None
     if route_table is not None and routes is not None:
-        complete = route_table.text.count("\n") < _MAX_ZEBRA_LINES and _ZEBRA not in evidence.truncated
+        complete = route_table.text.count("\n") < _MAX_ZEBRA_LINES and _ZEBRA not in evidence.incomplete_commands
     return Zebra(**(version or blank(Version)), complete=complete, routes=routes)
 
 
@@ -439,7 +439,7 @@ def _discard_output_of_other_namespaces(evidence: Evidence, routers: list[Router
             duplicates.remove(owners[0])
         for duplicate in duplicates:
             evidence.note_gap(f"{_SUMMARY}: {duplicate['namespace']} got its output from another namespace's daemon")
-            forget_daemon(duplicate)
+            clear_daemon_facts(duplicate)
 
 
 def _has_router_id_as_address(router: Router) -> bool:
@@ -447,7 +447,7 @@ def _has_router_id_as_address(router: Router) -> bool:
     return any(cidr.split("/", 1)[0] == router["router_id"] for cidr in router["addresses"] or ())
 
 
-def forget_daemon(router: Router) -> None:
+def clear_daemon_facts(router: Router) -> None:
     """Reset every field of the router that its routing daemon reported to None (unknown), in place."""
     router["has_router"] = None
     router["router_id"] = None

@@ -197,7 +197,10 @@ class _TableReader:
 
 
 def _is_lone_address(text: str) -> bool:
-    """Return whether a line holds only a neighbour's address or name, as happens when it is too long for its column."""
+    """Return whether a line holds only a neighbour's address or name, as happens when it is too long for its column.
+
+    Such a line is a single word: an IPv6 address, an IPv4 address or domain name, or "name(address)".
+    """
     return " " not in text and any(character in text for character in ":.(")
 
 

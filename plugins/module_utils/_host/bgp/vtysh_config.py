@@ -82,19 +82,19 @@ def parse_running_config(text: str) -> Parsed[Config]:
             has_end = True
         elif stripped.startswith("!") or not line.terminated:
             continue
-        elif not reader.software and ERROR.match(stripped):
+        elif not reader.has_seen_config and ERROR.match(stripped):
             scan.note_error(stripped)
         else:
             try:
                 reader.read(stripped, indented=line.text.startswith(" "))
             except ValueError:
                 scan.reject(line)
-    if not reader.software and not scan.error:
+    if not reader.has_seen_config and not scan.error:
         # The text is not recognisable as a configuration, so none of its lines count as parsed.
         scan.reject_all()
     filters = RouteFilters(strip_ansi(text))
-    config = Config(software=reader.software, routers=[section.router(filters) for section in reader.sections])
-    return scan.result(config, understood=reader.software is not None, incomplete=not has_end)
+    config = Config(software=reader.software, routers=[section.build_config(filters) for section in reader.sections])
+    return scan.result(config, understood=reader.has_seen_config, incomplete=not has_end)
 
 
 class _ConfigReader:
@@ -104,6 +104,11 @@ class _ConfigReader:
         self.software: Software | None = None  # None until the text is recognisable as a configuration
         self.sections: list[_RouterSection] = []
         self._section: _RouterSection | None = None  # the section that indented commands belong to
+
+    @property
+    def has_seen_config(self) -> bool:
+        """Whether a banner or a "router bgp" line has been read; either one also sets `software`."""
+        return self.software is not None
 
     def read(self, command: str, indented: bool) -> None:
         """Read one configuration command, and pass it to the current "router bgp" section if it is indented below one.
@@ -233,7 +238,7 @@ class _RouterSection:
             if words:
                 peer.read_option(*words)
 
-    def router(self, filters: RouteFilters) -> Configured:
+    def build_config(self, filters: RouteFilters) -> Configured:
         """Return the router's configuration, with its IPv4 neighbours and the routes that its filters deny."""
         neighbours = self._resolve_neighbours()
         ipv4_neighbours = []

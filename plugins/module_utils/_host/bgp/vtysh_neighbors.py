@@ -112,8 +112,9 @@ def parse(text: str) -> Parsed[list[Session]]:
     messages = _shutdown_messages(text)
     for session in sessions:
         is_truncated = scan.truncated and session is sessions[-1]
-        # Only FRR prints the retry timer. It also mentions any password, so in its complete output no mention means no password.
-        if session["state"] and session["connect_retry_s"] is not None and not is_truncated:
+        is_frr = session["connect_retry_s"] is not None  # Quagga does not print this timer
+        if session["state"] and is_frr and not is_truncated:
+            # FRR always reports a password that is set, so "unknown" (None) becomes False.
             session["password"] = bool(session["password"])
         reason = session["last_reset_reason"]
         message = messages.get(session["address"])

@@ -38,11 +38,11 @@ class Table(TypedDict):
 
 
 # A locally originated network: weight 32768 and no next hop.
-OWN_WEIGHT = 32768
+LOCAL_ORIGIN_WEIGHT = 32768
 # Some peers announce the default route in two halves, so the first half counts as well.
 _DEFAULT_ROUTES = ("0.0.0.0/0", "0.0.0.0/1", "::/0")
 
-_COLUMNS = re.compile(r" {2,12}Network +Next Hop +Metric +LocPrf +Weight +Path")
+_COLUMN_HEADINGS = re.compile(r" {2,12}Network +Next Hop +Metric +LocPrf +Weight +Path")
 _IGNORED_LINE = re.compile(
     r"(?:Status|Origin|Nexthop|RPKI validation) codes: .*|i internal, r RIB-failure, .*|h history, .*|.* = multipath,.*|BGP route .*"
     r"|Originating default network .*|Network .*Path|\s*r RIB-failure.*|(?:Route Distinguisher|Paths|Instance|For address family).*:?.*"
@@ -92,7 +92,7 @@ def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
         paths=len(paths) if path_total is None else path_total,
         complete=parsed.state == OK and path_total in (None, len(paths)),
         default=[path for path in paths if path["network"] in _DEFAULT_ROUTES],
-        own=[path for path in paths if path["weight"] == OWN_WEIGHT],
+        own=[path for path in paths if path["weight"] == LOCAL_ORIGIN_WEIGHT],
     )
     return Parsed(parsed.state, routes, parsed.unparsed, parsed.error)
 
@@ -130,13 +130,13 @@ class _RowReader:
         self._metric_end = heading.index("Metric") + len("Metric")
         self._preference_end = heading.index("LocPrf") + len("LocPrf")
         self._weight_end = heading.index("Weight") + len("Weight")
-        self._network = ""
-        self._wrapped: _WrappedRow | None = None
+        self._current_network = ""
+        self._unfinished_row: _WrappedRow | None = None
 
     @property
     def is_inside_row(self) -> bool:
         """Whether the latest row continues on the next line."""
-        return self._wrapped is not None
+        return self._unfinished_row is not None
 
     def read(self, line: str) -> Path | None:
         """Parse one line of the BGP table into a path, or return None if the row continues on the next line.
@@ -147,28 +147,28 @@ class _RowReader:
             ValueError: The line is not a row, or not the expected continuation of one.
         """
         status = line[: self._network_start]
-        if self._wrapped is not None:
-            wrapped = self._wrapped
-            self._wrapped = None
+        if self._unfinished_row is not None:
+            wrapped = self._unfinished_row
+            self._unfinished_row = None
             if status.strip():
                 raise ValueError("the rest of a row begins at its next hop")
             if wrapped.next_hop is None:
-                return self._read_from_next_hop(wrapped.status, line, 0)
-            return self._read_attributes(wrapped.status, wrapped.next_hop, line, 0)
+                return self._read_from_next_hop(wrapped.status, line, offset=0)
+            return self._read_attributes(wrapped.status, wrapped.next_hop, line, offset=0)
         if not _STATUS_FIELD.fullmatch(status):
             raise ValueError("not a row")
         rest = line[self._network_start :]
         if rest.startswith(" "):
-            if not self._network:
+            if not self._current_network:
                 raise ValueError("a path without a network")
             return self._read_from_next_hop(status, line, self._network_start)
         printed_network = rest.partition(" ")[0]
         network = _parse_network(printed_network)
         if network is None:
             raise ValueError("not a network")
-        self._network = network
+        self._current_network = network
         if printed_network == rest:
-            self._wrapped = _WrappedRow(status)
+            self._unfinished_row = _WrappedRow(status)
             return None
         return self._read_from_next_hop(status, line, self._network_start + len(printed_network))
 
@@ -186,7 +186,7 @@ class _RowReader:
         if not _NEXT_HOP.fullmatch(next_hop):
             raise ValueError("not a next hop")
         if not attributes:
-            self._wrapped = _WrappedRow(status, next_hop)
+            self._unfinished_row = _WrappedRow(status, next_hop)
             return None
         return self._read_attributes(status, next_hop, line, line.index(next_hop, offset) + len(next_hop))
 
@@ -211,11 +211,11 @@ class _RowReader:
             raise ValueError("not a path")
         as_path, origin = path.groups("")
         return Path(
-            network=self._network,
+            network=self._current_network,
             valid="*" in status,
             best=">" in status,
             multipath="=" in status,
-            # RPKI's I (invalid) comes before the other flags, and i comes last.
+            # "i" (learned by iBGP) is always the last status code. An upper-case "I" is RPKI's "invalid".
             internal=status.rstrip().endswith("i"),
             dampened="d" in status or "h" in status,  # damped, or withdrawn and kept as history
             next_hop=next_hop.partition("(")[0].partition("@")[0].rstrip("<"),
@@ -253,7 +253,8 @@ class _TableReader:
     def read(self, line: Line) -> None:
         """Read one complete, non-blank line of a BGP table as a row, a header or footer line, or an error.
 
-        Rows are only expected after the column headings. Other lines can start like a row, so a line that fails as one is tried again.
+        Rows are only expected after the column headings. A legend can start like a row, so a line that cannot be parsed as a row is then
+        tried as a header or footer line.
         """
         text = line.text.rstrip()
         if self.row_reader is not None and (self.row_reader.is_inside_row or text[0] in _ROW_START_CHARACTERS):
@@ -275,13 +276,13 @@ class _TableReader:
     def _read_header_or_footer(self, line: str) -> bool:
         """Read the column headings, the totals, the notice of an empty table or a legend, and return whether the line is one of these."""
         stripped = line.strip()
-        if _COLUMNS.fullmatch(line):
+        if _COLUMN_HEADINGS.fullmatch(line):
             self.row_reader = _RowReader(line)
         elif footer := _FOOTER.fullmatch(stripped):
             displayed_networks, paths, total_networks = footer.groups()
             self._set_totals(optional_int(displayed_networks or total_networks), optional_int(paths))
         elif _EMPTY_TABLE.fullmatch(stripped):
-            self._set_totals(0, 0)
+            self._set_totals(networks=0, paths=0)
         elif not _IGNORED_LINE.fullmatch(stripped):
             return False
         self.understood = True
@@ -315,7 +316,8 @@ def _read_table(text: str, is_excerpt: bool) -> Parsed[Table]:
             scan.truncated = True
         elif line.text.strip():
             reader.read(line)
-    lacks_footer = reader.row_reader is not None and not reader.has_footer
+    has_column_headings = reader.row_reader is not None
+    lacks_footer = has_column_headings and not reader.has_footer
     lacks_rows = not is_excerpt and _lacks_rows(reader.table)
     return scan.result(reader.table, reader.understood, incomplete=lacks_footer or lacks_rows)
 

@@ -74,6 +74,7 @@ _NEXT_HOP = re.compile(
     r"|(?:unreachable|is directly connected, Null0)(?: \((?P<discards>[\w -]{1,40})\))?)"
     r"(?:,? \(recursive(?: is directly connected| via [0-9a-fA-F:.]{2,45})?\)| \(duplicate nexthop removed\))?"
 )
+_MAX_INTERFACE_NAME_LENGTH = 64
 _AGE = re.compile(r"[0-9]{1,4}:[0-9]{2}:[0-9]{2}|(?:[0-9]{1,6}[ywdhm]){1,5}|never")
 # Attributes between the next hop and the age.
 _ATTRIBUTE = re.compile(
@@ -163,7 +164,7 @@ def _parse_next_hop(status_flags: str, text: str) -> NextHop | None:
     if rest and rest[0] not in ", ":
         return None
     link, attributes = _split_link_and_attributes(rest)
-    if not all(map(_ATTRIBUTE.fullmatch, attributes)) or len(link or "") > 64:
+    if not all(map(_ATTRIBUTE.fullmatch, attributes)) or len(link or "") > _MAX_INTERFACE_NAME_LENGTH:
         return None
     return NextHop(
         address=hop_match["address"],

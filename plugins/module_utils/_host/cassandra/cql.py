@@ -52,11 +52,11 @@ def parse_frame(text: str) -> Parsed[Handshake]:
     handshake = Handshake(native_answers=None, native_versions=None)
     if not text.strip():
         return Parsed(EMPTY, handshake)
-    raw = sent_bytes(text, "replace")
+    raw = sent_bytes(text, errors="replace")
     header = _parse_header(raw)
     if header is None:
         first_line = text[:80].split("\n", 1)[0]
-        return outcome(text, handshake, False, [UnparsedLine(1, 1, first_line)])
+        return outcome(text, handshake, understood=False, unparsed=[UnparsedLine(line=1, column=1, text=first_line)])
     body = raw[header.length : header.length + header.body_length]
     handshake["native_answers"] = True
     complete = len(body) == header.body_length

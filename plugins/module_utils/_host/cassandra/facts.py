@@ -52,7 +52,7 @@ def build(evidence: Evidence) -> Cassandra:
     running = daemons.is_running(evidence, "cassandra")
     config = _read_config(evidence)
     handshake = _read_handshake(evidence, running, config)
-    ring = evidence.read_optional(_STATUS, nodetool.parse_nodetool_status, empty_is_known=False)
+    ring = evidence.read_optional(_STATUS, nodetool.parse_nodetool_status, allow_empty=False)
     info = _read_nodetool_section(evidence, "info", nodetool.parse_nodetool_info) or blank(nodetool.Info)
     thread_pools = _read_nodetool_section(evidence, "tpstats", nodetool.parse_nodetool_tpstats) or blank(nodetool.Pools)
 
@@ -80,7 +80,7 @@ def _read_config(evidence: Evidence) -> Config | None:
     """
     text = evidence.text_optional(_CONFIG) or ""
     files = sections_by_name(text, is_name=lambda name: name == "environment")
-    config = evidence.parse_section(_CONFIG, files.get(""), parse_config, empty_is_known=False)
+    config = evidence.parse_section(_CONFIG, files.get(""), parse_config, allow_empty=False)
     if config and "environment" in files:
         config["max_heap_bytes"] = daemons.max_heap_bytes(shell_variables.parse(files["environment"].text).data)
     return config
@@ -93,13 +93,13 @@ def _read_handshake(evidence: Evidence, running: bool | None, config: Config | N
     (whether its process exists) and `config` help to decide that.
     """
     failure_reason = daemons.no_response_reason(evidence, _HANDSHAKE)
-    if failure_reason == "refused" and not daemons.refusal_is_conclusive(
-        evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,)
-    ):
-        return blank(Handshake)
+    if failure_reason == "refused":
+        is_conclusive = daemons.refusal_is_conclusive(evidence, _HANDSHAKE, running, _native_port(config), (_DEFAULT_PORT,))
+        if not is_conclusive:
+            return blank(Handshake)
     if failure_reason is not None:
         return Handshake(native_answers=False, native_versions=None)
-    return evidence.read_optional(_HANDSHAKE, parse_frame, accept=(0, 1), empty_is_known=False) or blank(Handshake)
+    return evidence.read_optional(_HANDSHAKE, parse_frame, accept=(0, 1), allow_empty=False) or blank(Handshake)
 
 
 def _native_port(config: Config | None) -> int | None:
@@ -117,11 +117,11 @@ def _read_nodetool_section(evidence: Evidence, subcommand: str, parse: Parser[T]
     if not evidence.was_collected(_DETAILS):
         return None
     outputs = sections_by_name(evidence.stdout(_DETAILS), is_name=lambda name: name in ("info", "tpstats", "describecluster"))
-    return evidence.parse_section(_DETAILS, outputs.get(subcommand), parse, empty_is_known=False)
+    return evidence.parse_section(_DETAILS, outputs.get(subcommand), parse, allow_empty=False)
 
 
 def _read_compactions(evidence: Evidence) -> nodetool.Compactions | None:
     """Parse the output of ``nodetool compactionstats``, or return None if it was not collected or is unusable."""
     if not evidence.was_collected(_COMPACTIONS):
         return None
-    return evidence.read_optional(_COMPACTIONS, nodetool.parse_nodetool_compactionstats, empty_is_known=False)
+    return evidence.read_optional(_COMPACTIONS, nodetool.parse_nodetool_compactionstats, allow_empty=False)

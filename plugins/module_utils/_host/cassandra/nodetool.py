@@ -261,10 +261,10 @@ class Pools(TypedDict):
 
 
 _POOL_HEADING = re.compile(r"Pool Name +(.*Active.*Pending.*)")
-_COLUMN = re.compile(r"All time blocked|\S+")
-_COLUMNS = {"active": "Active", "pending": "Pending", "completed": "Completed", "blocked": "Blocked", "blocked_ever": "All time blocked"}
+_COLUMN_TITLE = re.compile(r"All time blocked|\S+")
+_POOL_COLUMN_BY_FIELD = {"active": "Active", "pending": "Pending", "completed": "Completed", "blocked": "Blocked", "blocked_ever": "All time blocked"}
 _DROP_HEADING = re.compile(r"Message type +Dropped(?: .*)?")
-_DROP = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN)){1,8})?")
+_DROPPED_ROW = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN)){1,8})?")
 
 
 def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
@@ -288,12 +288,12 @@ def parse_nodetool_tpstats(text: str) -> Parsed[Pools]:
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if heading := _POOL_HEADING.fullmatch(stripped):
             table = "pools"
-            columns = _COLUMN.findall(heading.group(1))
+            columns = _COLUMN_TITLE.findall(heading.group(1))
         elif _DROP_HEADING.fullmatch(stripped):
             table = "dropped"
         elif table == "pools" and (pool := _parse_pool(stripped, columns)):
             pools.append(pool)
-        elif table == "dropped" and (drop := _DROP.fullmatch(stripped)):
+        elif table == "dropped" and (drop := _DROPPED_ROW.fullmatch(stripped)):
             message_type, count = drop.groups()
             dropped.append(Dropped(type=message_type, count=int(count)))
         elif _ERROR.match(stripped):
@@ -315,7 +315,7 @@ def _parse_pool(line: str, columns: list[str]) -> Pool | None:
         return None
     row = dict(zip(columns, values))
     pool: dict[str, Any] = {"name": line[: line.find(" ")]}
-    for field, column in _COLUMNS.items():
+    for field, column in _POOL_COLUMN_BY_FIELD.items():
         count = row.get(column, "")
         if not re.fullmatch("[0-9]{1,18}", count):
             return None

@@ -25,6 +25,8 @@ from .command import Output
 
 MAX_BYTES = 1_000_000_000  # after decompression, so that a host cannot fill the controller's memory
 _NODES_PER_LINE = 100
+_HEADER_SECTION = "reading"
+_HEADER_KEY = ""
 _HEADER = re.compile(r"### reading\n(.*)")
 
 
@@ -42,11 +44,11 @@ def unpack(output: Output) -> Output:
             sections[section][key] = text
     except (ValueError, zlib.error):
         is_damaged = True
-    header = sections.pop("reading", {}).get("")
+    header = sections.pop(_HEADER_SECTION, {}).get(_HEADER_KEY)
     lines = []
     if header:
         lines = ["### reading\n", f"{header}\n"]
-        # The announced kinds and "changes" get a section even if they have no entries.
+        # Every kind of node that the header counts gets a section even if it has no entries, and so does "changes".
         announced_kinds = _announced_counts(_parse_header(header))
         section_names = dict.fromkeys([*announced_kinds, *sections, "changes"])
         for name in section_names:

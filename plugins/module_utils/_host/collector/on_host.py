@@ -17,7 +17,7 @@ from .command import Command
 from .stream import CollectorOutput, decode
 
 # The collector stops starting commands this long before its deadline.
-_RESERVE_S = 3.0
+_SHUTDOWN_MARGIN_S = 3.0
 
 
 def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any]:
@@ -40,7 +40,8 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
     collected = read(stream, nonce)
     # Redact first, because Ansible may log or print these facts.
     redacted = pseudonymiser.scrub_all(collected.outputs, commands(), timeout_s)
-    outputs = {(output.command_id, 1): output for output in redacted}
+    round_number = 1  # there is only one collection round here
+    outputs = {(output.command_id, round_number): output for output in redacted}
     host_details = {"name": os.uname().nodename, "groups": (), "state": "complete", "reason": "", "clock": {}}
     return result(host_facts.build(outputs, {**host_details, "generation": collected.generation}), subsystems)
 
@@ -48,7 +49,8 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
 def script(nonce: str, timeout_s: float, token_key: str) -> str:
     """Return the precompiled collector script, preceded by the shell variables for this call.
 
-    The variables are the same as in script.compile_script().
+    As in script.compile_script(), `key` marks the collector's processes without revealing the nonce, and `soft` is the time after which
+    the script begins to stop commands.
 
     Args:
         nonce: Random hexadecimal digits that identify this call's markers in the output.
@@ -56,8 +58,8 @@ def script(nonce: str, timeout_s: float, token_key: str) -> str:
         token_key: The key from which the host derives pseudonyms for secrets.
     """
     key = hashlib.sha256(b"process " + nonce.encode()).hexdigest()[:16]
-    soft_deadline_cs = round(max(1.0, timeout_s - _RESERVE_S) * 100)
-    return f"nonce={nonce} key={key} soft={soft_deadline_cs} token_key={token_key}{compiled.SCRIPT}"
+    soft_deadline_centiseconds = round(max(1.0, timeout_s - _SHUTDOWN_MARGIN_S) * 100)
+    return f"nonce={nonce} key={key} soft={soft_deadline_centiseconds} token_key={token_key}{compiled.SCRIPT}"
 
 
 def run(text: str, timeout_s: float) -> bytes:
@@ -66,7 +68,7 @@ def run(text: str, timeout_s: float) -> bytes:
     # pylint: disable-next=ansible-bad-function
     with subprocess.Popen(["/bin/sh", "-s"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as process:
         try:
-            stream, _errors = process.communicate(text.encode(), timeout=timeout_s + _RESERVE_S)
+            stream, _errors = process.communicate(text.encode(), timeout=timeout_s + _SHUTDOWN_MARGIN_S)
         except subprocess.TimeoutExpired:
             process.kill()
             stream, _errors = process.communicate()

@@ -26,7 +26,7 @@ MARK = "MIDONET_COLLECTOR"
 OPTIONAL = ("log_bytes", "log_age_s", "sample_addresses")
 
 # Space in the slow lane's buffer for one command's markers and standard error.
-_FRAME_BYTES = 20_000
+_MARKERS_AND_STDERR_BYTES = 20_000
 
 _TOKEN_KEY = re.compile(r"[0-9a-f]{64}")
 _NONCE = re.compile(r"[0-9a-f]{16,64}")
@@ -34,7 +34,7 @@ _NAME = re.compile(r"[a-z][a-z0-9_]*")
 _WORD_CHARACTER = re.compile(r"\w")
 
 # Escapes for double quotes. $q replaces a single quote, which would grow fivefold each time sudo or ssh quotes it.
-_IN_QUOTES = str.maketrans({"'": "${q}", **{char: f"\\{char}" for char in '\\"$`'}})
+_DOUBLE_QUOTE_ESCAPES = str.maketrans({"'": "${q}", **{char: f"\\{char}" for char in '\\"$`'}})
 
 
 class ScriptError(ValueError):
@@ -45,7 +45,7 @@ class TooLong(ScriptError):
     """A command and its parameters do not fit into one argument."""
 
 
-class _Step(NamedTuple):
+class _NumberedCommand(NamedTuple):
     """A command and its number in the script and in the output stream."""
 
     number: int
@@ -101,11 +101,11 @@ def compile_script(
         raise ScriptError("a token key is 64 hexadecimal digits")
     if numbers is None:
         numbers = range(len(commands))
-    steps = [_Step(number, command) for number, command in zip(numbers, commands)]
-    soft_deadline_cs = round(soft_deadline_s(deadline_s) * 100)
+    steps = [_NumberedCommand(number, command) for number, command in zip(numbers, commands)]
+    soft_deadline_centiseconds = round(soft_deadline_s(deadline_s) * 100)
     variables = "\n".join(
         [
-            f"nonce={nonce} key={process_key(nonce)} soft={soft_deadline_cs} token_key={token_key}",
+            f"nonce={nonce} key={process_key(nonce)} soft={soft_deadline_centiseconds} token_key={token_key}",
             _buffer_variable(commands),
             *_scrub_variables(commands),
             *_parameter_variables(commands, params or {}),
@@ -128,7 +128,9 @@ def compile_argument(
     security tools can inspect it; an encoded script would look like malware.
     """
     script = compile_script(commands, nonce, deadline_s, params, numbers=numbers, terminal=True)
-    return f"{MARK}={process_key(nonce)}/ q=\\' /bin/sh -c 'exec /bin/sh -c \"{script.translate(_IN_QUOTES)}\"'"
+    # The script's single quotes are sent as ${q}, because each would grow fivefold whenever sudo or ssh quotes the command. The outer
+    # shell expands them again.
+    return f"{MARK}={process_key(nonce)}/ q=\\' /bin/sh -c 'exec /bin/sh -c \"{script.translate(_DOUBLE_QUOTE_ESCAPES)}\"'"
 
 
 def split(commands: Sequence[Command], params: Params | None = None, limit: int = ARGUMENT_LIMIT) -> list[list[int]]:
@@ -174,7 +176,7 @@ def _indivisible_units(commands: Sequence[Command]) -> list[list[int]]:
 
 def _fits_in_argument(commands: Sequence[Command], params: Params | None, limit: int) -> bool:
     """Return whether the commands compile to at most `limit` bytes, even with the longest nonce, deadline and command numbers."""
-    argument = compile_argument(commands, "f" * 64, 9999.0, params, numbers=[99999] * len(commands))
+    argument = compile_argument(commands, nonce="f" * 64, deadline_s=9999.0, params=params, numbers=[99999] * len(commands))
     return len(argument.encode()) <= limit
 
 
@@ -183,7 +185,7 @@ def _buffer_variable(commands: Sequence[Command]) -> str:
 
     The size is the most that these commands can print, in bytes. It is empty if there are none.
     """
-    size = sum(command.cap_bytes + _FRAME_BYTES for command in commands if command.lane == "slow")
+    size = sum(command.cap_bytes + _MARKERS_AND_STDERR_BYTES for command in commands if command.lane == "slow")
     return f"buffer={size or ''}"
 
 
@@ -195,6 +197,7 @@ def _scrub_variables(commands: Sequence[Command]) -> Iterator[str]:
     """
     command_by_rule = {rule: command.id for command in commands for rule in command.scrub}
     if command_by_rule:
+        # The delimiters with which the sed programs mark a secret.
         yield f"open='{OPEN}' close='{CLOSE}'"
     for rule in sorted(command_by_rule):
         if rule not in HOST_RULES:
@@ -232,7 +235,7 @@ def _format_parameter(name: str, value: object) -> str:
     return " ".join(words)
 
 
-def _command_variables(steps: Sequence[_Step]) -> Iterator[str]:
+def _command_variables(steps: Sequence[_NumberedCommand]) -> Iterator[str]:
     """Yield the shell assignments that store each command's text in the variable c_<number>.
 
     If the text depends on the MidoNet generation, both versions are stored, and the shell function c_either chooses on the host.
@@ -247,7 +250,7 @@ def _command_variables(steps: Sequence[_Step]) -> Iterator[str]:
             yield f'c_{number}=\'c_either "$c_{number}_legacy" "$c_{number}_v5"\''
 
 
-def _lane_function(lane: str, steps: Sequence[_Step]) -> str:
+def _lane_function(lane: str, steps: Sequence[_NumberedCommand]) -> str:
     """Return the definition of the shell function that runs the commands of one lane, "serial" or "slow".
 
     Commands of normal priority come first. c_low then lowers the shell's priority, which cannot be raised again.
@@ -260,18 +263,18 @@ def _lane_function(lane: str, steps: Sequence[_Step]) -> str:
     return "\n".join([f"c_{lane}() {{", *lines_by_priority["normal"], "c_low", *lines_by_priority["low"], "}"])
 
 
-def _in_running_order(steps: Sequence[_Step]) -> list[_Step]:
+def _in_running_order(steps: Sequence[_NumberedCommand]) -> list[_NumberedCommand]:
     """Move the commands that have a prerequisite (`after`), or are one, to the front, and keep the order otherwise."""
     prerequisites = {step.command.after for step in steps}
 
-    def is_independent(step: _Step) -> bool:
+    def is_independent(step: _NumberedCommand) -> bool:
         """Return whether the command neither has a prerequisite nor is one."""
         return not step.command.after and step.command.id not in prerequisites
 
     return sorted(steps, key=is_independent)
 
 
-def _precondition(step: _Step, numbers_by_id: Mapping[str, int]) -> str:
+def _precondition(step: _NumberedCommand, numbers_by_id: Mapping[str, int]) -> str:
     """Return the shell tests that guard a command, each followed by "&&", or "" if it needs none.
 
     c_ended tests that the prerequisite (`after`) exited with 0, and c_room that there is enough free memory for a JVM. `numbers_by_id` maps
@@ -286,7 +289,7 @@ def _precondition(step: _Step, numbers_by_id: Mapping[str, int]) -> str:
     return tests
 
 
-def _run_statement(step: _Step) -> str:
+def _run_statement(step: _NumberedCommand) -> str:
     """Return the shell statement that runs a command: "c_run NUMBER TIMEOUT MAX_BYTES [FILTER]".
 
     MAX_BYTES is one above the command's size limit, so that truncation can be detected. FILTER removes secrets from the output.
@@ -296,6 +299,7 @@ def _run_statement(step: _Step) -> str:
     line = f"c_run {number} {centiseconds} {command.cap_bytes + 1}"
     if not command.scrub:
         return line
+    # In the script, $c_sed_RULE holds a sed program and $nl a newline.
     programs = "$nl".join(f"$c_sed_{rule}" for rule in command.scrub)
     scrub = quote(f'c_scrub "{programs}"')
     return f"{line} {scrub}"

@@ -73,16 +73,16 @@ class _Marker(NamedTuple):
 
 
 @dataclass
-class _Frames:
+class _RawOutput:
     """The raw output and marker values of one command. `stdout` is None if the command never started."""
 
     stdout: bytes | None = None
     offset_ms: int | None = None
-    limit_ms: int | None = None
+    time_limit_ms: int | None = None
     stderr: bytes = b""
     exit_code: int | None = None
     duration_ms: int | None = None
-    ended: bool = False
+    has_end_marker: bool = False
     abandoned: bool = False
     skip_reason: str = ""
     left_out: bool = False
@@ -92,18 +92,18 @@ class _Stream:
     """The collector's output, split at its markers. Text outside a command's markers is ignored.
 
     Attributes:
-        frames: Each command's raw output, by command number.
-        hello: The fields of the first "hello" marker.
-        calls: The number of scripts that started. There are several if the commands did not fit into one argument.
-        call_durations_ms: The duration of each script that finished.
+        raw_outputs: Each command's raw output, by command number.
+        hello_fields: The fields of the first "hello" marker.
+        scripts_started: The number of scripts that started. There are several if the commands did not fit into one argument.
+        finished_script_durations_ms: The duration of each script that finished.
     """
 
     def __init__(self, data: bytes, marker_prefix: bytes) -> None:
         """Split `data` at the marker lines that start with `marker_prefix`, and process each marker with the bytes that follow it."""
-        self.frames: dict[int, _Frames] = {}
-        self.hello: list[bytes] = []
-        self.calls = 0
-        self.call_durations_ms: list[int] = []
+        self.raw_outputs: dict[int, _RawOutput] = {}
+        self.hello_fields: list[bytes] = []
+        self.scripts_started = 0
+        self.finished_script_durations_ms: list[int] = []
         markers = list(_find_markers(data, marker_prefix))
         starts = [*(marker.start for marker in markers), len(data)]
         for marker, next_start in zip(markers, starts[1:]):
@@ -112,57 +112,60 @@ class _Stream:
     @property
     def complete(self) -> bool:
         """Whether the collector started, and every script that started also finished."""
-        return 0 < self.calls <= len(self.call_durations_ms)
+        return 0 < self.scripts_started <= len(self.finished_script_durations_ms)
 
     @property
     def incomplete_reason(self) -> str:
         """The reason why the stream is incomplete, or "" if it is complete."""
         if self.complete:
             return ""
-        if not self.calls:
+        if not self.scripts_started:
             return "the host's shell did not run the collector"
-        if not self.frames:
+        if not self.raw_outputs:
             return "the output was cut off before the first command"
         return "the output was cut off"
 
     def _read_marker(self, marker: _Marker, content: bytes) -> None:
         """Process a marker, given the bytes between it and the next marker.
 
-        "hello" and "bye" mark the start and the end of a script. The first field is the duration in "bye", and the command's number in the
-        remaining kinds. A marker whose number is malformed is ignored.
+        "hello" and "bye" mark the start and the end of a script. All other markers belong to a command. A marker is ignored if its
+        duration or command number is malformed.
         """
-        number = _integer_field(marker.fields, 0)
         if marker.kind == "hello":
-            self.calls += 1
-            if not self.hello:
-                self.hello = marker.fields
-        elif number is not None and marker.kind == "bye":
-            self.call_durations_ms.append(number)
-        elif number is not None:
-            self._read_command_marker(self.frames.setdefault(number, _Frames()), marker, content)
+            self.scripts_started += 1
+            if not self.hello_fields:
+                self.hello_fields = marker.fields
+        elif marker.kind == "bye":
+            duration_ms = _integer_field(marker.fields, 0)
+            if duration_ms is not None:
+                self.finished_script_durations_ms.append(duration_ms)
+        else:
+            command_number = _integer_field(marker.fields, 0)
+            if command_number is not None:
+                self._read_command_marker(self.raw_outputs.setdefault(command_number, _RawOutput()), marker, content)
 
-    def _read_command_marker(self, frames: _Frames, marker: _Marker, content: bytes) -> None:
-        """Store the fields of a command's marker, and the output that follows it, in `frames`.
+    def _read_command_marker(self, raw_output: _RawOutput, marker: _Marker, content: bytes) -> None:
+        """Store the fields of a command's marker, and the output that follows it, in `raw_output`.
 
         "out" precedes the standard output, "err" precedes the standard error, and "end" closes the command. "skip" means that time or
         memory was short, and "left" that the command was left out because of its prerequisite's result.
         """
         if marker.kind == "out":
-            frames.offset_ms = _integer_field(marker.fields, 1)
-            frames.limit_ms = _integer_field(marker.fields, 2)
-            frames.stdout = content
-        elif marker.kind == "err" and not frames.ended:
-            frames.exit_code = _integer_field(marker.fields, 1)
-            frames.duration_ms = _integer_field(marker.fields, 2)
-            frames.stderr = content
+            raw_output.offset_ms = _integer_field(marker.fields, 1)
+            raw_output.time_limit_ms = _integer_field(marker.fields, 2)
+            raw_output.stdout = content
+        elif marker.kind == "err" and not raw_output.has_end_marker:
+            raw_output.exit_code = _integer_field(marker.fields, 1)
+            raw_output.duration_ms = _integer_field(marker.fields, 2)
+            raw_output.stderr = content
         elif marker.kind == "end":
             if marker.fields[1:] == [b"abandoned"]:
-                frames.abandoned = True
-            frames.ended = True
+                raw_output.abandoned = True
+            raw_output.has_end_marker = True
         elif marker.kind == "skip":
-            frames.skip_reason = _skip_reason(_integer_field(marker.fields, 1))
+            raw_output.skip_reason = _skip_reason(free_megabytes=_integer_field(marker.fields, 1))
         elif marker.kind == "left":
-            frames.left_out = True
+            raw_output.left_out = True
 
 
 def decode(
@@ -180,26 +183,27 @@ def decode(
         round: The collection round to store in each output.
         numbers: The number that identifies each command in the stream; by default its position.
     """
-    data = text if isinstance(text, bytes) else sent_bytes(text, "replace")
+    data = text if isinstance(text, bytes) else sent_bytes(text, errors="replace")
     marker_prefix = b"==" + nonce.encode("ascii", "replace") + b" "
     if b"\r\n" + marker_prefix in data:  # a terminal converted the line ends, and stty could not turn that off
         data = data.replace(b"\r\n", b"\n")
     stream = _Stream(data, marker_prefix)
-    # The fields of "hello" are VERSION EPOCH GENERATION OFFSET_MS.
-    host_epoch_s, epoch_error = _parse_epoch(_field(stream.hello, 1))
+    # A script starts with a "hello" marker, whose fields are VERSION EPOCH GENERATION OFFSET_MS.
+    host_epoch_s, epoch_error = _parse_epoch(_field(stream.hello_fields, 1))
 
     if numbers is None:
         numbers = range(len(commands))
     outputs = []
     for number, command in zip(numbers, commands):
-        frames = stream.frames.get(number, _Frames())
-        if not frames.left_out:
-            outputs.append(_build_output(command, round, frames, stream.incomplete_reason, host_epoch_s))
+        raw_output = stream.raw_outputs.get(number, _RawOutput())
+        if not raw_output.left_out:
+            outputs.append(_build_output(command, round, raw_output, stream.incomplete_reason, host_epoch_s))
 
+    # How long the first script ran after reading the host's clock, which is needed to estimate the clock's skew.
     after_hello_ms = None
-    if stream.call_durations_ms:
-        hello_ms = _integer_field(stream.hello, 3) or 0
-        after_hello_ms = max(0, stream.call_durations_ms[0] - hello_ms)
+    if stream.finished_script_durations_ms:
+        hello_ms = _integer_field(stream.hello_fields, 3) or 0
+        after_hello_ms = max(0, stream.finished_script_durations_ms[0] - hello_ms)
 
     return CollectorOutput(
         outputs=outputs,
@@ -207,7 +211,7 @@ def decode(
         reason=stream.incomplete_reason,
         host_epoch_s=host_epoch_s,
         host_epoch_error_s=epoch_error,
-        generation=_parse_generation(_field(stream.hello, 2)),
+        generation=_parse_generation(_field(stream.hello_fields, 2)),
         after_hello_ms=after_hello_ms,
     )
 
@@ -217,7 +221,7 @@ def _find_markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
 
     Searching for the literal prefix avoids compiling a pattern for every nonce.
     """
-    end = 0
+    last_marker_end = 0
     position = data.find(marker_prefix)
     while position >= 0:
         match = _AFTER_PREFIX.match(data, position + len(marker_prefix))
@@ -227,11 +231,11 @@ def _find_markers(data: bytes, marker_prefix: bytes) -> Iterator[_Marker]:
         # The line break before a marker belongs to the marker, not to the output of a command.
         start = position
         for line_break in (b"\n", b"\r"):
-            if start > end and data[start - 1 : start] == line_break:
+            if start > last_marker_end and data[start - 1 : start] == line_break:
                 start -= 1
-        end = match.end()
-        yield _Marker(start, end, match[1].decode("ascii"), match[2].split())
-        position = data.find(marker_prefix, end)
+        last_marker_end = match.end()
+        yield _Marker(start, last_marker_end, match[1].decode("ascii"), match[2].split())
+        position = data.find(marker_prefix, last_marker_end)
 
 
 def _skip_reason(free_megabytes: int | None) -> str:
@@ -241,68 +245,68 @@ def _skip_reason(free_megabytes: int | None) -> str:
     return f"it needs a JVM, and the host has only {free_megabytes} MB of memory left"
 
 
-def _build_output(command: Command, round: int, frames: _Frames, incomplete_reason: str, host_epoch_s: float | None) -> Output:
+def _build_output(command: Command, round: int, raw_output: _RawOutput, incomplete_reason: str, host_epoch_s: float | None) -> Output:
     """Build a command's Output from its part of the collector's stream.
 
     Args:
         command: The command, whose size limit is applied to the standard output.
         round: The collection round.
-        frames: The command's raw output. Its stdout is None if the command never started.
+        raw_output: The command's raw output. Its stdout is None if the command never started.
         incomplete_reason: Why the whole stream is incomplete, or "".
         host_epoch_s: The host's time when the collector started, or None if unknown.
     """
-    if frames.stdout is None:
-        return Output(command.id, round, "not_run", reason=frames.skip_reason or incomplete_reason or "the collector skipped it")
-    truncated = len(frames.stdout) > command.cap_bytes
-    state, reason = _final_state(command, frames, truncated, incomplete_reason)
+    if raw_output.stdout is None:
+        return Output(command.id, round, "not_run", reason=raw_output.skip_reason or incomplete_reason or "the collector skipped it")
+    truncated = len(raw_output.stdout) > command.cap_bytes
+    state, reason = _final_state(command, raw_output, truncated, incomplete_reason)
     return Output(
         command_id=command.id,
         round=round,
         state=state,
-        exit_code=frames.exit_code,
-        duration_ms=frames.duration_ms or 0,
-        stdout=_decode_losslessly(frames.stdout[: command.cap_bytes]),
-        stderr=_decode_losslessly(frames.stderr),
+        exit_code=raw_output.exit_code,
+        duration_ms=raw_output.duration_ms or 0,
+        stdout=_decode_losslessly(raw_output.stdout[: command.cap_bytes]),
+        stderr=_decode_losslessly(raw_output.stderr),
         truncated=truncated,
         reason=reason,
-        started=_format_start_time(host_epoch_s, frames.offset_ms),
+        started=_format_start_time(host_epoch_s, raw_output.offset_ms),
     )
 
 
-def _final_state(command: Command, frames: _Frames, truncated: bool, incomplete_reason: str) -> tuple[State, str]:
+def _final_state(command: Command, raw_output: _RawOutput, truncated: bool, incomplete_reason: str) -> tuple[State, str]:
     """Return the final state of a command that started, and the reason if that state is not "ok".
 
     A command that reaches its size limit (`truncated`) may die of SIGPIPE, which is not a failure. `incomplete_reason` explains why the
     whole stream ended early, and is empty if it did not.
     """
-    exit_code = frames.exit_code
-    if frames.abandoned:
+    exit_code = raw_output.exit_code
+    if raw_output.abandoned:
         return "abandoned", "it could not be killed (uninterruptible sleep?)"
-    if not frames.ended and exit_code is None:
+    if not raw_output.has_end_marker and exit_code is None:
         return "killed", incomplete_reason or "its output has no end marker"
     if exit_code == 0 or (truncated and exit_code == _SIGPIPE_EXIT_CODE):
         return "ok", ""
-    timeout_reason = _timeout_reason(command, frames)
+    timeout_reason = _timeout_reason(command, raw_output)
     if timeout_reason:
         return "timeout", timeout_reason
     if exit_code is None:
         return "killed", "another process stopped it"
-    return "failed", _last_line(frames.stderr) or f"exit code {exit_code}"
+    return "failed", _last_line(raw_output.stderr) or f"exit code {exit_code}"
 
 
-def _timeout_reason(command: Command, frames: _Frames) -> str:
+def _timeout_reason(command: Command, raw_output: _RawOutput) -> str:
     """Describe the time limit that stopped a command, or return "" if it did not time out.
 
     A command timed out if it ran for its whole limit and died of a signal. The collector shortens the limit when the host deadline is near,
     so a limit below the command's own timeout means that the deadline stopped it.
     """
     timeout_ms = round(command.timeout_s * 1000)
-    limit_ms = timeout_ms if frames.limit_ms is None else frames.limit_ms
-    was_signalled = frames.exit_code is None or frames.exit_code > 128
-    reached_limit = (frames.duration_ms or 0) >= limit_ms
+    time_limit_ms = timeout_ms if raw_output.time_limit_ms is None else raw_output.time_limit_ms
+    was_signalled = raw_output.exit_code is None or raw_output.exit_code > 128
+    reached_limit = (raw_output.duration_ms or 0) >= time_limit_ms
     if not (was_signalled and reached_limit):
         return ""
-    if limit_ms < timeout_ms:
+    if time_limit_ms < timeout_ms:
         return f"{DEADLINE_PASSED} while it was running"
     return f"still running after {command.timeout_s:g} s"
 

@@ -108,13 +108,16 @@ _FLOW_TAG = re.compile(r"flow\.([0-9]{1,2})\.([0-9]{1,2})\.([0-2])")
 def build(evidence: Evidence) -> Connectivity:
     """Build this host's results of the connectivity test from the output of its start, probe and stop commands.
 
+    The start command sets up the test's endpoints, each named by a letter (its side). The probe command reports what the host sent, and the
+    stop command what it received: one "seen" line per sender, with the word "forbidden" if a datagram arrived that a filter must drop.
+
     Raises:
         NotApplicable: No connectivity test was run.
         Missing: The endpoints on the test's two bridges were not both set up.
     """
     if not evidence.was_collected(START):
         raise NotApplicable("no connectivity test was run")
-    setup_lines = evidence.read(START, parse_connectivity, empty_is_known=False)
+    setup_lines = evidence.read(START, parse_connectivity, allow_empty=False)
     if evidence.ended_early(START):
         raise Missing("the test endpoints were not set up in time")
     errors_by_side = {line.name: " ".join(line.words) for line in _lines_of_kind(setup_lines, "error")}
@@ -140,7 +143,8 @@ def build(evidence: Evidence) -> Connectivity:
 
 def is_answered(test: Connectivity) -> bool:
     """Return whether the agent answered ARP for the host's endpoints on both test bridges, so that they can send probes."""
-    return all(endpoint["arp_ms"] is not None for endpoint in test["endpoints"][:2])
+    bridge_endpoints = test["endpoints"][: len(_BRIDGE_SIDES)]  # any endpoint on the external network comes after them
+    return all(endpoint["arp_ms"] is not None for endpoint in bridge_endpoints)
 
 
 def _read_if_complete(evidence: Evidence, command_id: str) -> list[Line]:
@@ -148,8 +152,8 @@ def _read_if_complete(evidence: Evidence, command_id: str) -> list[Line]:
 
     Partial output is discarded because a missing line would look like lost packets.
     """
-    lines = evidence.read_optional(command_id, parse_connectivity, empty_is_known=False) or []
-    return [] if command_id in evidence.truncated or evidence.failed(command_id) else lines
+    lines = evidence.read_optional(command_id, parse_connectivity, allow_empty=False) or []
+    return [] if command_id in evidence.incomplete_commands or evidence.failed(command_id) else lines
 
 
 def _lines_of_kind(lines: list[Line], kind: str) -> list[Line]:
@@ -216,6 +220,8 @@ def _read_gateway_test(probe_lines: list[Line], setup_error: str | None) -> Outs
 
     The result is on a line such as "outside 203.0.113.9:443 answered.20001 lost.20002 answer_ms=18.5". Without that line nothing was
     probed, and the result holds only the error, if any, from setting up the external endpoint.
+
+    After a loss the connections are repeated. The result is erratic if too many of them then had the opposite outcome ("changed=N").
     """
     lines = _lines_of_kind(probe_lines, "outside")
     if not lines:

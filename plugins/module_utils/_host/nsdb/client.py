@@ -96,7 +96,7 @@ def build(evidence: Evidence) -> Nsdb:
         event_log=_keeps_event_log(evidence, logs_by_command),
         events=_summarise_events(evidence, logs_by_command),
     )
-    evidence.require_any(nsdb, "no data on NSDB connections was collected", besides="event_log")
+    evidence.require_any(nsdb, "no data on NSDB connections was collected", ignored_field="event_log")
     return nsdb
 
 

@@ -72,7 +72,7 @@ def build(evidence: Evidence) -> Datapath:
             return {**blank(Datapath), **read_other_switches(evidence), "exists": False, "samples": _sample_times(evidence)}
         return _build_datapath(evidence, recreated, second=None)
 
-    first = evidence.read(_DATAPATH, _parse_listing, empty_is_known=False)
+    first = evidence.read(_DATAPATH, _parse_listing, allow_empty=False)
     if _is_empty(first):
         raise Missing(f"{_DATAPATH} was truncated before any usable output")
     second = _second_sample(evidence)
@@ -228,11 +228,11 @@ def build_upcalls(evidence: Evidence) -> Upcalls:
         NotApplicable: The kernel module or the datapath does not exist. Other checks report that.
     """
     evidence.require_command(_UPCALLS)
-    entries = evidence.read(_UPCALLS, parse_datapath_features, empty_is_known=False)
+    entries = evidence.read(_UPCALLS, parse_datapath_features, allow_empty=False)
     for entry in entries:
         if entry["name"] == _DATAPATH_NAME:
             return _upcall_mode(entry)
-    if evidence.gaps or evidence.unparsed:
+    if evidence.gaps or evidence.unparsed_line_count:
         raise Missing(f"{_UPCALLS} is incomplete")
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")

@@ -74,7 +74,7 @@ def build(evidence: Evidence) -> FlowSample:
         Missing: The command's output is unusable.
     """
     evidence.require_command(COMMAND)
-    return evidence.read(COMMAND, parse_flow_sample, empty_is_known=False)
+    return evidence.read(COMMAND, parse_flow_sample, allow_empty=False)
 
 
 def parse_flow_sample(text: str) -> Parsed[FlowSample]:

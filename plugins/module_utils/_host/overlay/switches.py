@@ -62,9 +62,9 @@ def read_other_switches(evidence: Evidence) -> OtherSwitches:
     if not evidence.was_collected(OPEN_VSWITCH):
         return switches
     listings = sections_by_name(evidence.text_optional(OPEN_VSWITCH, accept=None) or "")
-    switches["linux_bridges"] = evidence.parse_section_if_any(OPEN_VSWITCH, listings.get("linux_bridges"), parse_brctl)
+    switches["linux_bridges"] = evidence.parse_nonblank_section(OPEN_VSWITCH, listings.get("linux_bridges"), parse_brctl)
     if "bridges" in listings:
-        open_vswitch = evidence.parse_section_if_any(OPEN_VSWITCH, listings["bridges"], parse_ovs_vsctl)
+        open_vswitch = evidence.parse_nonblank_section(OPEN_VSWITCH, listings["bridges"], parse_ovs_vsctl)
         switches["open_vswitch"] = open_vswitch or OpenVswitch(version=None, bridges=None)
     return switches
 

@@ -156,7 +156,7 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
         raise Missing(evidence.describe_gaps())
     if section is None:
         raise NotApplicable("there is no datapath, or its flows were not summed")
-    totals = evidence.parse_section_if_any(_COMMAND, section, parse_tunnel_flows)
+    totals = evidence.parse_nonblank_section(_COMMAND, section, parse_tunnel_flows)
     if totals is None or totals["seen"] is None:
         raise Missing(f"{_COMMAND}: the flows could not be read")
     seen = totals["seen"]

@@ -63,7 +63,7 @@ def read_processes(evidence: Evidence) -> list[Process] | None:
         evidence.note_error_line(PROCESSES)
         return None
     if processes is not None and hides_processes(evidence, PROCESSES):
-        evidence.truncated.add(PROCESSES)
+        evidence.incomplete_commands.add(PROCESSES)
     return processes
 
 
@@ -88,7 +88,7 @@ def is_running(evidence: Evidence, program: str) -> bool | None:
     if any(identify_program(process["command"]) == program for process in processes):
         return True
     # It may be in the truncated part of the list.
-    return None if PROCESSES in evidence.truncated else False
+    return None if PROCESSES in evidence.incomplete_commands else False
 
 
 def no_response_reason(evidence: Evidence, command_id: str) -> NoResponse | None:
@@ -140,7 +140,7 @@ def refusal_is_conclusive(
             return False
     if running is False:
         return True
-    if listeners is not None and _SOCKETS not in evidence.truncated:
+    if listeners is not None and _SOCKETS not in evidence.incomplete_commands:
         # All of these services run on Java, so if the port is unknown, any Java listener may be the service.
         may_use_other_port = not configured_port and any(map(_may_be_java, listeners))
         if not may_use_other_port:
@@ -162,7 +162,7 @@ def _tcp_listeners(evidence: Evidence) -> list[listening.Socket] | None:
         own_namespace = evidence.sections(_SOCKETS).get("")
     except Missing:
         return None
-    sockets = evidence.parse_section_if_any(_SOCKETS, own_namespace, listening.parse)
+    sockets = evidence.parse_nonblank_section(_SOCKETS, own_namespace, listening.parse)
     if sockets is None:
         return None
     return [socket for socket in sockets if socket["protocol"] == "tcp"]
@@ -175,7 +175,7 @@ def read_connections(evidence: Evidence, command_id: str) -> list[Connection] | 
     """
     if not evidence.was_collected(command_id, round_number=2):
         return None
-    return evidence.read_optional(command_id, parse_connect, round_number=2, accept=None, empty_is_known=False)
+    return evidence.read_optional(command_id, parse_connect, round_number=2, accept=None, allow_empty=False)
 
 
 @memoised

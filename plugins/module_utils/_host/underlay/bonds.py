@@ -169,7 +169,7 @@ def build(evidence: Evidence) -> list[Bond]:
     for header, section in evidence.sections(RESOURCES).items():
         if header.startswith(_SECTION_PREFIX):
             name = header[len(_SECTION_PREFIX) :]
-            statuses = evidence.parse_section_if_any(RESOURCES, section, parse_bonding) or []
+            statuses = evidence.parse_nonblank_section(RESOURCES, section, parse_bonding) or []
             bonds.extend(_build_bond(name, status) for status in statuses)
     return bonds
 

@@ -183,7 +183,7 @@ def build(evidence: Evidence) -> Clock:
     Raises:
         Missing: None of the three is available.
     """
-    wall_clock = evidence.read_optional(_DATE, parse_date, empty_is_known=False)
+    wall_clock = evidence.read_optional(_DATE, parse_date, allow_empty=False)
     try:
         status, listed_sources = _read_daemon_status(evidence)
     except Missing as missing:
@@ -255,7 +255,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
         if tracking is not None:
             if not tracking["synced"]:
                 tracking["stratum"] = tracking["offset_s"] = None
-            return tracking, evidence.parse_section_if_any(_TIME_DAEMON, sections.get("chronyc_sources"), parse_chronyc_sources)
+            return tracking, evidence.parse_nonblank_section(_TIME_DAEMON, sections.get("chronyc_sources"), parse_chronyc_sources)
         daemon_is_down |= _reports_daemon_down(parse_chronyc(sections["chronyc"].text))
 
     if "ntpq" in sections:
@@ -266,7 +266,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
 
     ntpd_rs = evidence.parse_section(_TIME_DAEMON, sections.get("ntp-ctl"), parse_ntp_ctl)
     if ntpd_rs is not None:
-        sources = None if _TIME_DAEMON in evidence.truncated else ntpd_rs["sources"]
+        sources = None if _TIME_DAEMON in evidence.incomplete_commands else ntpd_rs["sources"]
         return _ntpd_rs_status(ntpd_rs), sources
 
     status = _openntpd_status(sections.get("ntpctl")) or _systemd_status(evidence, sections, daemon_is_down)
@@ -347,7 +347,7 @@ def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_d
     Raises:
         Missing: Another daemon is running, and timedatectl cannot be trusted to show its status.
     """
-    systemd = evidence.parse_section_if_any(_TIME_DAEMON, sections.get("timedatectl"), parse_timedatectl)
+    systemd = evidence.parse_nonblank_section(_TIME_DAEMON, sections.get("timedatectl"), parse_timedatectl)
     if systemd is None or systemd["synchronized"] is None:
         return None
     running_daemons = sections["running"].text.split() if "running" in sections else []

@@ -45,8 +45,8 @@ def build(evidence: Evidence) -> list[Filesystem]:
     space_table = tables.get("")
     if space_table is None:
         raise Missing(f"{_COMMAND} printed no disk usage table")
-    space_rows = evidence.take(_COMMAND, with_absolute_lines(parse_df(space_table.text), space_table), empty_is_known=False)
-    inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, empty_is_known=False) or []
+    space_rows = evidence.unwrap(_COMMAND, with_absolute_lines(parse_df(space_table.text), space_table), allow_empty=False)
+    inode_rows = evidence.parse_section(_COMMAND, tables.get("inodes"), parse_df, allow_empty=False) or []
     inodes_by_mount = {inodes["mount"]: inodes for inodes in inode_rows}
     return [_build_filesystem(space, inodes_by_mount.get(space["mount"])) for space in space_rows]
 

@@ -221,7 +221,7 @@ def _new_drops(evidence: Evidence, first_sample: Firewall) -> list[NewDrops] | N
         return []
     try:
         # The rules are known from the first sample, so a problem with the second must not mark the facts as incomplete.
-        after = _drop_rules(_read_rules(evidence.without_gaps(), round_number=2))
+        after = _drop_rules(_read_rules(evidence.untracked_copy(), round_number=2))
     except Missing:
         return None
     if [rule["matches"] for rule in before] != [rule["matches"] for rule in after]:
@@ -249,7 +249,7 @@ def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:
         Missing: The output is unusable, or has such a warning but no chains or rules.
     """
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
-    iptables = evidence.take(_RULES_COMMAND, with_absolute_lines(parse(listing.text), listing), empty_is_known=False)
+    iptables = evidence.unwrap(_RULES_COMMAND, with_absolute_lines(parse(listing.text), listing), allow_empty=False)
     if iptables["hidden"]:
         reason = f"{_RULES_COMMAND}: {iptables['hidden']}"
         if not iptables["chains"] and not iptables["rules"]:
@@ -267,7 +267,7 @@ def _read_nftables(evidence: Evidence, listing: Section | None, iptables_uses_nf
     """
     if listing is not None and _NFT_NOT_LOADED in listing.text:
         return Nftables(chains=[], rules=[])
-    ruleset = evidence.parse_section_if_any(_RULES_COMMAND, listing, nft.parse)
+    ruleset = evidence.parse_nonblank_section(_RULES_COMMAND, listing, nft.parse)
     if ruleset is None:
         return None
 

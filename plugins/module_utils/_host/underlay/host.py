@@ -255,4 +255,4 @@ def build(evidence: Evidence) -> Host:
 def read_system(evidence: Evidence) -> System:
     """Return the host's system information. If it is unavailable, every field is None and the facts are marked as incomplete."""
     # The command reads two files, and hosts only have one of them, so ignore the exit code.
-    return evidence.read_optional(_COMMAND, parse_system, accept=None, empty_is_known=False) or blank(System)
+    return evidence.read_optional(_COMMAND, parse_system, accept=None, allow_empty=False) or blank(System)

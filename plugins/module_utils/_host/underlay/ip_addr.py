@@ -95,4 +95,4 @@ def build(evidence: Evidence) -> list[Address]:
     Raises:
         Missing: The output is unusable. Every host has an address, so this includes empty output.
     """
-    return evidence.read(_COMMAND, parse, empty_is_known=False)
+    return evidence.read(_COMMAND, parse, allow_empty=False)

@@ -139,8 +139,8 @@ def build(evidence: Evidence) -> Kernel:
     """
     # The exit code comes from the search for built-in modules, which usually finds none.
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
-    modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, empty_is_known=False)
-    ovs_file = evidence.parse_section_if_any(_COMMAND, listings.get("modinfo"), parse_modinfo)
+    modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, allow_empty=False)
+    ovs_file = evidence.parse_nonblank_section(_COMMAND, listings.get("modinfo"), parse_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 
     ovs_is_known = ovs_file is not None or built_in is not None or _ovs_file_is_missing(evidence)

@@ -328,7 +328,7 @@ def build(evidence: Evidence) -> KernelLog:
     Raises:
         Missing: The log could not be read.
     """
-    log = evidence.read(_COMMAND, parse, accept=None, empty_is_known=False)
+    log = evidence.read(_COMMAND, parse, accept=None, allow_empty=False)
     error = evidence.error_line(_COMMAND)
     if error and not log["lines"]:
         # The pipeline succeeds on empty input, so only stderr shows that the log is unreadable.
@@ -349,7 +349,7 @@ def _mark_other_datapaths(evidence: Evidence, events: list[Message]) -> list[Mes
     """
     if not events:
         return []
-    links = ip_link.parse(evidence.without_gaps().stdout("underlay.ip_link")).data
+    links = ip_link.parse(evidence.untracked_copy().stdout("underlay.ip_link")).data
     ovs_system_ports = {link["name"] for link in links if link["master"] == _OPEN_VSWITCH_DATAPATH}
     marked_events: list[Message] = []
     for event in events:

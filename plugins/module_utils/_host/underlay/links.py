@@ -52,7 +52,7 @@ def build_links(evidence: Evidence) -> list[Link]:
     Raises:
         Missing: The first `ip link` gave no usable output.
     """
-    first_sample = evidence.read(_LINKS_COMMAND, ip_link.parse, empty_is_known=False)
+    first_sample = evidence.read(_LINKS_COMMAND, ip_link.parse, allow_empty=False)
     second_sample = evidence.read_second_sample(_LINKS_COMMAND, ip_link.parse) or []
     seconds = evidence.seconds_between(_LINKS_COMMAND)
     # A recreated interface has a new index.

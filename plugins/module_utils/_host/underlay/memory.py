@@ -57,7 +57,7 @@ def build(evidence: Evidence) -> Memory:
     text = read_resources(evidence).get("/proc/meminfo")
     if text is None:
         raise Missing(f"{RESOURCES} does not include /proc/meminfo")
-    memory = evidence.take(RESOURCES, parse_meminfo(text), empty_is_known=False)
+    memory = evidence.unwrap(RESOURCES, parse_meminfo(text), allow_empty=False)
     available = _available_bytes(memory)
     swapped = _swapped_processes(evidence)
     return Memory(
@@ -95,7 +95,7 @@ def _swapped_processes(evidence: Evidence) -> list[Swapped] | None:
     section = evidence.sections(RESOURCES).get("swapped")
     if section is None:
         return None
-    processes = evidence.parse_section_if_any(RESOURCES, section, parse_proc_status) or []
+    processes = evidence.parse_nonblank_section(RESOURCES, section, parse_proc_status) or []
     swapped = [process for process in processes if process["bytes"]]
     if not swapped:
         return None if hides_processes(evidence, RESOURCES) else []

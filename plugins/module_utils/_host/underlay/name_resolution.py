@@ -56,7 +56,7 @@ def build(evidence: Evidence) -> list[Name]:
 
 def _lookup_result(evidence: Evidence, lookup: Section, is_own_hostname: bool) -> Name:
     """Build the result of one lookup from its section of getent output, whose title is the name that was looked up."""
-    addresses = evidence.parse_section_if_any(_COMMAND, lookup, parse_getent_hosts) or []
+    addresses = evidence.parse_nonblank_section(_COMMAND, lookup, parse_getent_hosts) or []
     return Name(name=lookup.name, own=is_own_hostname, resolves=bool(addresses), addresses=list(dict.fromkeys(addresses)))
 
 

@@ -228,7 +228,7 @@ def _kernel_counters(evidence: Evidence, files: dict[str, str]) -> dict[str, int
     text = files.get("/proc/net/snmp", "") + files.get("/proc/net/netstat", "") + files.get("/proc/net/xfrm_stat", "")
     if not text:
         return None
-    return evidence.take_optional(ACTIVITY, parse_nstat(text))
+    return evidence.unwrap_optional(ACTIVITY, parse_nstat(text))
 
 
 def _select_counters(values: dict[str, int] | None) -> Counters | None:
@@ -385,7 +385,7 @@ def build_conntrack(evidence: Evidence) -> Conntrack:
     text = "".join(f"{path}:{value}" for path, value in files.items() if path.startswith(_NETFILTER_DIRECTORY))
     if not text:
         raise NotApplicable("the host tracks no connections")
-    return evidence.take(RESOURCES, parse_conntrack(text), empty_is_known=False)
+    return evidence.unwrap(RESOURCES, parse_conntrack(text), allow_empty=False)
 
 
 def parse_conntrack(text: str) -> Parsed[Conntrack]:

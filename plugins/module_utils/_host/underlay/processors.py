@@ -73,7 +73,7 @@ def _read_stat(evidence: Evidence, files: dict[str, str]) -> Stat | None:
     text = files.get("/proc/stat")
     if text is None:
         return None
-    return evidence.take(ACTIVITY, parse_proc_stat(text), empty_is_known=False)
+    return evidence.unwrap(ACTIVITY, parse_proc_stat(text), allow_empty=False)
 
 
 def _delta(first: Stat, second: Stat | None, seconds: float | None) -> Delta | None:

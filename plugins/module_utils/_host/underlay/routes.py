@@ -60,7 +60,7 @@ def build(evidence: Evidence) -> list[Route]:
     # The main table comes first, in the unnamed section.
     table = next((section for section in sections(text) if not section.name), Section("", 1, ""))
     parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else parse_ip_route
-    routes = evidence.take(_COMMAND, with_absolute_lines(parse(table.text), table))
+    routes = evidence.unwrap(_COMMAND, with_absolute_lines(parse(table.text), table))
     return usable_routes([route for route in routes if route["table"] in (None, "main")])
 
 

@@ -113,7 +113,7 @@ def build(evidence: Evidence) -> list[RoutingRule]:
         Missing: The output has no usable list of rules.
     """
     listings = evidence.sections(_COMMAND)
-    rules = evidence.parse_section_if_any(_COMMAND, listings.get("rules"), parse_ip_rule)
+    rules = evidence.parse_nonblank_section(_COMMAND, listings.get("rules"), parse_ip_rule)
     if rules is None:
         raise Missing(f"{_COMMAND} does not list the rules")
     routing_rules = []

@@ -71,14 +71,14 @@ def build(evidence: Evidence) -> Security:
         Missing: The status of both systems is unavailable.
     """
     listings = evidence.sections(_STATUS_COMMAND)
-    selinux_status = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("selinux"), parse_selinux)
-    apparmor_status = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("apparmor"), parse_apparmor)
+    selinux_status = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("selinux"), parse_selinux)
+    apparmor_status = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("apparmor"), parse_apparmor)
     if selinux_status is None and apparmor_status is None:
         raise Missing(f"{_STATUS_COMMAND} mentions neither SELinux nor AppArmor")
     # An unreadable log may contain denials.
     evidence.note_error_line(_STATUS_COMMAND)
     evidence.note_error_line(_KERNEL_LOG)
-    audit_log_denials = evidence.parse_section_if_any(_STATUS_COMMAND, listings.get("audit"), parse_access_denials) or []
+    audit_log_denials = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("audit"), parse_access_denials) or []
     denials = _group_denials(audit_log_denials + _denials_in_kernel_log(evidence), _host_time_s(listings.get("")))
     if apparmor_status:
         apparmor_status["enforced"].sort()

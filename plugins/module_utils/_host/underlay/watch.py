@@ -106,7 +106,7 @@ def build(evidence: Evidence) -> list[Series]:
         raise NotApplicable("this host was not watched")
     runs: dict[tuple[str, str], list[SampleRun]] = {}
     for command_id, round_number in calls:
-        for run in evidence.read_optional(command_id, parse, round_number, empty_is_known=False) or ():
+        for run in evidence.read_optional(command_id, parse, round_number, allow_empty=False) or ():
             runs.setdefault((run.kind, run.name), []).append(run)
     if not runs:
         raise Missing(evidence.describe_gaps() or f"{COMMAND} took no samples")

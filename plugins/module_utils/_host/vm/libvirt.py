@@ -90,7 +90,7 @@ def build(evidence: Evidence) -> Libvirt:
         Missing: The command gave no usable output.
     """
     evidence.require_command(_LIBVIRT)
-    listing = evidence.read(_LIBVIRT, parse, empty_is_known=False)
+    listing = evidence.read(_LIBVIRT, parse, allow_empty=False)
     if listing["installed"] is False:
         raise NotApplicable("libvirt is not installed")
     return Libvirt(version=listing["version"], domains=listing["domains"])

@@ -138,7 +138,7 @@ def build(evidence: Evidence) -> Zookeeper:
         tree=_read_tree(evidence),
         log=log,
     )
-    evidence.require_any(server, "nothing was collected about ZooKeeper", besides="latency_ms")
+    evidence.require_any(server, "nothing was collected about ZooKeeper", ignored_field="latency_ms")
     return server
 
 
@@ -152,7 +152,7 @@ def _read_config(evidence: Evidence) -> Config | None:
         text = complete_lines(text)  # "clientPort=218" may have been 2181
     files = sections_by_name(text, is_name=lambda name: name == "myid")
     my_id_file = files.get("myid")
-    my_id = evidence.parse_section_if_any(_CONFIG, my_id_file, zoo_cfg.parse_my_id)
+    my_id = evidence.parse_nonblank_section(_CONFIG, my_id_file, zoo_cfg.parse_my_id)
     config = evidence.parse_section(_CONFIG, files.get(""), lambda zoo_text: zoo_cfg.parse_config(zoo_text, my_id))
     if config is None:
         evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")

@@ -22,7 +22,7 @@ from typing import Any, Literal, cast
 from msgspec import Struct
 
 from ....module_utils._host.bgp.model import Router
-from ....module_utils._host.bgp.routers import forget_daemon
+from ....module_utils._host.bgp.routers import clear_daemon_facts
 from ....module_utils._host.facts import HostFacts
 from ....module_utils._host.services.daemons import NO_RESPONSE_CLAUSES
 from ..network import ip
@@ -335,7 +335,7 @@ def _correct_bgp(fleet: Fleet, host: Host) -> Host:
     daemons = [daemon.copy() for daemon in bgp["routers"]]
     for daemon in daemons:
         if daemon in working:
-            forget_daemon(daemon)
+            clear_daemon_facts(daemon)
     return _with_facts(host, "bgp", {"routers": daemons}, t("probe.bgpd"))
 
 

@@ -109,7 +109,7 @@ def test_a_table_is_the_same_in_every_layout(layout: str, networks: dict[str, li
     summary = vtysh_rib.parse_vtysh_rib_summary(text).data
     assert (summary["networks"], summary["paths"], summary["complete"]) == (len(networks), len(wanted), True)
     assert summary["default"] == [one for one in wanted if one["network"] in ("0.0.0.0/0", "0.0.0.0/1")]
-    assert summary["own"] == [one for one in wanted if one["weight"] == vtysh_rib.OWN_WEIGHT]
+    assert summary["own"] == [one for one in wanted if one["weight"] == vtysh_rib.LOCAL_ORIGIN_WEIGHT]
 
 
 @pytest.mark.parametrize("layout", TABLES)

@@ -49,7 +49,7 @@ def _prefers_nsdb(evidence: Evidence) -> bool:
 
 def _has_output(evidence: Evidence, command_id: str) -> bool:
     """Return whether a command printed more than whitespace, without recording any missing data in `evidence`."""
-    text = evidence.without_gaps().stdout(command_id)
+    text = evidence.untracked_copy().stdout(command_id)
     return bool(text) and not text.isspace()
 
 
@@ -71,7 +71,7 @@ def _from_nsdb(evidence: Evidence) -> Topology:
         _note_failure(evidence, rest.LISTS)
         raise Missing(evidence.describe_gaps())
     if any(zone.type == "vtep" for zone in topology.zones.values()):
-        api.ApiSource(evidence.without_gaps(), topology).read_vteps()
+        api.ApiSource(evidence.untracked_copy(), topology).read_vteps()
     neutron.add_responses(evidence, topology)
     return topology
 
@@ -91,7 +91,7 @@ def _from_api(evidence: Evidence) -> Topology:
 
 def _why_nothing_was_read(evidence: Evidence) -> str:
     """Explain why neither NSDB nor the API returned a topology. NSDB's reason comes first, because the API depends on NSDB."""
-    nsdb_evidence = evidence.without_gaps()
+    nsdb_evidence = evidence.untracked_copy()
     _note_failure(nsdb_evidence, nsdb.COMMAND)
     # The collector sends an unauthenticated request first. If that hangs, it does not request the lists.
     api_hangs = evidence.output(rest.LISTS) is None and no_response_reason(evidence, "api.http") is not None

@@ -38,7 +38,7 @@ def read(evidence: Evidence) -> Topology | None:
 
     If nodes are missing or the snapshot is partial, the reason is recorded in `evidence`, and the output is marked as truncated.
     """
-    tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, empty_is_known=False)
+    tree = evidence.read_optional(COMMAND, nsdb_nodes.parse, allow_empty=False)
     if tree is None:
         return None
     if tree.generation not in _LOADERS_BY_LAYOUT:
@@ -50,7 +50,7 @@ def read(evidence: Evidence) -> Topology | None:
     if tree.part:
         evidence.note_gap("only the part that one question needs was read")
     if snapshot_info.unread or tree.part:
-        evidence.truncated.add(COMMAND)
+        evidence.incomplete_commands.add(COMMAND)
     return _build_topology(tree, evidence.stdout(COMMAND))
 
 
