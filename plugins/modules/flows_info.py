@@ -404,7 +404,7 @@ def command_for(params, find_program):
     failures = []
     for show_argv, dump_argv in source.commands(params["datapath"], params["timeout"], params["no_sort"]):
         show_argv[0] = dump_argv[0] = program
-        code, stdout, error = source.show(show_argv, params["timeout"])
+        code, stdout, error = source.run_short_command(show_argv, params["timeout"])
         flow_count = source.number_of_flows(stdout)
         if code == 0 and flow_count is not None:
             if flow_count > params["limit_flows"] and not params["force"]:
@@ -436,11 +436,11 @@ def from_command(params, find_program, flow_filter):
     finally:
         code = command.close()
     result["source"] = " ".join(command.argv)
-    if command.reason:
-        _mark_incomplete(result, command.reason)
+    if command.stop_reason:
+        _mark_incomplete(result, command.stop_reason)
     elif code != 0:
         last_unknown_line = " ".join(result["unknown"][-1:])
-        message = command.errors() or last_unknown_line or "it said nothing"
+        message = command.last_error_line() or last_unknown_line or "it said nothing"
         reason = "the tool ended with code %d: %s" % (code, message)
         if not result["flows"]:
             raise source.SourceError(reason)
@@ -463,8 +463,8 @@ def from_file(params, flow_filter):
     finally:
         stream.close()
     result["source"] = params["path"]
-    if stream.reason:
-        _mark_incomplete(result, stream.reason)
+    if stream.stop_reason:
+        _mark_incomplete(result, stream.stop_reason)
     return result
 
 

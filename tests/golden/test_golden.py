@@ -186,14 +186,14 @@ def test_class_of_the_catalogue(name: str, text: str) -> None:
     FlowMatch of 2015.06 appears only in logs. DpPort, Flow and fragments of dumps are parsed in their context.
     """
     if name.startswith("FlowKey"):
-        assert flow_parser.key(text)["key"] == name[len("FlowKey") :]
+        assert flow_parser.parse_key(text)["key"] == name[len("FlowKey") :]
     elif name.startswith("FlowAction"):
         kind = name[len("FlowAction") :].replace("Userspace", "ToUserspace")
-        assert flow_parser.action(text)["action"] == kind
+        assert flow_parser.parse_action(text)["action"] == kind
     elif name == "FlowMask":
-        assert isinstance(flow_parser.mask(text), list)
+        assert isinstance(flow_parser.parse_mask(text), list)
     elif name == "FlowMatch" and "EtherType=2048" not in text:
-        assert isinstance(flow_parser.match(text), dict)
+        assert isinstance(flow_parser.parse_match(text), dict)
 
 
 BIG = sorted(GOLDEN.rglob("*.txt.xz"))

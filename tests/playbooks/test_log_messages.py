@@ -52,7 +52,7 @@ class Logged:
         now = datetime.fromisoformat(" ".join(output.stdout.split()[1:3]))
         times = [now - timedelta(seconds=age_s) for age_s in self.ages_s]
         records = "".join(f"{time:%Y.%m.%d %H:%M:%S}.000 ERROR [main] agent -  {self.text}\n" for time in times)
-        return replace(output, stdout=f"{output.stdout}### /var/log/midolman/{self.file}\n{free_text.log(records)}")
+        return replace(output, stdout=f"{output.stdout}### /var/log/midolman/{self.file}\n{free_text.redact_log(records)}")
 
 
 @cache

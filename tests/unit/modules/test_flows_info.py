@@ -300,6 +300,6 @@ def test_a_tool_that_keeps_printing_is_stopped_at_the_deadline():
     try:
         assert command.read(2) == b"y\n"
         command.deadline -= 60
-        assert (command.read(2), command.reason) == (b"", "stopped after 60 s")
+        assert (command.read(2), command.stop_reason) == (b"", "stopped after 60 s")
     finally:
         command.close()

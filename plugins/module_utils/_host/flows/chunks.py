@@ -18,6 +18,7 @@ REST = "rest"  # the end of the dump, from the last "Flow" line on; may lack a f
 MAX_LINE_LENGTH = 1 << 20
 # Read ahead this far to detect the layout before yielding the first region.
 _LAYOUT_DETECTION_BYTES = 1 << 16
+_LONG_LINE_EXCERPT_BYTES = 1000
 
 
 class Regions:
@@ -52,7 +53,7 @@ class Regions:
             data += piece
             self.layout = layout_of(data)
         while has_more:
-            # The tool's log output may have delayed the first flow beyond that limit.
+            # The tool's log output may have delayed the first flow beyond the bytes that were read ahead above.
             self.layout = self.layout or layout_of(data)
             flow_line = FLOW_LINES.get(self.layout)
             kind, region_end = self._next_region(data, flow_line)
@@ -60,10 +61,11 @@ class Regions:
                 yield kind, data, 0, region_end
                 data = data[region_end:]
             elif len(data) > self.max_length:
-                yield LONG, data, 0, 1000
+                yield LONG, data, 0, _LONG_LINE_EXCERPT_BYTES
                 data = self._skip_long_line(data)
             piece = self.stream.read(self.read_size)
             has_more = bool(piece)
+            # flow_line starts with a newline, so the flow starts one byte later. 0 means that the piece has no "Flow" line.
             first_flow_start = 0 if flow_line is None else piece.find(flow_line) + 1
             # While each new piece has a "Flow" line: yield the flow that it completes, then its whole flows, and keep its last flow.
             while first_flow_start:

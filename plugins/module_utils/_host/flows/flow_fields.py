@@ -20,7 +20,7 @@ class FlowEndpoints:
     The values are those of the packet that created the flow.
 
     Attributes:
-        shown: The values that the dump shows, as a set of (kind, side, value). The side is "src" or "dst". The kinds are "address" (inner
+        printed_values: The values in the dump, as a set of (kind, side, value). The side is "src" or "dst". The kinds are "address" (inner
             IP addresses, or ARP's sender and target), "mac" (Ethernet), "port" (TCP, UDP, SCTP), "tunnel_key" (received or sent), "in_port"
             and "out_port".
         peers: The set of tunnel addresses that the flow sends to.
@@ -33,7 +33,7 @@ class FlowEndpoints:
 
     def __init__(self, flow):
         """Collect the addresses, ports and tunnel keys from the match and the actions of a flow from flow_parser.flows()."""
-        self.shown = set()
+        self.printed_values = set()
         self.peers = set()
         self.outputs = set()
         self.in_port = self.ethertype = self.tunnel_source = None
@@ -41,13 +41,13 @@ class FlowEndpoints:
         self._read_keys(flow["keys"] or ())
         if flow["match"]:
             self._read_match(flow["match"])
-        self.shown.add(("in_port", "src", self.in_port))
+        self.printed_values.add(("in_port", "src", self.in_port))
         for action in flow["actions"] or ():
             if action["action"] == "Output":
                 self.outputs.add(action["port"])
-                self.shown.add(("out_port", "dst", action["port"]))
+                self.printed_values.add(("out_port", "dst", action["port"]))
             elif action["action"] == "SetKey" and action["key"]["key"] == "Tunnel":
-                self.shown.add(("tunnel_key", "dst", action["key"]["tun_id"]))
+                self.printed_values.add(("tunnel_key", "dst", action["key"]["tun_id"]))
                 self.peers.add(action["key"]["ipv4_dst"])
 
     def _read_keys(self, keys):
@@ -61,15 +61,15 @@ class FlowEndpoints:
             elif name == "Encap":
                 self._read_keys(key["keys"])
             elif name in ("IPv4", "IPv6"):
-                self._add_pair("address", key, "src", "dst")
+                self._add_source_and_destination("address", key, "src", "dst")
             elif name == "ARP":
-                self._add_pair("address", key, "sip", "tip")
+                self._add_source_and_destination("address", key, "sip", "tip")
             elif name == "Ethernet":
-                self._add_pair("mac", key, "src", "dst")
+                self._add_source_and_destination("mac", key, "src", "dst")
             elif name in _TRANSPORT:
-                self._add_pair("port", key, "src", "dst")
+                self._add_source_and_destination("port", key, "src", "dst")
             elif name == "Tunnel":
-                self.shown.add(("tunnel_key", "src", key["tun_id"]))
+                self.printed_values.add(("tunnel_key", "src", key["tun_id"]))
                 self.tunnel_source = key.get("ipv4_src")
 
     def _read_match(self, match):
@@ -77,20 +77,20 @@ class FlowEndpoints:
         self.in_port = match.get("InputPortNumber")
         self.ethertype = match.get("EtherType")
         self.tunnel_source = match.get("TunnelSrc")
-        self.shown.add(("tunnel_key", "src", match.get("TunnelKey")))
-        self._add_pair("address", match, "NetworkSrc", "NetworkDst")
-        self._add_pair("mac", match, "EthSrc", "EthDst")
+        self.printed_values.add(("tunnel_key", "src", match.get("TunnelKey")))
+        self._add_source_and_destination("address", match, "NetworkSrc", "NetworkDst")
+        self._add_source_and_destination("mac", match, "EthSrc", "EthDst")
         # FlowMatch reuses the port fields for the ICMP type and code, and NetworkProto for the ARP operation.
         if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != _ETHERTYPE_ARP:
-            self._add_pair("port", match, "SrcPort", "DstPort")
+            self._add_source_and_destination("port", match, "SrcPort", "DstPort")
 
-    def _add_pair(self, kind, fields, source_field, destination_field):
-        """Add the source and destination values in the dict `fields` to `shown`, under a kind such as "mac" or "port"."""
-        self.shown.add((kind, "src", fields.get(source_field)))
-        self.shown.add((kind, "dst", fields.get(destination_field)))
+    def _add_source_and_destination(self, kind, fields, source_field, destination_field):
+        """Add the source and destination values in the dict `fields` to `printed_values`, under a kind such as "mac" or "port"."""
+        self.printed_values.add((kind, "src", fields.get(source_field)))
+        self.printed_values.add((kind, "dst", fields.get(destination_field)))
 
 
-def row(flow, endpoints):
+def flow_to_row(flow, endpoints):
     """Convert a parsed flow and its FlowEndpoints to a totals.Row for summing.
 
     A flow without actions counts as a drop only if all its lines were understood, because an unparsed line might be an action.

@@ -9,12 +9,12 @@ from __future__ import absolute_import, division, print_function
 
 import re
 
-from . import values as v
+from . import values
 
 __metaclass__ = type
 
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
-_FLOW = re.compile(r"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
+_FLOW_HEADING = re.compile(r"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
 _LABEL = re.compile(r"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?used ?time)\s*:\s*", re.IGNORECASE)
 _DELIMITER = re.compile(r"[{}\[\]]|, ")
 # Real dumps nest four levels deep.
@@ -22,6 +22,9 @@ _MAX_DEPTH = 16
 # The number of results that each cached parser keeps. Masks, ports and tunnel endpoints repeat often.
 _CACHE_SIZE = 4096
 _MAX_CACHED_LENGTH = 2000
+_ITEM_INDENT = " " * 6
+_DEEPER_INDENT = " " * 7
+_KEY_MASK_PREFIX = "        mask: "
 
 
 def _unwrap(text, name, brackets="{}"):
@@ -67,83 +70,83 @@ def _split_list(text):
     return _split_items(_unwrap(text, "", "[]"))
 
 
-_PORT_FIELDS = (("src", v.unsigned16), ("dst", v.unsigned16))
+_PORT_FIELDS = (("src", values.unsigned16), ("dst", values.unsigned16))
 
 # Keys that print a single unnamed value, such as InPort{3}. Printed name: (name in the result, field name, converter).
 _SINGLE_VALUE_KEYS = {
-    "InPort": ("InPort", "port", v.signed32),
-    "Priority": ("Priority", "priority", v.signed32),
-    "EtherType": ("EtherType", "type", v.hexadecimal16),
-    "VLAN": ("VLAN", "tci", v.unsigned16),
+    "InPort": ("InPort", "port", values.signed32),
+    "Priority": ("Priority", "priority", values.signed32),
+    "EtherType": ("EtherType", "type", values.hexadecimal16),
+    "VLAN": ("VLAN", "tci", values.unsigned16),
 }
 # Keys with named fields. Printed name: (name in the result, (field name, converter) pairs in the printed order).
 _KEYS = {
-    "Ethernet": ("Ethernet", (("src", v.mac), ("dst", v.mac))),
+    "Ethernet": ("Ethernet", (("src", values.mac), ("dst", values.mac))),
     "KeyIPv4": (
         "IPv4",
-        (("src", v.ipv4), ("dst", v.ipv4), ("proto", v.unsigned8), ("tos", v.unsigned8), ("ttl", v.unsigned8), ("frag", v.unsigned8)),
+        (("src", values.ipv4), ("dst", values.ipv4), ("proto", values.unsigned8), ("tos", values.unsigned8), ("ttl", values.unsigned8), ("frag", values.unsigned8)),
     ),
     "IPv6": (
         "IPv6",
         (
-            ("src", v.ipv6),
-            ("dst", v.ipv6),
-            ("label", v.signed32),
-            ("proto", v.unsigned8),
-            ("tclass", v.unsigned8),
-            ("hlimit", v.unsigned8),
-            ("frag", v.unsigned8),
+            ("src", values.ipv6),
+            ("dst", values.ipv6),
+            ("label", values.signed32),
+            ("proto", values.unsigned8),
+            ("tclass", values.unsigned8),
+            ("hlimit", values.unsigned8),
+            ("frag", values.unsigned8),
         ),
     ),
-    "KeyARP": ("ARP", (("sip", v.ipv4), ("tip", v.ipv4), ("op", v.unsigned16), ("sha", v.mac), ("tha", v.mac))),
+    "KeyARP": ("ARP", (("sip", values.ipv4), ("tip", values.ipv4), ("op", values.unsigned16), ("sha", values.mac), ("tha", values.mac))),
     "TCP": ("TCP", _PORT_FIELDS),
     "UDP": ("UDP", _PORT_FIELDS),
     "SCTP": ("SCTP", _PORT_FIELDS),
-    "ICMP": ("ICMP", (("type", v.hexadecimal8), ("code", v.unsigned8))),
-    "ICMPEcho": ("ICMPEcho", (("type", v.hexadecimal8), ("code", v.unsigned8), ("id", v.unsigned16))),
-    "ICMPv6": ("ICMPv6", (("type", v.unsigned8), ("code", v.unsigned8))),
-    "ND": ("ND", (("target", v.ipv6), ("sll", v.mac), ("tll", v.mac))),
+    "ICMP": ("ICMP", (("type", values.hexadecimal8), ("code", values.unsigned8))),
+    "ICMPEcho": ("ICMPEcho", (("type", values.hexadecimal8), ("code", values.unsigned8), ("id", values.unsigned16))),
+    "ICMPv6": ("ICMPv6", (("type", values.unsigned8), ("code", values.unsigned8))),
+    "ND": ("ND", (("target", values.ipv6), ("sll", values.mac), ("tll", values.mac))),
     "Tunnel": (
         "Tunnel",
         (
-            ("tun_id", v.signed64),
-            ("ipv4_src", v.ipv4),
-            ("ipv4_dst", v.ipv4),
-            ("tun_flag", v.unsigned16),
-            ("ipv4_tos", v.unsigned8),
-            ("ipv4_ttl", v.unsigned8),
+            ("tun_id", values.signed64),
+            ("ipv4_src", values.ipv4),
+            ("ipv4_dst", values.ipv4),
+            ("tun_flag", values.unsigned16),
+            ("ipv4_tos", values.unsigned8),
+            ("ipv4_ttl", values.unsigned8),
         ),
     ),
 }
 _ACTIONS = {
-    "Output": (("port", v.signed32),),
+    "Output": (("port", values.signed32),),
     "PopVLAN": (),
-    "PushVLAN": (("tpid", v.unsigned16), ("tci", v.unsigned16)),
-    "ToUserspace": (("socket", v.signed32), ("data", lambda text: None if text == "null" else v.signed64(text))),
+    "PushVLAN": (("tpid", values.unsigned16), ("tci", values.unsigned16)),
+    "ToUserspace": (("socket", values.signed32), ("data", lambda text: None if text == "null" else values.signed64(text))),
 }
 _MATCH_CONVERTERS = {
-    "InputPortNumber": v.signed32,
-    "TunnelKey": v.signed64,
-    "TunnelSrc": v.ipv4,
-    "TunnelDst": v.ipv4,
-    "TunnelTOS": v.unsigned8,
-    "TunnelTTL": v.unsigned8,
-    "EthSrc": v.mac,
-    "EthDst": v.mac,
-    "EtherType": v.four_digits,
-    "VlanId": lambda text: [v.unsigned16(element) for element in _split_list(text)],
-    "NetworkSrc": v.address,
-    "NetworkDst": v.address,
-    "NetworkProto": v.protocol,
-    "ArpOp": v.unsigned8,
-    "NetworkTTL": v.unsigned8,
-    "NetworkTOS": v.unsigned8,
-    "FragmentType": v.fragment,
-    "SrcPort": v.unsigned16,
-    "DstPort": v.unsigned16,
-    "IcmpId": v.unsigned16,
-    "IcmpData": lambda text: [v.unsigned8(element) for element in _split_list(text)],
-    "UserspaceMark": v.signed32,
+    "InputPortNumber": values.signed32,
+    "TunnelKey": values.signed64,
+    "TunnelSrc": values.ipv4,
+    "TunnelDst": values.ipv4,
+    "TunnelTOS": values.unsigned8,
+    "TunnelTTL": values.unsigned8,
+    "EthSrc": values.mac,
+    "EthDst": values.mac,
+    "EtherType": values.four_hex_digits,
+    "VlanId": lambda text: [values.unsigned16(element) for element in _split_list(text)],
+    "NetworkSrc": values.address,
+    "NetworkDst": values.address,
+    "NetworkProto": values.protocol,
+    "ArpOp": values.unsigned8,
+    "NetworkTTL": values.unsigned8,
+    "NetworkTOS": values.unsigned8,
+    "FragmentType": values.fragment,
+    "SrcPort": values.unsigned16,
+    "DstPort": values.unsigned16,
+    "IcmpId": values.unsigned16,
+    "IcmpData": lambda text: [values.unsigned8(element) for element in _split_list(text)],
+    "UserspaceMark": values.signed32,
 }
 
 
@@ -155,9 +158,9 @@ def _compile_format(fields):
 
 _KEY_FORMATS = {printed: (result_name, _compile_format(fields)) for printed, (result_name, fields) in _KEYS.items()}
 _ACTION_FORMATS = {name: _compile_format(fields) for name, fields in _ACTIONS.items()}
-_STATS_FORMAT = _compile_format((("packets", v.signed64), ("bytes", v.signed64)))
-_SAMPLE_FORMAT = _compile_format((("probability", v.signed32),))
-_ICMP_ERROR_FORMAT = _compile_format((("type", v.hexadecimal8), ("code", v.unsigned8)))
+_STATS_FORMAT = _compile_format((("packets", values.signed64), ("bytes", values.signed64)))
+_SAMPLE_FORMAT = _compile_format((("probability", values.signed32),))
+_ICMP_ERROR_FORMAT = _compile_format((("type", values.hexadecimal8), ("code", values.unsigned8)))
 
 
 def _parse_fields(text, field_format):
@@ -197,7 +200,7 @@ def _cached(parse):
 
 
 @_cached
-def key(text):
+def parse_key(text):
     """Parse a flow key, or a key's mask, into a dict of its fields with its name under "key".
 
     For example, "TCP{src=80, dst=443}" becomes {"key": "TCP", "src": 80, "dst": 443}. "Encap" holds the keys inside a VLAN tag.
@@ -217,21 +220,21 @@ def key(text):
         return result
     if name == "Encap":
         key_list = body[len("keys=") :] if body.startswith("keys=") else ""
-        return {"key": "Encap", "keys": [key(element) for element in _split_list(key_list)]}
+        return {"key": "Encap", "keys": [parse_key(element) for element in _split_list(key_list)]}
     if name == "ICMPError":
         type_and_code, _separator, data = body.partition(", data=")
         fields = _parse_fields(type_and_code, _ICMP_ERROR_FORMAT)
-        return dict(fields, key=name, data=[v.unsigned8(element) for element in _split_list(data)])
+        return dict(fields, key=name, data=[values.unsigned8(element) for element in _split_list(data)])
     if name == "TCPFlags":
         if len(body) < 2 or body[0] != "'" or body[-1] != "'":
             raise ValueError("TCP flags are not quoted")
-        names = v.flag_names(body[1:-1])
-        return {"key": "TCPFlags", "flags": v.flag_bits(names), "names": names}
+        names = values.flag_names(body[1:-1])
+        return {"key": "TCPFlags", "flags": values.flag_bits(names), "names": names}
     raise ValueError("not a flow key")
 
 
 @_cached
-def action(text):
+def parse_action(text):
     """Parse a flow action into a dict: "Output{port=3}" becomes {"action": "Output", "port": 3}.
 
     Raises:
@@ -242,17 +245,17 @@ def action(text):
     if name in _ACTION_FORMATS:
         return dict(_parse_fields(body, _ACTION_FORMATS[name]), action=name)
     if name == "SetKey":
-        return {"action": "SetKey", "key": key(body)}
+        return {"action": "SetKey", "key": parse_key(body)}
     if name == "Sample":
         probability, actions = _split_items(body)
         nested_actions = None
         if actions != "actions=null":
-            nested_actions = [action(element) for element in _split_list(actions.partition("=")[2])]
+            nested_actions = [parse_action(element) for element in _split_list(actions.partition("=")[2])]
         return dict(_parse_fields(probability, _SAMPLE_FORMAT), action="Sample", actions=nested_actions)
     raise ValueError("not an action")
 
 
-def match(text):
+def parse_match(text):
     """Parse MidoNet 5.x's "FlowMatch[InputPortNumber=3, ...]" into a dict of the fields that are set.
 
     Raises:
@@ -269,13 +272,13 @@ def match(text):
 
 
 @_cached
-def mask(text):
-    """Parse MidoNet 5.x's "FlowMask[KEY, KEY]" into a list of masks in the form that key() returns.
+def parse_mask(text):
+    """Parse MidoNet 5.x's "FlowMask[KEY, KEY]" into a list of masks in the form that parse_key() returns.
 
     Raises:
         ValueError: A mask is unknown or malformed.
     """
-    return [key(element) for element in _split_items(_unwrap(text, "FlowMask", "[]"))]
+    return [parse_key(element) for element in _split_items(_unwrap(text, "FlowMask", "[]"))]
 
 
 def flows(text):
@@ -299,13 +302,13 @@ def flows(text):
     for line in text.split("\n"):
         if section is not None and _try_fast_path(flow, section, line):
             continue
-        label, text = _split_label(line)
-        if label is None and _FLOW.match(text):
+        label, content = _split_label(line)
+        if label is None and _FLOW_HEADING.match(content):
             flow = _new_flow()
             result.append(flow)
             section = None
-        elif flow is not None and (label or text):
-            section = _read_line(flow, section, label, text, line)
+        elif flow is not None and (label or content):
+            section = _read_line(flow, section, label, content, line)
     for flow in result:
         _drop_unparsed_keys(flow)
     return result
@@ -318,16 +321,16 @@ def _try_fast_path(flow, section, line):
     because the caller then passes the line to the slower, general parser.
     """
     try:
-        if line.startswith("      ") and not line.startswith("       "):
+        if line.startswith(_ITEM_INDENT) and not line.startswith(_DEEPER_INDENT):
             if section == "actions":
-                flow["actions"].append(action(line[6:]))
+                flow["actions"].append(parse_action(line[len(_ITEM_INDENT) :]))
             else:
-                parsed_key = key(line[6:])
+                parsed_key = parse_key(line[len(_ITEM_INDENT) :])
                 flow["keys"].append(parsed_key)
                 flow["masks_per_key"].append(None)
             return True
-        if line.startswith("        mask: ") and section == "keys":
-            flow["masks_per_key"][-1] = key(line[14:])
+        if line.startswith(_KEY_MASK_PREFIX) and section == "keys":
+            flow["masks_per_key"][-1] = parse_key(line[len(_KEY_MASK_PREFIX) :])
             return True
     except (ValueError, TypeError, IndexError, AttributeError):
         pass
@@ -388,7 +391,7 @@ def _read_line(flow, section, label, text, line):
     except (ValueError, TypeError, IndexError):
         flow["unknown"].append(_ANSI.sub("", line).strip()[:300])
         if label == "actions":
-            section = None
+            section = None  # the heading was malformed, so there is no list to add actions to
     return section
 
 
@@ -404,9 +407,9 @@ def _read_unlabelled(flow, section, text):
         # Keep a slot for an unparsed key, so that its mask is not assigned to the previous key.
         flow["keys"].append(None)
         flow["masks_per_key"].append(None)
-        flow["keys"][-1] = key(text)
+        flow["keys"][-1] = parse_key(text)
     elif section == "actions":
-        flow["actions"].append(action(text))
+        flow["actions"].append(parse_action(text))
     else:
         raise ValueError("no line of a flow")
 
@@ -422,23 +425,23 @@ def _read_labelled(flow, label, rest):
         if rest not in ("", "empty"):
             raise ValueError("text after the label")
     elif label == "match":
-        flow["match"] = match(rest)
+        flow["match"] = parse_match(rest)
     elif label == "mask" and rest.startswith("FlowMask"):
-        flow["mask"] = mask(rest)
+        flow["mask"] = parse_mask(rest)
     elif label == "mask":
-        flow["masks_per_key"][-1] = key(rest)
+        flow["masks_per_key"][-1] = parse_key(rest)
     elif label == "actions":
-        flow["actions"] = []
         if rest not in ("", "empty", "[]"):
-            flow["actions"] = None
+            flow["actions"] = None  # unknown; an empty list would mean that the flow drops its packets
             raise ValueError("text after the label")
+        flow["actions"] = []
     elif label == "stats":
         flow.update(_parse_fields(_unwrap(rest, "FlowStats"), _STATS_FORMAT))
     elif label == "tcpflags":
-        names = v.byte_flag_names(rest)
-        flow["tcp_flags"], flow["tcp_flag_names"] = v.flag_bits(names), names
+        names = values.seen_flag_names(rest)
+        flow["tcp_flags"], flow["tcp_flag_names"] = values.flag_bits(names), names
     else:  # the only label left is "lastusedtime"
-        flow["last_used_ms"] = v.signed64(rest)
+        flow["last_used_ms"] = values.signed64(rest)
 
 
 def _drop_unparsed_keys(flow):

@@ -13,15 +13,15 @@ import re
 
 __metaclass__ = type
 
-OLD = "2014.11"  # keys without masks
-MASKED = "2015.01-2015.06"  # a mask under each key
-NEW = "5.x"
+LAYOUT_2014 = "2014.11"  # keys without masks
+LAYOUT_2015 = "2015.01-2015.06"  # a mask under each key
+LAYOUT_5X = "5.x"
 OVS = "ovs"  # the format of Open vSwitch, which is only recognised so that it can be refused
 
 # The line that starts each flow. A dump can safely be split before it.
-FLOW_LINES = {OLD: b"\n  Flow:\n", MASKED: b"\n  Flow:\n", NEW: b"\n  Flow\n"}
+FLOW_LINES = {LAYOUT_2014: b"\n  Flow:\n", LAYOUT_2015: b"\n  Flow:\n", LAYOUT_5X: b"\n  Flow\n"}
 # That line and the start of the next. Flows are counted by this text, because a longer string is faster to search for.
-FLOW_HEADS = {OLD: b"\n  Flow:\n    match keys:", MASKED: b"\n  Flow:\n    match keys:", NEW: b"\n  Flow\n    Match: FlowMatch["}
+FLOW_HEADS = {LAYOUT_2014: b"\n  Flow:\n    match keys:", LAYOUT_2015: b"\n  Flow:\n    match keys:", LAYOUT_5X: b"\n  Flow\n    Match: FlowMatch["}
 # Only the 2015 releases print a mask under each key.
 MASK_LINE = b"\n        mask: "
 # 2014.11 prints the last-used time for some flows only.
@@ -93,21 +93,21 @@ _UNMASKED_END = (
 _MASKED_END = br"    stats: " + _STATS + br"    tcpFlags: [^\n]*\n    lastUsedTime: " + _LAST_USED + br"(?=  Flow:\n|\Z)"
 
 # Each pattern captures these groups:
-#    1, 2  the tunnel source and the input port; NEW has them in the opposite order
+#    1, 2  the tunnel source and the input port; LAYOUT_5X has them in the opposite order
 #    3     the EtherType; empty for IPv4
-#    4     the EtherType inside a VLAN tag; in NEW, "0" if the flow matches any EtherType
+#    4     the EtherType inside a VLAN tag; in LAYOUT_5X, "0" if the flow matches any EtherType
 #    5, 6  the tunnel destination and the output port; the port is empty if there are no actions
 #    7, 8  packets and bytes; empty if there were none
 #    9     the first digit of the last-used time; empty if the flow was never used
 #    10    a single line, if no whole flow matched
 # The most common values are not captured, because creating a string costs as much as matching it.
-FLOWS = {
-    OLD: re.compile(br"  Flow:\n" + _keys_pattern(b"") + _actions_pattern(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
-    MASKED: re.compile(
+FLOW_PATTERNS = {
+    LAYOUT_2014: re.compile(br"  Flow:\n" + _keys_pattern(b"") + _actions_pattern(br"actions", br"empty") + _UNMASKED_END + _ANY_LINE),
+    LAYOUT_2015: re.compile(
         br"  Flow:\n" + _keys_pattern(br"        mask: [^\n]*\}\n")
         + _actions_pattern(br"actions", br"empty") + _MASKED_END + _ANY_LINE
     ),
-    NEW: re.compile(
+    LAYOUT_5X: re.compile(
         br"  Flow\n    Match: FlowMatch\[InputPortNumber=" + _PORT
         + br"(?:, TunnelKey=" + _NUMBER + br", TunnelSrc=(" + _ADDRESS + br"), TunnelDst=" + _ADDRESS
         + br"(?:, TunnelTOS=-?[0-9]{1,3}, TunnelTTL=-?[0-9]{1,3}|)|)"
@@ -124,10 +124,10 @@ def layout_of(region):
     """Detect a flow dump's layout from some of its bytes.
 
     Returns:
-        OLD (MidoNet 2014.11), MASKED (2015), NEW (5.x) or OVS (Open vSwitch); None if the bytes contain no flow.
+        LAYOUT_2014 (MidoNet 2014.11), LAYOUT_2015 (2015), LAYOUT_5X (5.x) or OVS (Open vSwitch); None if the bytes contain no flow.
     """
     if b"  Flow:\n" in region:
-        return MASKED if MASK_LINE in region else OLD
+        return LAYOUT_2015 if MASK_LINE in region else LAYOUT_2014
     if b"  Flow\n" in region:
-        return NEW
+        return LAYOUT_5X
     return OVS if OVS_LINE.search(region) else None

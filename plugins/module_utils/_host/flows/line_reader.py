@@ -10,17 +10,17 @@ from __future__ import absolute_import, division, print_function
 
 import re
 
-from .layouts import MASKED, NEW, OLD
+from .layouts import LAYOUT_2015, LAYOUT_5X, LAYOUT_2014
 from .totals import Row
 
 __metaclass__ = type
 
 _ANSI = re.compile(br"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\))")
-_COUNT = re.compile(br"\s*([0-9]{1,12}) flows?:?\s*\Z", re.IGNORECASE)
-_FLOW = re.compile(br"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
+_FLOW_COUNT_HEADER = re.compile(br"\s*([0-9]{1,12}) flows?:?\s*\Z", re.IGNORECASE)
+_FLOW_HEADING = re.compile(br"\s*Flow\s*:?\s*\Z", re.IGNORECASE)
 _LABEL = re.compile(br"\s*(match keys|match|mask|actions|stats|tcp ?flags|last ?used ?time)\s*:\s*(.*?)\s*\Z", re.IGNORECASE | re.DOTALL)
 
-_TUNNEL = br"Tunnel\{tun_id=-?[0-9]{1,20}, ipv4_src=([0-9.]{7,15}), (?:ipv4_dst=([0-9.]{7,15}), )?.*\}"
+_TUNNEL = br"Tunnel\{tun_id=-?[0-9]{1,20}, ipv4_src=([0-9.]{7,15}), (?:ipv4_dst=(?P<destination>[0-9.]{7,15}), )?.*\}"
 _KEYS = (
     ("other", re.compile(br"(?:Priority|Ethernet|VLAN|KeyIPv4|IPv6|KeyARP|TCP(?:Flags)?|UDP|SCTP|ICMP(?:v6|Echo|Error)?|ND)\{.*\}\Z")),
     ("in_port", re.compile(br"InPort\{(-?[0-9]{1,10})\}\Z")),
@@ -50,52 +50,52 @@ _TIME = re.compile(br"-?[0-9]{1,20}\Z")
 
 # The most bytes of a flow's text that are kept for showing it in full. A longer flow is still counted.
 _MAX_FLOW_TEXT_LENGTH = 65536
-_MAX_QUOTES = 5
-_MAX_QUOTE_LENGTH = 200
+_MAX_EXAMPLES = 5
+_MAX_EXAMPLE_LENGTH = 200
 
 
-class Unknown:
+class UnknownLines:
     """Statistics on the lines of a dump that were not understood.
 
     Attributes:
         lines: The number of such lines.
         flows: The number of flows that contain any.
-        quotes: The first few lines, shortened.
+        examples: The first few lines, shortened.
     """
 
     def __init__(self):
         self.lines = 0
         self.flows = 0
-        self.quotes = []
+        self.examples = []
 
     def add(self, line):
         """Count a line (bytes) that was not understood, and keep the first few as examples."""
         self.lines += 1
-        if len(self.quotes) < _MAX_QUOTES:
-            self.quotes.append(_ANSI.sub(b"", line[:_MAX_QUOTE_LENGTH]).strip().decode("utf-8", "replace"))
+        if len(self.examples) < _MAX_EXAMPLES:
+            self.examples.append(_ANSI.sub(b"", line[:_MAX_EXAMPLE_LENGTH]).strip().decode("utf-8", "replace"))
 
 
 class Reader:
     """A line-by-line reader of a flow dump, which passes each complete flow to a callback.
 
     Attributes:
-        sink: The callback. It gets a totals.Row and the flow's text as bytes, or None for a text that was too long to keep.
-        unknown: The Unknown that counts the lines that are not understood.
-        announced: The flow count in the dump's header, or None.
-        flows: The number of flows passed to the sink.
+        on_flow: The callback. It gets a totals.Row and the flow's text as bytes, or None for a text that was too long to keep.
+        unknown: The UnknownLines that counts the lines that are not understood.
+        header_flow_count: The flow count in the dump's header, or None.
+        flows: The number of flows passed to the callback.
         layout: The layout detected so far, or None.
         prints_last_used: This dump's flows are expected to end with a last-used time.
-        flow: The flow being read, or None.
+        current_flow: The flow being read, or None.
     """
 
-    def __init__(self, sink, unknown):
-        self.sink = sink
+    def __init__(self, on_flow, unknown):
+        self.on_flow = on_flow
         self.unknown = unknown
-        self.announced = None
+        self.header_flow_count = None
         self.flows = 0
         self.layout = None
         self.prints_last_used = False
-        self.flow = None
+        self.current_flow = None
 
     def read(self, line):
         """Process one complete line (bytes) of the dump.
@@ -105,41 +105,41 @@ class Reader:
         text = _strip_codes(line)
         if not text.strip():
             return
-        if _FLOW.match(text):
-            self.close()
-            self.flow = _Flow()
-            self.flow.keep_line(line)
+        if _FLOW_HEADING.match(text):
+            self.finish_flow()
+            self.current_flow = _Flow()
+            self.current_flow.keep_line(line)
             return
-        if self.flow is not None:
-            self.flow.keep_line(line)
-            if self.flow.read(text):
-                if self.flow.ended:
+        if self.current_flow is not None:
+            self.current_flow.keep_line(line)
+            if self.current_flow.read(text):
+                if self.current_flow.has_final_line:
                     self.prints_last_used = True
-                # OLD is provisional: a 2015 dump looks the same until its first mask.
-                if self.layout in (None, OLD):
-                    self.layout = self.flow.layout
+                # LAYOUT_2014 is provisional: a 2015 dump looks the same until its first mask.
+                if self.layout in (None, LAYOUT_2014):
+                    self.layout = self.current_flow.layout
             else:
-                self.flow.has_unknown_lines = True
+                self.current_flow.has_unknown_lines = True
                 self.unknown.add(text)
             return
-        count = _COUNT.match(text) if self.announced is None else None
+        count = _FLOW_COUNT_HEADER.match(text) if self.header_flow_count is None else None
         if count:
-            self.announced = int(count.group(1))
+            self.header_flow_count = int(count.group(1))
         else:
             self.unknown.add(text)
 
-    def close(self):
-        """Finish the current flow, if there is one, and pass it to the sink."""
-        flow = self.flow
-        self.flow = None
+    def finish_flow(self):
+        """Finish the current flow, if there is one, and pass its counters and text to the `on_flow` callback."""
+        flow = self.current_flow
+        self.current_flow = None
         if flow is not None:
             self.flows += 1
             if flow.has_unknown_lines:
                 self.unknown.flows += 1
-            text = b"".join(flow.lines) if flow.length <= _MAX_FLOW_TEXT_LENGTH else None
-            self.sink(flow.row(), text)
+            text = b"".join(flow.lines) if flow.text_length <= _MAX_FLOW_TEXT_LENGTH else None
+            self.on_flow(flow.row(), text)
 
-    def end(self, partial_line, fast_path_flows):
+    def finish_dump(self, partial_line, fast_path_flows):
         """Finish the dump, and return whether it ends between flows rather than inside one.
 
         A truncated flow is not counted. A flow normally ends with its last-used time. MidoNet 2014.11 may omit that line, and then only the
@@ -149,19 +149,20 @@ class Reader:
             partial_line: The bytes after the dump's last newline.
             fast_path_flows: The number of flows that bypassed this reader.
         """
-        if self.flow is None:
-            if partial_line.strip() and self.announced is None:
-                count = _COUNT.match(_strip_codes(partial_line))
+        if self.current_flow is None:
+            if partial_line.strip() and self.header_flow_count is None:
+                count = _FLOW_COUNT_HEADER.match(_strip_codes(partial_line))
                 # A header such as "12 flows" is usable without its newline: the word proves that the number is not truncated.
-                self.announced = int(count.group(1)) if count else None
+                self.header_flow_count = int(count.group(1)) if count else None
             return not partial_line.strip()
-        is_last_announced = self.announced == fast_path_flows + self.flows + 1
-        complete_by_count = not self.prints_last_used and is_last_announced and self.flow.action_count is not None
-        complete = not partial_line.strip() and (self.flow.ended or complete_by_count)
-        if complete or self.flow.ended:
+        is_last_announced = self.header_flow_count == fast_path_flows + self.flows + 1
+        reached_actions = self.current_flow.action_count is not None
+        complete_by_count = not self.prints_last_used and is_last_announced and reached_actions
+        complete = not partial_line.strip() and (self.current_flow.has_final_line or complete_by_count)
+        if complete or self.current_flow.has_final_line:
             # Any partial line after a flow's final line belongs to the next flow, so this flow still counts.
-            self.close()
-        self.flow = None
+            self.finish_flow()
+        self.current_flow = None
         return complete
 
 
@@ -182,24 +183,24 @@ class _Flow:
 
     def __init__(self):
         self.lines = []
-        self.length = 0
+        self.text_length = 0
         self.layout = None
-        self.section = b""
-        self.values = {}  # raw bytes for "in_port", "tunnel_source", "ethertype" and "inner_ethertype"
+        self.section = None
+        self.raw_fields = {}  # raw bytes for "in_port", "tunnel_source", "ethertype" and "inner_ethertype"
         self.action_count = None  # includes unrecognised actions; None until a valid "actions" label is read
         self.peers = []
         self.outputs = []
         self.packets = 0
         self.size = 0
         self.last_used_ms = None
-        self.any_ethertype = False
-        self.ended = False  # its last-used time, which is its final line, has been read
+        self.matches_any_ethertype = False
+        self.has_final_line = False  # its last-used time, which is its final line, has been read
         self.has_unknown_lines = False
 
     def keep_line(self, line):
         """Append a line to the flow's saved text, unless the text has exceeded its size limit."""
-        self.length += len(line)
-        if self.length <= _MAX_FLOW_TEXT_LENGTH:
+        self.text_length += len(line)
+        if self.text_length <= _MAX_FLOW_TEXT_LENGTH:
             self.lines.append(line)
 
     def read(self, text):
@@ -223,38 +224,38 @@ class _Flow:
         The label is in lower case without spaces. It decides which section any unlabelled lines after it belong to, and reveals the layout:
         "match" is MidoNet 5.x, "matchkeys" is older, and a mask under a single key is 2015.
         """
-        self.section = b""
+        self.section = None
         if label == b"matchkeys":
-            self.layout = OLD
-            self.section = b"" if rest == b"empty" else b"keys"
+            self.layout = LAYOUT_2014
+            self.section = None if rest == b"empty" else b"keys"
             return rest in (b"", b"empty")
         if label == b"match":
-            self.layout = NEW
+            self.layout = LAYOUT_5X
             return self._read_match(rest)
         if label == b"mask":
-            self.any_ethertype = self.any_ethertype or _wildcards_ethertype(rest)
+            self.matches_any_ethertype = self.matches_any_ethertype or _wildcards_ethertype(rest)
             if not rest.startswith(b"FlowMask"):
-                self.layout = MASKED
+                self.layout = LAYOUT_2015
                 self.section = b"keys"
                 return rest.endswith(b"}")
             return rest.endswith(b"]")
         if label == b"actions":
-            self.action_count = 0
-            self.section = b"actions" if rest == b"" else b""
             if rest not in (b"", b"empty", b"[]"):
-                self.action_count = None
+                self.action_count = None  # unknown; 0 would mean that the flow drops its packets
                 return False
+            self.action_count = 0
+            self.section = b"actions" if rest == b"" else None
             return True
         if label == b"stats":
             stats = _STATS.match(rest)
             if stats:
                 self.packets, self.size = int(stats.group(1)), int(stats.group(2))
             return stats is not None
-        if label.startswith(b"tcp"):
+        if label.startswith(b"tcp"):  # the summary does not use TCP flags
             return True
         if _TIME.match(rest):  # the only label left is "lastusedtime"
             self.last_used_ms = int(rest)
-            self.ended = True
+            self.has_final_line = True
             return True
         return False
 
@@ -270,9 +271,9 @@ class _Flow:
                 if name == "inner_ethertype":
                     inner_ethertype = _INNER_ETHERTYPE.search(text)
                     if inner_ethertype:
-                        self.values[name] = inner_ethertype.group(1)
+                        self.raw_fields[name] = inner_ethertype.group(1)
                 elif name != "other":
-                    self.values.setdefault(name, key.group(1))
+                    self.raw_fields.setdefault(name, key.group(1))
                 return True
         return False
 
@@ -283,20 +284,19 @@ class _Flow:
             self.outputs.append(int(output.group(1)))
             return True
         tunnel = _SET_TUNNEL.match(text)
-        if tunnel and tunnel.group(2):
-            self.peers.append(tunnel.group(2).decode("ascii"))
+        if tunnel and tunnel.group("destination"):
+            self.peers.append(tunnel.group("destination").decode("ascii"))
             return True
         return _ACTION.match(text) is not None
 
     def _read_match(self, rest):
         """Store the input port, tunnel source and EtherType of MidoNet 5.x's "FlowMatch[...]", and return whether it was understood.
 
-        Nothing is stored if a field is unknown or one of these three values is malformed.
+        Nothing is stored if a field before the EtherType is unknown or one of these three values is malformed.
         """
         match = _MATCH.match(rest)
         if not match:
             return False
-        # The fields have a fixed order, and none after the EtherType is summed, so stop there.
         fields = match.group(1)
         values = {}
         offset = 0
@@ -304,21 +304,25 @@ class _Flow:
             field = _FIELD.match(fields, offset)
             if not field:
                 return False
-            # Group 1 is the name of a MAC address field. Groups 3 and 4 are the name and value of any other field.
-            field_name = field.group(1) or field.group(3)
-            name, value_pattern = _SUMMED_FIELDS.get(field_name, (None, None))
-            if value_pattern is not None and value_pattern.match(field.group(4)):
-                values.setdefault(name, field.group(4))
-            elif value_pattern is not None or field_name not in _OTHER_FIELDS:
+            mac_field_name, _mac, other_field_name, value = field.groups()
+            field_name = mac_field_name or other_field_name
+            if field_name in _SUMMED_FIELDS:
+                name, value_pattern = _SUMMED_FIELDS[field_name]
+                if not value_pattern.match(value):
+                    return False
+                values.setdefault(name, value)
+                if name == "ethertype":
+                    break  # the fields have a fixed order, and the later ones are not needed
+            elif field_name not in _OTHER_FIELDS:
                 return False
-            offset = len(fields) if name == "ethertype" else field.end()
-        self.values.update(values)
+            offset = field.end()
+        self.raw_fields.update(values)
         return True
 
     def row(self):
         """Convert the values read from the flow to a totals.Row for summing."""
-        source = self.values.get("tunnel_source")
-        port = self.values.get("in_port")
+        source = self.raw_fields.get("tunnel_source")
+        port = self.raw_fields.get("in_port")
         return Row(
             tunnel_source=None if source is None else source.decode("ascii"),
             in_port=None if port is None else int(port),
@@ -336,7 +340,7 @@ class _Flow:
 
         Java prints the value sign-extended (0xffff86dd), so only the low 16 bits count.
         """
-        digits = self.values.get("inner_ethertype") or self.values.get("ethertype")
-        if digits is None or self.any_ethertype:
+        digits = self.raw_fields.get("inner_ethertype") or self.raw_fields.get("ethertype")
+        if digits is None or self.matches_any_ethertype:
             return None
         return (int(digits, 16) & 0xFFFF) or None

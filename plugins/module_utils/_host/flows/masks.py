@@ -42,7 +42,7 @@ class Mask:
 
     def admits_mac(self, side, mac):
         """Return whether packets with this MAC address on the given side ("src" or "dst") can match the flow."""
-        return self._admits("Ethernet", side, "Eth" + side.title(), mac)
+        return self._matches_under_mask("Ethernet", side, match_field="Eth" + side.title(), wanted=mac)
 
     def admits_address(self, side, address):
         """Return whether IP or ARP packets with this address on the given side ("src" or "dst") can match the flow.
@@ -59,7 +59,7 @@ class Mask:
             return False
         # ARP keys call their addresses "sip" and "tip".
         field = _ADDRESS_FIELDS.get(layer, {}).get(side, side)
-        return self._admits(layer, field, "Network" + side.title(), address)
+        return self._matches_under_mask(layer, field, match_field="Network" + side.title(), wanted=address)
 
     def admits_port(self, side, port):
         """Return whether TCP, UDP or SCTP packets with this port on the given side ("src" or "dst") can match the flow.
@@ -71,16 +71,16 @@ class Mask:
         layer = self._network_layer()
         if layer not in ("IPv4", "IPv6"):
             return False
-        protocol = self._flow_value(layer, "proto", "NetworkProto")
+        protocol = self._flow_value(layer, "proto", match_field="NetworkProto")
         if protocol is None or self._mask_bits(layer, "proto") == _NO_BIT:
             return True
-        return protocol in _TRANSPORTS and self._admits(_TRANSPORTS[protocol], side, side.title() + "Port", port)
+        return protocol in _TRANSPORTS and self._matches_under_mask(_TRANSPORTS[protocol], side, match_field=side.title() + "Port", wanted=port)
 
     def _network_layer(self):
         """Return "IPv4", "IPv6" or "ARP" according to the flow's EtherType, or None for any other EtherType."""
-        return _LAYERS.get(self._flow_value("EtherType", "type", "EtherType"))
+        return _LAYERS.get(self._flow_value(key="EtherType", field="type", match_field="EtherType"))
 
-    def _admits(self, key, field, match_field, wanted):
+    def _matches_under_mask(self, key, field, match_field, wanted):
         """Return whether `wanted` equals the flow's value in every bit that the mask compares; True if the dump shows no value.
 
         `key` and `field` name the value in the kernel's flow keys, such as "TCP" and "src". `match_field` is its name in the FlowMatch of
@@ -116,7 +116,7 @@ def _by_name(keys):
     """Index parsed flow keys or masks by name; those inside a VLAN tag ("Encap") replace the outer ones."""
     keys_by_name = {}
     for key in keys:
-        if key is None:
+        if key is None:  # no mask was printed for this key
             continue
         if key["key"] == "Encap":
             keys_by_name.update(_by_name(key["keys"]))
@@ -127,7 +127,7 @@ def _by_name(keys):
 
 def _to_integer(value):
     """Convert an IPv4, uncompressed IPv6 or MAC address to an integer; return a number, such as a port, unchanged."""
-    if not hasattr(value, "split"):
+    if not hasattr(value, "split"):  # not a string, of which Python 2 has two types
         return value
     if "." in value:
         return int("".join("%02x" % int(part) for part in value.split(".")), 16)

@@ -13,7 +13,7 @@ from __future__ import absolute_import, division, print_function
 import re
 
 from . import values
-from .layouts import NEW
+from .layouts import LAYOUT_5X
 from .masks import Mask
 
 __metaclass__ = type
@@ -54,7 +54,7 @@ def _integer_parser(low, high):
 
 
 _SRC, _DST, _EITHER = ("src",), ("dst",), ("src", "dst")
-# (option name, kind of value, sides on which the value may appear); see FlowEndpoints.shown.
+# (option name, kind of value, sides on which the value may appear); see FlowEndpoints.printed_values.
 # The first option given is the one searched for, so the most selective come first.
 CRITERIA = (
     ("address", "address", _EITHER),
@@ -84,21 +84,22 @@ _PARSERS = {
 _MASK_TESTS = {"address": Mask.admits_address, "mac": Mask.admits_mac, "port": Mask.admits_port}
 
 # What mm-dpctl prints before each kind of value: (literal prefix to search for, pattern that also checks the field name).
-_CONTEXTS = {
+_VALUE_PREFIXES = {
     "address": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=[ {][st]ip)|(?<=NetworkSrc)|(?<=NetworkDst))="),
     "mac": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=EthSrc)|(?<=EthDst))="),
     "tunnel_key": (b"=", br"(?:(?<=tun_id)|(?<=TunnelKey))="),
     "port": (b"=", br"(?:(?<=\{src)|(?<=[ {]dst)|(?<=SrcPort)|(?<=DstPort))="),
     "out_port": (b"Output{port=", br"Output\{port="),
     "in_port": (b"InPort{", br"InPort\{"),
-    "in_port " + NEW: (b"InputPortNumber=", br"InputPortNumber="),
 }
+_VALUE_PREFIXES_5X = dict(_VALUE_PREFIXES, in_port=(b"InputPortNumber=", br"InputPortNumber="))
 
 
 def _as_printed(value):
     """Return a value as the bytes that mm-dpctl prints for it, which omit the leading zeros in the groups of an IPv6 address."""
     text = str(value)
-    if text.count(":") == 7:
+    is_ipv6 = text.count(":") == 7
+    if is_ipv6:
         text = ":".join(group.lstrip("0") or "0" for group in text.split(":"))
     return text.encode("ascii")
 
@@ -130,7 +131,7 @@ class FlowFilter:
         self._literal_values = []  # the (kind, value) pairs that must appear in a matching flow's text, the most selective first
         for alternatives in self.criteria:
             self._literal_values += [(kind, value) for kind, _side, value in alternatives if kind not in self._wildcard_kinds]
-        self._patterns = {}
+        self._search_terms_by_layout = {}
 
     def __bool__(self):
         return bool(self.criteria)
@@ -138,9 +139,13 @@ class FlowFilter:
     __nonzero__ = __bool__  # Python 2
 
     def accepts(self, endpoints):
-        """Return whether a flow, given as FlowEndpoints, meets every criterion by showing its value or, if enabled, by a wildcard."""
+        """Return whether a flow, given as FlowEndpoints, has every address, port and tunnel key that the filter asks for.
+
+        Each criterion lists alternatives, such as one address as source or as destination. One of them must be printed in the flow or, if
+        wildcards are enabled, be covered by the flow's mask.
+        """
         return all(
-            endpoints.shown.intersection(alternatives) or self._matches_by_wildcard(endpoints.mask, alternatives)
+            endpoints.printed_values.intersection(alternatives) or self._matches_by_wildcard(endpoints.mask, alternatives)
             for alternatives in self.criteria
         )
 
@@ -148,21 +153,22 @@ class FlowFilter:
         """Return whether a flow's mask lets any of a criterion's (kind, side, value) alternatives through; False if wildcards are off."""
         return any(_MASK_TESTS[kind](mask, side, value) for kind, side, value in alternatives if kind in self._wildcard_kinds)
 
-    def is_shown_by(self, endpoints):
+    def matches_literally(self, endpoints):
         """Return whether a flow, given as FlowEndpoints, shows all the wanted values itself rather than matching by a wildcard."""
-        return all(endpoints.shown.intersection(alternatives) for alternatives in self.criteria)
+        return all(endpoints.printed_values.intersection(alternatives) for alternatives in self.criteria)
 
     def _search_terms(self, layout):
         """Return (bytes, pattern) for finding the filter's most selective value in a dump with this layout.
 
         The bytes allow a fast literal search. The pattern then confirms that a hit is the whole value of a suitable field.
         """
-        if layout not in self._patterns:
+        if layout not in self._search_terms_by_layout:
             kind, value = self._literal_values[0]
-            prefix, pattern = _CONTEXTS.get(kind + " " + layout) or _CONTEXTS[kind]
+            prefixes = _VALUE_PREFIXES_5X if layout == LAYOUT_5X else _VALUE_PREFIXES
+            prefix, pattern = prefixes[kind]
             text = _as_printed(value)
-            self._patterns[layout] = (prefix + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))
-        return self._patterns[layout]
+            self._search_terms_by_layout[layout] = (prefix + text, re.compile(pattern + re.escape(text) + br"(?=[,}\]])", re.IGNORECASE))
+        return self._search_terms_by_layout[layout]
 
     def candidates(self, data, flow_line, start, end, layout):
         """Yield the (start, end) offsets of the flows in data[start:end] that may match and are worth parsing.

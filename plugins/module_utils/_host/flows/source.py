@@ -88,7 +88,7 @@ class Command:
     """A running command whose output can be read like a file until a deadline.
 
     Attributes:
-        reason: A message if the deadline has stopped the command, otherwise "".
+        stop_reason: A message if the deadline has stopped the command, otherwise "".
         code: The exit code after close(); None before that, or if the command timed out.
     """
 
@@ -97,7 +97,7 @@ class Command:
         self.argv = argv
         self.seconds = seconds
         self.deadline = _now() + seconds
-        self.reason = ""
+        self.stop_reason = ""
         self.code = None
         self._stderr_file = tempfile.TemporaryFile()
         with open(os.devnull, "rb") as devnull:
@@ -120,16 +120,16 @@ class Command:
     def read(self, size):
         """Read `size` bytes of standard output, or fewer if the output ends or the deadline passes.
 
-        A timeout sets `reason`, after which every read returns b"".
+        A timeout sets `stop_reason`, after which every read returns b"".
         """
         pieces = []
         remaining = size
-        while remaining and not self.reason:
+        while remaining and not self.stop_reason:
             try:
                 seconds_left = self.deadline - _now()
                 ready = seconds_left > 0 and select.select([self._stdout_fd], [], [], seconds_left)[0]
                 if not ready:
-                    self.reason = "stopped after %g s" % self.seconds
+                    self.stop_reason = "stopped after %g s" % self.seconds
                     break
                 piece = os.read(self._stdout_fd, remaining)
             except (OSError, select.error) as error:
@@ -144,21 +144,21 @@ class Command:
 
     def close(self):
         """Wait for the command until the deadline, kill its process group, and return its exit code, or None if it timed out."""
-        while not self.reason and self._process.poll() is None and _now() < self.deadline:
+        while not self.stop_reason and self._process.poll() is None and _now() < self.deadline:
             time.sleep(0.01)
-        if self._process.poll() is None and not self.reason:
-            self.reason = "stopped after %g s" % self.seconds
+        if self._process.poll() is None and not self.stop_reason:
+            self.stop_reason = "stopped after %g s" % self.seconds
         # Also kill anything it left running in its process group.
         try:
             os.killpg(self._process.pid, signal.SIGKILL)
         except OSError:
             pass
         code = self._process.wait()
-        self.code = None if self.reason else code
+        self.code = None if self.stop_reason else code
         self._process.stdout.close()
         return self.code
 
-    def errors(self):
+    def last_error_line(self):
         """Return the last message on the command's standard error, or "" if there is none."""
         self._stderr_file.seek(0, os.SEEK_END)
         self._stderr_file.seek(max(0, self._stderr_file.tell() - _MAX_ERROR_BYTES))
@@ -183,7 +183,7 @@ def last_line(data):
     return lines[-1][:300] if lines else ""
 
 
-def show(argv, seconds):
+def run_short_command(argv, seconds):
     """Run a command with short output, such as mm-dpctl's listing of a datapath, for at most `seconds`.
 
     Returns:
@@ -197,7 +197,7 @@ def show(argv, seconds):
         output = command.read(_MAX_SHOW_BYTES)
     finally:
         code = command.close()
-    failure_message = command.reason or command.errors() or last_line(output) or "exit code %s" % code
+    failure_message = command.stop_reason or command.last_error_line() or last_line(output) or "exit code %s" % code
     return code, output, failure_message
 
 
@@ -211,12 +211,12 @@ class File:
     """A saved flow dump, plain or compressed with gzip, that is read as a stream.
 
     Attributes:
-        reason: Why the file could not be read to its end, or "".
+        stop_reason: Why the file could not be read to its end, or "".
     """
 
     def __init__(self, path):
         """Open the file and detect gzip by its first bytes, or raise SourceError if the file is missing or unreadable."""
-        self.reason = ""
+        self.stop_reason = ""
         try:
             if not os.path.isfile(path):
                 raise SourceError("no such file: " + path)
@@ -230,14 +230,14 @@ class File:
     def read(self, size):
         """Read at most `size` bytes, decompressed if necessary.
 
-        An error sets `reason` and ends the stream instead of raising, so that the data before the damage can still be used.
+        An error sets `stop_reason` and ends the stream instead of raising, so that the data before the damage can still be used.
         """
-        if self.reason:
+        if self.stop_reason:
             return b""
         try:
             return (self._gzip_reader or self._file).read(size)
         except (IOError, OSError, zlib.error) as error:
-            self.reason = "cannot read the rest of the file: %s" % error
+            self.stop_reason = "cannot read the rest of the file: %s" % error
             return b""
 
     def close(self):

@@ -12,10 +12,9 @@ from __future__ import absolute_import, division, print_function
 from collections import defaultdict
 
 from . import chunks, flow_parser, layouts
-from .flow_fields import FlowEndpoints
-from .flow_fields import row as flow_to_row
-from .line_reader import Reader, Unknown
-from .totals import Tally, Top
+from .flow_fields import FlowEndpoints, flow_to_row
+from .line_reader import Reader, UnknownLines
+from .totals import Tally, LargestFlows
 
 __metaclass__ = type
 
@@ -77,10 +76,10 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
 class _Sums:
     """The fast path's running totals for one group of flows. Packets and bytes (`size`) are floats, which parse faster."""
 
-    __slots__ = ("flows", "packets", "size", "unused")
+    __slots__ = ("flows", "packets", "size", "never_used")
 
     def __init__(self):
-        self.flows = self.unused = 0
+        self.flows = self.never_used = 0
         self.packets = self.size = 0.0
 
     def totals(self):
@@ -95,18 +94,18 @@ class _Summariser:
         """Start an empty summary that keeps `limit` flows in full: the largest, or the first that the optional filter accepts."""
         self.layout = None
         self.flow_filter = flow_filter
-        self.limit = limit
+        self.max_listed_flows = limit
         self.tally = Tally()
-        self.top = Top(0 if flow_filter else limit)
-        self.unknown = Unknown()
-        self.reader = Reader(self._add_flow, self.unknown)
+        self.largest_flows = LargestFlows(0 if flow_filter else limit)
+        self.unknown = UnknownLines()
+        self.line_reader = Reader(self._add_flow, self.unknown)
         self.fast_path_flows = 0  # flows that bypassed the line reader
         self.matches = []  # flows that show the wanted values
         self.wildcard_matches = []  # flows whose mask only lets them through
         self.wildcard_count = 0
         self.found_masks = False  # the dump looked like 2014.11 at first, but masks appeared later
         self.ends_between_flows = True  # the dump ends where a flow ends
-        # The fast path's sums, keyed by the raw groups of its pattern until _flush() moves them to the tally.
+        # The fast path's sums, keyed by the raw groups of its pattern until _flush_sums() moves them to the tally.
         self.by_match = defaultdict(_Sums)
         self.by_actions = defaultdict(_Sums)
         self.by_drop = defaultdict(_Sums)
@@ -135,13 +134,13 @@ class _Summariser:
         after_last_newline = max(start, data.rfind(b"\n", start, end) + 1)
         self._read_lines(data[start:after_last_newline])
         unfinished_line = data[after_last_newline:end]
-        self.ends_between_flows = self.reader.end(unfinished_line, self.fast_path_flows)
+        self.ends_between_flows = self.line_reader.finish_dump(unfinished_line, self.fast_path_flows)
 
     def _read_lines(self, data):
         """Pass each newline-terminated line of `data` to the line reader."""
         start, end = 0, data.find(b"\n") + 1
         while end:
-            self.reader.read(data[start:end])
+            self.line_reader.read(data[start:end])
             start, end = end, data.find(b"\n", end) + 1
 
     def _add_flow(self, row, text):
@@ -151,7 +150,7 @@ class _Summariser:
         """
         if not self.flow_filter:
             self.tally.add(row)
-            self.top.offer(row.size, text)
+            self.largest_flows.offer(row.size, text)
         elif text is not None:
             self._add_matching(text)
 
@@ -164,11 +163,11 @@ class _Summariser:
             endpoints = FlowEndpoints(flow)
             if self.flow_filter.accepts(endpoints):
                 self.tally.add(flow_to_row(flow, endpoints))
-                is_shown = self.flow_filter.is_shown_by(endpoints)
-                if not is_shown:
+                is_literal_match = self.flow_filter.matches_literally(endpoints)
+                if not is_literal_match:
                     self.wildcard_count += 1
-                kept = self.matches if is_shown else self.wildcard_matches
-                if len(kept) < self.limit:
+                kept = self.matches if is_literal_match else self.wildcard_matches
+                if len(kept) < self.max_listed_flows:
                     kept.append(flow)
 
     def _sum_region(self, data, start, end):
@@ -177,21 +176,21 @@ class _Summariser:
         A dump that was detected as MidoNet 2014.11 switches to the 2015 pattern once a mask appears. The sums are flushed regularly, to
         bound memory and to keep their floats exact.
         """
-        if self.layout == layouts.OLD and data.find(layouts.MASK_LINE, start, end) >= 0:
+        if self.layout == layouts.LAYOUT_2014 and data.find(layouts.MASK_LINE, start, end) >= 0:
             self.found_masks = True
-        layout = layouts.MASKED if self.layout == layouts.OLD and self.found_masks else self.layout
-        pattern = layouts.FLOWS[layout]
+        layout = layouts.LAYOUT_2015 if self.layout == layouts.LAYOUT_2014 and self.found_masks else self.layout
+        pattern = layouts.FLOW_PATTERNS[layout]
         flows_and_lines = pattern.findall(data, start, end)
         line_count, has_top_flow = self._sum_matches(flows_and_lines)
         flow_count = len(flows_and_lines) - line_count
         self.fast_path_flows += flow_count
         if flow_count:
-            self._note_last_used_lines(data, start, end)
+            self._detect_last_used_lines(data, start, end)
         if has_top_flow:
             self._offer_top_flows(pattern.finditer(data, start, end))
         self.unflushed_count += len(flows_and_lines)
         if len(self.by_match) > _MAX_CACHED_SUMS or len(self.by_actions) > _MAX_CACHED_SUMS or self.unflushed_count > _FLOWS_PER_FLUSH:
-            self._flush()
+            self._flush_sums()
 
     def _sum_matches(self, flows_and_lines):
         """Add the flows that the fast path's pattern matched to the running sums, and pass all other lines to the line reader.
@@ -199,31 +198,31 @@ class _Summariser:
         This is the hot loop, and is not split up because a function call would cost as much as all the work for one flow.
 
         Args:
-            flows_and_lines: The result of findall() with a pattern from layouts.FLOWS. Each tuple holds either a flow's fields or, in its
-                last member, one unmatched line. Absent values are empty; a flow without an output port drops its packets.
+            flows_and_lines: The result of findall() with a pattern from layouts.FLOW_PATTERNS. Each tuple holds either a flow's fields or,
+                in its last member, one unmatched line. Absent values are empty; a flow without an output port drops its packets.
 
         Returns:
             (number of unmatched lines, whether any flow has enough bytes to be among the largest so far).
         """
         # Local names are faster to look up than attributes and built-ins.
         by_match, by_actions, by_drop = self.by_match, self.by_actions, self.by_drop
-        reader = self.reader
+        reader = self.line_reader
         to_float = float
-        top_threshold = to_float(self.top.threshold)
+        top_threshold = to_float(self.largest_flows.threshold)
         has_top_flow = False
-        reader_has_flow = reader.flow is not None
+        reader_has_flow = reader.current_flow is not None
         line_count = 0
         # first and second are the input port and the tunnel source, in the layout's order.
-        for first, second, ethertype, inner_ethertype, peer, out_port, packets, size, used, line in flows_and_lines:
+        for first, second, ethertype, inner_ethertype, peer, out_port, packets, size, was_used, line in flows_and_lines:
             if line:
                 line_count += 1
                 reader.read(line)
                 reader_has_flow = True
                 continue
-            if reader_has_flow:
-                reader.close()
+            if reader_has_flow:  # the start of this flow ends the one that the line reader was reading
+                reader.finish_flow()
                 reader_has_flow = False
-            # One string is a faster key than a tuple.
+            # Use a plain string as the key when the other members would be empty, because it is faster than a tuple.
             match_key = (first, second, inner_ethertype or ethertype) if second or inner_ethertype or ethertype else first
             match_sums = by_match[match_key]
             if out_port:
@@ -233,8 +232,8 @@ class _Summariser:
                 action_sums = by_drop[first, second]
             match_sums.flows += 1
             action_sums.flows += 1
-            if not used:
-                match_sums.unused += 1
+            if not was_used:
+                match_sums.never_used += 1
             if packets:
                 packet_count = to_float(packets)
                 byte_count = to_float(size)
@@ -246,37 +245,37 @@ class _Summariser:
                     has_top_flow = True
         return line_count, has_top_flow
 
-    def _note_last_used_lines(self, data, start, end):
+    def _detect_last_used_lines(self, data, start, end):
         """Detect from data[start:end] whether this dump's flows end with a last-used time, which only MidoNet 2014.11 may omit.
 
         The line reader does not see the flows on the fast path, but needs to know this to recognise a truncated last flow.
         """
-        if not self.reader.prints_last_used:
-            self.reader.prints_last_used = self.layout != layouts.OLD or layouts.USED_LINE.search(data, start, end) is not None
+        if not self.line_reader.prints_last_used:
+            self.line_reader.prints_last_used = self.layout != layouts.LAYOUT_2014 or layouts.USED_LINE.search(data, start, end) is not None
 
     def _offer_top_flows(self, flows):
-        """Update the list of the flows with the most bytes, given a region's matches of a pattern from layouts.FLOWS.
+        """Update the list of the flows with the most bytes, given a region's matches of a pattern from layouts.FLOW_PATTERNS.
 
         This second scan is rarely needed after the first few regions.
         """
-        top = self.top
+        top = self.largest_flows
         for flow in flows:
             size = flow.group(layouts.BYTES_GROUP)
             if size and int(size) > top.threshold:
                 top.offer(int(size), flow.group())
 
-    def _flush(self):
+    def _flush_sums(self):
         """Decode the keys of the fast path's sums, add the sums to the tally, and reset them.
 
         The keys are raw regular expression groups. `first` and `second` are the input port and the tunnel source in MidoNet 5.x, and the
         reverse in older releases. For speed, a key with only its main group is plain bytes instead of a tuple.
         """
         tally = self.tally
-        port_first = self.layout == layouts.NEW
+        port_first = self.layout == layouts.LAYOUT_5X
         for key, sums in self.by_match.items():
             first, second, ethertype = key if isinstance(key, tuple) else (key, b"", b"")
             port, source = (first, second) if port_first else (second, first)
-            tally.never_used += sums.unused
+            tally.never_used += sums.never_used
             tally.add_ingress(source.decode("ascii") or None, int(port), _parse_ethertype(ethertype), *sums.totals())
         for key, sums in self.by_actions.items():
             peer, port = key if isinstance(key, tuple) else (b"", key)
@@ -290,6 +289,7 @@ class _Summariser:
     def _filter_region(self, data, start, end):
         """Count all flows in data[start:end], but parse and filter only those whose text contains the filter's search value."""
         flow_line = layouts.FLOW_LINES[self.layout]
+        # flow_line begins with the previous line's newline, which a flow at the very start of the region lacks.
         # Text before the first "Flow" line continues the line reader's current flow.
         if data.startswith(flow_line[1:], start):
             first_flow_start = start
@@ -300,43 +300,43 @@ class _Summariser:
             self._read_lines(data[start:first_flow_start])
         if first_flow_start == end:
             return
-        self.reader.close()
+        self.line_reader.finish_flow()
         flow_head = layouts.FLOW_HEADS[self.layout]
         self.fast_path_flows += data.count(flow_head, first_flow_start, end)
         if data.startswith(flow_head[1:], first_flow_start):  # the first flow's leading newline is outside the counted range
             self.fast_path_flows += 1
-        self._note_last_used_lines(data, first_flow_start, end)
+        self._detect_last_used_lines(data, first_flow_start, end)
         for begin, stop in self.flow_filter.candidates(data, flow_line, first_flow_start, end, self.layout):
             self._add_matching(data[begin:stop])
 
     def result(self, keep):
         """Return the finished summary, as documented in reduce(), with at most `keep` entries in each table."""
-        self._flush()
-        seen = self.fast_path_flows + self.reader.flows
-        announced = self.reader.announced
-        layout = layouts.MASKED if self.found_masks else self.layout or self.reader.layout
-        complete, note = _completeness(announced, seen, self.ends_between_flows)
+        self._flush_sums()
+        flows_read = self.fast_path_flows + self.line_reader.flows
+        announced = self.line_reader.header_flow_count
+        layout = layouts.LAYOUT_2015 if self.found_masks else self.layout or self.line_reader.layout
+        complete, note = _completeness(announced, flows_read, self.ends_between_flows)
         if self.flow_filter and not complete and self.ends_between_flows:
             # With a filter, flows are counted by their first two lines, so a damaged flow also looks like a missing one.
             note = note.replace("ends early", "ends early or is damaged")
         result = self.tally.result(keep)
         top_flows = []
-        for text in self.top.records():
+        for text in self.largest_flows.flow_texts():
             if text:  # None if the flow was too long to keep
                 top_flows += _parse_flows(text)[:1]
         result.update(
-            layout=layout if seen else None,
+            layout=layout if flows_read else None,
             announced=announced,
-            flows=seen,
+            flows=flows_read,
             complete=complete,
             note=note,
             top=top_flows,
             matched=self.tally.flows if self.flow_filter else None,
             matched_by_wildcard=self.wildcard_count if self.flow_filter else None,
-            matches=(self.matches + self.wildcard_matches)[: self.limit],
+            matches=(self.matches + self.wildcard_matches)[: self.max_listed_flows],
             unknown_lines=self.unknown.lines,
             unknown_flows=self.unknown.flows,
-            unknown=self.unknown.quotes,
+            unknown=self.unknown.examples,
         )
         return result
 
@@ -354,23 +354,23 @@ def _parse_ethertype(digits):
     return (int(digits or b"800", 16) & 0xFFFF) or None
 
 
-def _completeness(announced, seen, ends_between_flows):
+def _completeness(announced, flows_read, ends_between_flows):
     """Return (whether a flow dump is complete, a note on any discrepancy or "").
 
     Args:
         announced: The flow count in the dump's header, or None if the header is missing.
-        seen: The number of complete flows that were read.
+        flows_read: The number of complete flows that were read.
         ends_between_flows: False if the dump stops in the middle of a flow or a line.
     """
-    if not ends_between_flows and announced is not None and seen >= announced:
-        return False, "something follows the last flow: %d flows, %d were announced" % (seen, announced)
+    if not ends_between_flows and announced is not None and flows_read >= announced:
+        return False, "something follows the last flow: %d flows, %d were announced" % (flows_read, announced)
     if not ends_between_flows:
         total_suffix = "" if announced is None else " of %d" % announced
-        return False, "the dump ends inside a flow: %d whole flows%s" % (seen, total_suffix)
+        return False, "the dump ends inside a flow: %d whole flows%s" % (flows_read, total_suffix)
     if announced is None:
         return False, "the dump does not begin with the number of flows"
-    if seen < announced:
-        return False, "the dump ends early: %d of %d flows" % (seen, announced)
-    if seen > announced:
-        return True, "the dump grew: %d flows, %d were announced" % (seen, announced)
+    if flows_read < announced:
+        return False, "the dump ends early: %d of %d flows" % (flows_read, announced)
+    if flows_read > announced:
+        return True, "the dump grew: %d flows, %d were announced" % (flows_read, announced)
     return True, ""

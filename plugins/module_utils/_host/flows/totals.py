@@ -91,32 +91,32 @@ def _rank(entry):
     return -total.size, -total.flows, str(type(key)), key if key is not None else 0
 
 
-class Top:
-    """The `limit` records (texts of flows) with the most bytes of traffic. Earlier records win ties."""
+class LargestFlows:
+    """The texts of the `limit` flows with the most bytes of traffic. Earlier flows win ties."""
 
     def __init__(self, limit):
         self.limit = limit
         self.heap = []
         self.sequence = 0
-        self.threshold = 0 if limit > 0 else float("inf")  # bytes that a record must exceed to be kept
+        self.threshold = 0 if limit > 0 else float("inf")  # bytes that a flow must exceed to be kept
 
-    def offer(self, size, record):
-        """Keep a record if its byte count (`size`) is among the `limit` largest so far, evicting the smallest if necessary."""
+    def offer(self, size, flow_text):
+        """Keep a flow's text if its byte counter (`size`) is among the `limit` largest so far, evicting the smallest if necessary."""
         if size <= self.threshold:
             return
         self.sequence += 1
-        # The heap evicts its smallest entry. Negating the sequence number makes that the later of two equal records.
-        entry = (size, -self.sequence, record)
+        # The heap evicts its smallest entry. Negating the sequence number makes that the later of two equal flows.
+        entry = (size, -self.sequence, flow_text)
         if len(self.heap) < self.limit:
             heapq.heappush(self.heap, entry)
         else:
             heapq.heapreplace(self.heap, entry)
         if len(self.heap) == self.limit:
-            self.threshold, _order, _record = self.heap[0]
+            self.threshold, _order, _flow_text = self.heap[0]
 
-    def records(self):
-        """Return the kept records, the one with the most bytes first."""
-        return [record for _size, _order, record in sorted(self.heap, reverse=True)]
+    def flow_texts(self):
+        """Return the texts of the kept flows, the flow with the most bytes first."""
+        return [flow_text for _size, _order, flow_text in sorted(self.heap, reverse=True)]
 
 
 class Tally:
@@ -136,10 +136,10 @@ class Tally:
     def add(self, row):
         """Add one flow, given as a Row, to all totals."""
         self.never_used += row.never_used
-        self.add_ingress(row.tunnel_source, row.in_port, row.ethertype, 1, row.packets, row.size)
-        self.add_egress(row.peers, row.outputs, 1, row.packets, row.size)
+        self.add_ingress(row.tunnel_source, row.in_port, row.ethertype, flows=1, packets=row.packets, size=row.size)
+        self.add_egress(row.peers, row.outputs, flows=1, packets=row.packets, size=row.size)
         if row.dropped:
-            self.drops.add(row.in_port, 1, row.packets, row.size)
+            self.drops.add(row.in_port, flows=1, packets=row.packets, size=row.size)
 
     def add_ingress(self, tunnel_source, in_port, ethertype, flows, packets, size):
         """Add counts of flows, packets and bytes (`size`) to the overall totals and to those by input port, EtherType and source.

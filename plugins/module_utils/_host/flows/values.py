@@ -82,7 +82,7 @@ def hexadecimal16(text):
     return _parse_hexadecimal(text) & 0xFFFF
 
 
-def four_digits(text):
+def four_hex_digits(text):
     """Parse four hexadecimal digits without a prefix, as in the EtherType "0800"."""
     if len(text) != 4:
         raise ValueError("not four digits")
@@ -133,7 +133,7 @@ def flag_names(text):
     return names
 
 
-def byte_flag_names(text):
+def seen_flag_names(text):
     """Parse the TCP flags that a flow has seen, such as "SYN|ACK", and drop a spurious NS.
 
     The flags are stored in a byte whose top bit is CWR. When that bit is set, Java's sign extension also sets NS, the ninth bit.

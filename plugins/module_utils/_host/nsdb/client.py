@@ -69,14 +69,14 @@ _SESSIONS = "nsdb.sessions"
 _ZOOKEEPER_CONNECT = "nsdb.zookeeper_connect"
 _CASSANDRA_CONNECT = "nsdb.cassandra_connect"
 _REMOTE_PROBES = "nsdb.remote_probes"
-_LOGS = ("agent.log", "api.log")
+_LOG_COMMANDS = ("agent.log", "api.log")
 
 _ZOOKEEPER_PORT = 2181
 # Session events by the first word of their log message.
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
-@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOGS], groups=["compute", "gateway", "api"])
+@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOG_COMMANDS], groups=["compute", "gateway", "api"])
 def build(evidence: Evidence) -> Nsdb:
     """Build the host's NSDB facts: open ZooKeeper sessions, results of connection tests, and logged session events.
 
@@ -101,7 +101,10 @@ def build(evidence: Evidence) -> Nsdb:
 
 
 def _read_remote_probes(evidence: Evidence) -> list[RemoteProbe] | None:
-    """Return the results of this host's round 2 requests to servers that did not respond locally, or None if it sent none."""
+    """Return whether each server that this host probed is serving clients, or None if it probed none.
+
+    A server that does not respond on its own host is probed from other hosts in the second collection round.
+    """
     if not evidence.was_collected(_REMOTE_PROBES, round_number=2):
         return None
     results = re.findall(r"^(\S+) (served|failed)$", evidence.stdout(_REMOTE_PROBES, round_number=2), re.MULTILINE)
@@ -156,7 +159,7 @@ def _zookeeper_hosts(file: Section) -> str | None:
 def _read_logs(evidence: Evidence) -> dict[str, logs.Log]:
     """Return the agent's and the API server's parsed logs by command ID, with corrected timestamps; omit unreadable logs."""
     logs_by_command = {}
-    for command_id in _LOGS:
+    for command_id in _LOG_COMMANDS:
         log = evidence.read_if_present(command_id, logs.parse)
         if log is not None:
             logs_by_command[command_id] = log_times.correct(log, log_ages(evidence))
@@ -236,7 +239,7 @@ class Connection(TypedDict):
 _HEADER = re.compile(
     r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.TITLE
 )
-_NOTE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
+_NETSTAT_NOTICE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
 _SS = re.compile(r"(?:(?:tcp\s+)?([A-Z][A-Z0-9\-]+)\s+)?[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(.*))?")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.*)")
@@ -265,8 +268,8 @@ def parse_sockets(text: str) -> Parsed[list[Connection]]:
         elif not line.terminated:
             scan.truncated = True
         elif connections and listening.DETAILS.fullmatch(line.text):
-            continue
-        elif not _NOTE.fullmatch(stripped):
+            continue  # further details of the previous connection
+        elif not _NETSTAT_NOTICE.fullmatch(stripped):
             scan.reject(line)
     return scan.result(connections, understood=bool(connections) or has_heading)
 

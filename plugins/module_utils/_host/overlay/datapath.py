@@ -45,7 +45,7 @@ class Datapath(Header, OtherSwitches):
     samples: Annotated[list[Sample], "When the counters and flows were read."]
 
 
-_DATAPATH = "overlay.datapath"
+_DATAPATH_COMMAND = "overlay.datapath"
 
 
 # mm-dpctl's errors for a missing datapath: its own up to 2015.06, the kernel's in 5.x.
@@ -54,7 +54,7 @@ _NO_DATAPATH = re.compile(r"Could not find datapath|No such device|No such datap
 _NO_MODULE = re.compile(r"openvswitch kernel module is not loaded|mm-dpctl.{0,10}\] Error: \[2\] No such file or directory")
 
 
-@subsystem("datapath", [_DATAPATH, OPEN_VSWITCH], groups=["compute", "gateway"])
+@subsystem("datapath", [_DATAPATH_COMMAND, OPEN_VSWITCH], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Datapath:
     """Build the datapath's facts from the first sample in which it exists, with counter deltas if it exists in both.
 
@@ -63,18 +63,18 @@ def build(evidence: Evidence) -> Datapath:
     Raises:
         Missing: The first sample has no usable output.
     """
-    if _is_absent(evidence, round_number=1):
+    if _reports_no_datapath(evidence, round_number=1):
         # A starting agent recreates the datapath, so it may only exist in the second sample.
         recreated = _second_sample(evidence)
         if _printed_error(evidence, _NO_MODULE, round_number=1):
-            evidence.note_gap(f"{_DATAPATH}: the openvswitch kernel module is not loaded")
+            evidence.note_gap(f"{_DATAPATH_COMMAND}: the openvswitch kernel module is not loaded")
         if recreated is None or _is_empty(recreated):
             return {**blank(Datapath), **read_other_switches(evidence), "exists": False, "samples": _sample_times(evidence)}
         return _build_datapath(evidence, recreated, second=None)
 
-    first = evidence.read(_DATAPATH, _parse_listing, allow_empty=False)
+    first = evidence.read(_DATAPATH_COMMAND, _parse_listing, allow_empty=False)
     if _is_empty(first):
-        raise Missing(f"{_DATAPATH} was truncated before any usable output")
+        raise Missing(f"{_DATAPATH_COMMAND} was truncated before any usable output")
     second = _second_sample(evidence)
     if second is not None and (second["name"], second["index"]) != (first["name"], first["index"]):
         second = None  # the datapath was recreated between samples
@@ -87,20 +87,20 @@ def _parse_listing(text: str) -> Parsed[Listing]:
 
 
 def _second_sample(evidence: Evidence) -> Listing | None:
-    """Return the datapath's listing from round 2, or None if there is no usable output or the datapath did not exist then."""
-    if _is_absent(evidence, round_number=2):
+    """Return the datapath's listing from the second collection round, or None if it is unusable or there was no datapath."""
+    if _reports_no_datapath(evidence, round_number=2):
         return None
-    return evidence.read_second_sample(_DATAPATH, _parse_listing)
+    return evidence.read_second_sample(_DATAPATH_COMMAND, _parse_listing)
 
 
-def _is_absent(evidence: Evidence, round_number: int) -> bool:
+def _reports_no_datapath(evidence: Evidence, round_number: int) -> bool:
     """Return whether the output of a collection round reports that the datapath or the openvswitch module is missing."""
     return _printed_error(evidence, _NO_DATAPATH, round_number) or _printed_error(evidence, _NO_MODULE, round_number)
 
 
 def _printed_error(evidence: Evidence, error: Pattern[str], round_number: int) -> bool:
-    """Return whether mm-dpctl finished in this round and printed a matching error on standard output or standard error."""
-    output = evidence.output(_DATAPATH, round_number)
+    """Return whether mm-dpctl finished in this collection round and printed a matching error on standard output or standard error."""
+    output = evidence.output(_DATAPATH_COMMAND, round_number)
     if output is None or output.state not in FINISHED:
         return False
     text = (output.stdout or "") + (output.stderr or "")
@@ -118,7 +118,7 @@ def _sample_times(evidence: Evidence) -> list[Sample]:
     """Return the start time and duration of the datapath query in each collection round whose start time is known."""
     samples = []
     for round_number in (1, 2):
-        output = evidence.output(_DATAPATH, round_number)
+        output = evidence.output(_DATAPATH_COMMAND, round_number)
         if output is None:
             continue
         started_s = epoch_seconds(output.started)
@@ -132,7 +132,7 @@ def _build_datapath(evidence: Evidence, first: Listing, second: Listing | None) 
 
     The ports of `first` get their deltas in place. The temporary interfaces of a connectivity test are left out of the result.
     """
-    seconds = evidence.seconds_between(_DATAPATH)
+    seconds = evidence.seconds_between(_DATAPATH_COMMAND)
     later_ports = {_port_identity(port): port for port in _ports_with_counters(second)} if second else {}
     for port in _ports_with_counters(first):
         port["delta"] = links.counter_delta(port, later_ports.get(_port_identity(port)), seconds)
@@ -212,14 +212,14 @@ class Features(TypedDict):
 
 _FEATURES_LINE = re.compile(r"datapath (\S{1,64}) features ([0-9]{1,10}) masks_cache (yes|no)")
 _MISSING_LINE = re.compile(r"no (module|datapath)")
-_UPCALLS = "overlay.upcalls"
+_UPCALLS_COMMAND = "overlay.upcalls"
 
 
 _DATAPATH_NAME = "midonet"
 _DISPATCH_PER_CPU = 8  # a bit in the datapath's user features
 
 
-@subsystem("upcalls", [_UPCALLS], groups=["compute", "gateway"])
+@subsystem("upcalls", [_UPCALLS_COMMAND], groups=["compute", "gateway"])
 def build_upcalls(evidence: Evidence) -> Upcalls:
     """Find how MidoNet's datapath dispatches upcalls (packets that match no flow) to the agent.
 
@@ -227,13 +227,13 @@ def build_upcalls(evidence: Evidence) -> Upcalls:
         Missing: The output is unusable, or it is incomplete and does not list the datapath.
         NotApplicable: The kernel module or the datapath does not exist. Other checks report that.
     """
-    evidence.require_command(_UPCALLS)
-    entries = evidence.read(_UPCALLS, parse_datapath_features, allow_empty=False)
+    evidence.require_command(_UPCALLS_COMMAND)
+    entries = evidence.read(_UPCALLS_COMMAND, parse_datapath_features, allow_empty=False)
     for entry in entries:
         if entry["name"] == _DATAPATH_NAME:
             return _upcall_mode(entry)
     if evidence.gaps or evidence.unparsed_line_count:
-        raise Missing(f"{_UPCALLS} is incomplete")
+        raise Missing(f"{_UPCALLS_COMMAND} is incomplete")
     if any(entry["missing"] == "module" for entry in entries):
         raise NotApplicable("the openvswitch module is not loaded")
     raise NotApplicable("the kernel has no datapath named midonet")

@@ -72,8 +72,8 @@ _LOG = re.compile(r"[0-9:.]{8,14} (?:INFO|DEBUG|TRACE) ")
 _NAME = re.compile(r"\s*(?:Datapath name|Name)\s*:\s?(.*)", re.IGNORECASE)
 _INDEX = re.compile(r"\s*(?:Datapath index|Index)\s*:\s*([0-9]{1,10})\s*", re.IGNORECASE)
 _MEGAFLOWS = re.compile(r"\s*Supports megaflows\s*:\s*(yes|no)\s*", re.IGNORECASE)
-_STATS = re.compile(r"\s*(?:Datapath Stats|Stats)\s*:\s*", re.IGNORECASE)
-_STAT = re.compile(r"\s*(Flows|Hits|Lost|Misses)(?:\s*:)?\s*(-?[0-9]{1,20})\s*", re.IGNORECASE)
+_STATS_HEADING = re.compile(r"\s*(?:Datapath Stats|Stats)\s*:\s*", re.IGNORECASE)
+_DATAPATH_COUNTER = re.compile(r"\s*(Flows|Hits|Lost|Misses)(?:\s*:)?\s*(-?[0-9]{1,20})\s*", re.IGNORECASE)
 _NO_PORT = re.compile(r"\s*Datapath does not contain any port\.?\s*", re.IGNORECASE)
 _PORT = re.compile(
     r"""\s*Port\s*#\s*([0-9]{1,10})\s+["'\u201c\u2018](.*)["'\u201d\u2019]\s+([A-Za-z]\w*)\s+(?=Stats\b|null)""",
@@ -141,7 +141,7 @@ def _read_header(datapath: Listing, line: Line) -> bool:
 
     An unterminated line may be truncated, so it is recognised but its value is ignored.
     """
-    if counter := _STAT.fullmatch(line.text):
+    if counter := _DATAPATH_COUNTER.fullmatch(line.text):
         if line.terminated:
             datapath[counter[1].lower()] = int(counter[2])  # type: ignore[literal-required]
     elif name := _NAME.fullmatch(line.text):
@@ -150,8 +150,8 @@ def _read_header(datapath: Listing, line: Line) -> bool:
     elif index := _INDEX.fullmatch(line.text):
         if line.terminated:
             datapath["index"] = int(index.group(1))
-    else:
-        return bool(_MEGAFLOWS.fullmatch(line.text) or _STATS.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
+    else:  # header lines with nothing to store
+        return bool(_MEGAFLOWS.fullmatch(line.text) or _STATS_HEADING.fullmatch(line.text) or _NO_PORT.fullmatch(line.text))
     return True
 
 

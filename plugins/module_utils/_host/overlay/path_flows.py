@@ -333,7 +333,8 @@ def traffic_of(flow: _Flow) -> Traffic:
         out_ports=_output_ports(flow),
     )
     ignores_addresses = all(address_mask.get(field, _WILDCARD_MASK) == _WILDCARD_MASK for field in (source_field, destination_field))
-    if traffic["tunnel_from"] and masks and ignores_addresses:
+    has_masks = bool(masks)  # in a dump without masks, every flow is an exact match
+    if traffic["tunnel_from"] and has_masks and ignores_addresses:
         # For traffic from a tunnel, the agent matches only on the tunnel key. The other fields merely describe the first packet.
         return _without_packet_fields(traffic)
     return traffic

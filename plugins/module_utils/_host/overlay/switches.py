@@ -193,8 +193,9 @@ class _BlockReader:
         self._open_blocks = {
             block_indentation: block for block_indentation, block in self._open_blocks.items() if block_indentation < indentation
         }
-        parent = self._open_blocks.get(indentation - _INDENT, _Block("", ""))
-        if parent.kind != _PARENT_KIND.get(kind, ""):
+        parent = self._open_blocks.get(indentation - _INDENT)
+        parent_kind = parent.kind if parent else None
+        if parent_kind != _PARENT_KIND.get(kind):  # both are None for a top-level block
             return False
         self._open_blocks[indentation] = _Block(kind, name)
         if kind == "Bridge":
@@ -209,7 +210,8 @@ class _BlockReader:
         Returns:
             Whether the setting is expected here: it is a known top-level setting, or is directly inside an open block.
         """
-        if indentation == _INDENT:
+        is_top_level = indentation == _INDENT
+        if is_top_level:
             if name == "ovs_version":
                 self.version = _unquote(value)
             return name in ("ovs_version", "system_type", "system_version")

@@ -85,21 +85,21 @@ class _Sample(NamedTuple):
         at_ms: The time of the dump, in milliseconds since boot.
         peers: The totals by (peer address, direction).
         losses: The totals of the flows that drop packets or output to a missing port.
-        by_key: Dropped packets by (peer address, tunnel key); None unless all keys are listed.
+        drops_by_tunnel_key: Dropped packets by (peer address, tunnel key); None unless all keys are listed.
     """
 
     flows: int
     at_ms: int
     peers: dict[tuple[str, Direction], Totals]
     losses: list[Loss]
-    by_key: dict[tuple[str, int], int] | None
+    drops_by_tunnel_key: dict[tuple[str, int], int] | None
 
 
 _COMMAND = "overlay.datapath"
 
 
 # The kernel derives the last-used time from an age in ticks, so it varies between dumps.
-_JITTER_MS = 2000
+_LAST_USED_JITTER_MS = 2000
 _MAX_LISTED_PORTS = 5
 _LARGE_PACKET_BYTES = 1200
 _NO_FLOWS = Totals(
@@ -109,7 +109,7 @@ _NO_FLOWS = Totals(
 
 @subsystem("tunnels", [_COMMAND], groups=["compute", "gateway"])
 def build(evidence: Evidence) -> Tunnels:
-    """Build the traffic totals for each tunnel peer, with deltas and losses if the flows were sampled in both rounds.
+    """Build the traffic totals for each tunnel peer, with deltas and losses if the flows were sampled in both collection rounds.
 
     Raises:
         Missing: A sample does not cover all flows.
@@ -124,8 +124,8 @@ def build(evidence: Evidence) -> Tunnels:
         flows=second.flows,
         seconds=seconds,
         peers=_peers_without_delta(first) if seconds is None else _peers_with_delta(first, second),
-        drops=_losses(evidence, first, second, "drops"),
-        dead_ends=_losses(evidence, first, second, "gone"),
+        drops=_losses(evidence, first, second, kind="drops"),
+        dead_ends=_losses(evidence, first, second, kind="gone"),
         key_drops=_key_drops(first, second),
     )
 
@@ -144,7 +144,7 @@ def _require_complete_output(evidence: Evidence, round_number: int) -> str:
 
 
 def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
-    """Read the flow totals by tunnel peer that the collector computed in one round.
+    """Read the flow totals by tunnel peer that the collector computed in one collection round.
 
     Raises:
         Missing: The output is incomplete, or fewer flows were summed than the datapath announced.
@@ -163,19 +163,19 @@ def _read_sample(evidence: Evidence, round_number: int) -> _Sample:
     announced = totals["announced"]
     if announced is None:
         raise Missing(f"{_COMMAND}: {seen} of ? flows were read")
-    if seen == 0 and announced > 0:
+    if seen == 0 and announced > 0:  # the collector does not sum a very large flow table
         raise Missing(f"there are {announced} flows, too many to count")
     if seen < announced:
         raise Missing(f"{_COMMAND}: {seen} of {announced} flows were read")
     peers = {(peer["address"], peer["direction"]): peer for peer in totals["peers"]}
-    return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"], by_key=_dropped_by_key(totals))
+    return _Sample(flows=seen, at_ms=totals["at_ms"], peers=peers, losses=totals["losses"], drops_by_tunnel_key=_dropped_by_key(totals))
 
 
 def _dropped_by_key(totals: TunnelFlows) -> dict[tuple[str, int], int] | None:
     """Return the dropped packets by (peer address, tunnel key), or None if the listed keys do not account for all drops."""
-    by_key = {(drops["address"], drops["key"]): drops["packets"] for drops in totals["key_drops"]}
-    has_all_keys = sum(by_key.values()) == sum(peer["dropped_packets"] for peer in totals["peers"])
-    return by_key if has_all_keys else None
+    drops_by_tunnel_key = {(drops["address"], drops["key"]): drops["packets"] for drops in totals["key_drops"]}
+    has_all_keys = sum(drops_by_tunnel_key.values()) == sum(peer["dropped_packets"] for peer in totals["peers"])
+    return drops_by_tunnel_key if has_all_keys else None
 
 
 def _peers_without_delta(sample: _Sample) -> list[Peer]:
@@ -211,11 +211,11 @@ def _totals_delta(before: Totals, after: Totals, first_sample_ms: int) -> Delta:
     A flow that expires takes its counters out of the totals. A total that fell therefore gives a delta of 0, because the remaining packets
     may all be old. If totals fell and nothing shows new traffic, "active" is None: the expired flows may have been used.
     """
-    intact = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
+    no_total_fell = after["flows"] >= before["flows"] and after["packets"] >= before["packets"] and after["bytes"] >= before["bytes"]
     idle_before_s = _idle_s(before, first_sample_ms)
     if not _was_used(before, after):
-        active = False if intact else None
-        return Delta(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=intact, idle_before_s=idle_before_s)
+        active = False if no_total_fell else None
+        return Delta(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=no_total_fell, idle_before_s=idle_before_s)
     new_bytes = max(0, after["bytes"] - before["bytes"])
     more_large_packets = max(0, after["large_packets"] - before["large_packets"])
     return Delta(
@@ -225,7 +225,7 @@ def _totals_delta(before: Totals, after: Totals, first_sample_ms: int) -> Delta:
         # When a flow's mean size crosses the threshold, its old packets count as large too, so cap the delta by the new bytes.
         large_packets=min(more_large_packets, new_bytes // _LARGE_PACKET_BYTES),
         dropped_packets=_newly_dropped(before["dropped_packets"], after["dropped_packets"]),
-        intact=intact,
+        intact=no_total_fell,
         idle_before_s=idle_before_s,
     )
 
@@ -235,7 +235,7 @@ def _was_used(before: Totals, after: Totals) -> bool:
     has_more_packets = after["packets"] > before["packets"] or after["bytes"] > before["bytes"]
     # The packet that creates a flow is not counted in it.
     has_more_flows = after["flows"] > before["flows"]
-    was_used_later = after["last_used_ms"] > before["last_used_ms"] + _JITTER_MS
+    was_used_later = after["last_used_ms"] > before["last_used_ms"] + _LAST_USED_JITTER_MS
     return has_more_packets or has_more_flows or was_used_later
 
 
@@ -249,11 +249,11 @@ def _newly_dropped(before: int, after: int) -> int:
 
 def _key_drops(first: _Sample, second: _Sample) -> list[KeyDrops] | None:
     """Return the packets dropped between the samples for each peer and tunnel key, or None unless both samples list all keys."""
-    if first.by_key is None or second.by_key is None:
+    if first.drops_by_tunnel_key is None or second.drops_by_tunnel_key is None:
         return None
     drops = []
-    for (address, key), packets_after in sorted(second.by_key.items()):
-        packets_before = first.by_key.get((address, key), 0)
+    for (address, key), packets_after in sorted(second.drops_by_tunnel_key.items()):
+        packets_before = first.drops_by_tunnel_key.get((address, key), 0)
         drops.append(KeyDrops(address=address, key=key, packets=_newly_dropped(packets_before, packets_after)))
     return drops
 

@@ -13,7 +13,7 @@ import re
 from .memo import memoised
 from .sections import without_codes
 
-_FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive lines with one path
+_LINES_OF_ONE_FILE = re.compile(r"\n(/[^:\n]{1,300}):(.*(?:\n\1:.*)*)(?=\n)")  # consecutive lines with one path
 
 
 @memoised
@@ -24,7 +24,8 @@ def files(text: str) -> dict[str, str]:
     """
     if "\r" in text:
         text = "\n".join(line.rstrip("\r") for line in text.split("\n"))
-    runs_by_path: dict[str, list[str]] = {}
-    for path, lines in _FILE.findall("\n" + without_codes(text)):
-        runs_by_path.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
-    return {path: "\n".join(runs) + "\n" for path, runs in runs_by_path.items()}
+    blocks_by_path: dict[str, list[str]] = {}
+    for path, lines in _LINES_OF_ONE_FILE.findall("\n" + without_codes(text)):
+        # The pattern has only removed the "PATH:" prefix from the first of these consecutive lines.
+        blocks_by_path.setdefault(path, []).append(lines.replace(f"\n{path}:", "\n"))
+    return {path: "\n".join(blocks) + "\n" for path, blocks in blocks_by_path.items()}

@@ -158,12 +158,12 @@ def records(text: str) -> tuple[list[dict[str, Any]], list[UnparsedLine]]:
     return objects, reader.unparsed
 
 
-def _is_too_deep(record: dict[str, Any]) -> bool:
+def _is_too_deep(json_object: dict[str, Any]) -> bool:
     """Return whether a JSON object nests more deeply than any real output does.
 
     Such an object could overflow the stack of a caller that prints it, so it is examined level by level, without recursion.
     """
-    level: list[Any] = [record]
+    level: list[Any] = [json_object]
     for _depth in range(_MAX_DEPTH):
         next_level = []
         for container in level:
@@ -183,37 +183,37 @@ def unreadable(text: str) -> list[UnparsedLine]:
     return reader.unparsed
 
 
-def get_int(record: dict[str, Any], name: str) -> int | None:
+def get_int(json_object: dict[str, Any], name: str) -> int | None:
     """Return an integer field of a JSON object, or None if the field is missing or has another type."""
-    value = record.get(name)
+    value = json_object.get(name)
     return value if isinstance(value, int) and not isinstance(value, bool) else None
 
 
-def get_str(record: dict[str, Any], name: str) -> str | None:
+def get_str(json_object: dict[str, Any], name: str) -> str | None:
     """Return a string field of a JSON object, or None if the field is missing or has another type."""
-    value = record.get(name)
+    value = json_object.get(name)
     return value if isinstance(value, str) else None
 
 
-def get_object(record: dict[str, Any], name: str) -> dict[str, Any]:
+def get_object(json_object: dict[str, Any], name: str) -> dict[str, Any]:
     """Return a nested object of a JSON object, or {} if the field is missing or has another type."""
-    value = record.get(name)
+    value = json_object.get(name)
     return value if isinstance(value, dict) else {}
 
 
-def _get_list(record: dict[str, Any], name: str) -> list[Any]:
-    value = record.get(name)
+def _get_list(json_object: dict[str, Any], name: str) -> list[Any]:
+    value = json_object.get(name)
     return value if isinstance(value, list) else []
 
 
-def get_objects(record: dict[str, Any], name: str) -> list[dict[str, Any]]:
+def get_objects(json_object: dict[str, Any], name: str) -> list[dict[str, Any]]:
     """Return the objects in a list field, skipping other elements; [] if the field is missing or is not a list."""
-    return [element for element in _get_list(record, name) if isinstance(element, dict)]
+    return [element for element in _get_list(json_object, name) if isinstance(element, dict)]
 
 
-def get_strings(record: dict[str, Any], name: str) -> list[str]:
+def get_strings(json_object: dict[str, Any], name: str) -> list[str]:
     """Return the strings in a list field, skipping other elements; [] if the field is missing or is not a list."""
-    return [element for element in _get_list(record, name) if isinstance(element, str)]
+    return [element for element in _get_list(json_object, name) if isinstance(element, str)]
 
 
 class _Positions:
@@ -223,7 +223,7 @@ class _Positions:
         self._text = text
         self._line = 1
         self._line_start = 0
-        self._previous = 0
+        self._previous_offset = 0
 
     def at(self, offset: int) -> UnparsedLine:
         """Return the line, the column and a short excerpt of the text at a character offset.
@@ -232,9 +232,9 @@ class _Positions:
         character.
         """
         offset = max(min(offset, len(self._text) - 1), 0)
-        self._line += self._text.count("\n", self._previous, offset)
-        self._line_start = max(self._line_start, self._text.rfind("\n", self._previous, offset) + 1)
-        self._previous = offset
+        self._line += self._text.count("\n", self._previous_offset, offset)
+        self._line_start = max(self._line_start, self._text.rfind("\n", self._previous_offset, offset) + 1)
+        self._previous_offset = offset
         excerpt = self._text[offset : offset + 80].partition("\n")[0]
         return UnparsedLine(self._line, offset - self._line_start + 1, excerpt)
 

@@ -48,11 +48,11 @@ def lines(text: str) -> list[Line]:
     pieces = strip_ansi(text).split("\n")
     if "\r" in text:
         pieces = [piece.rstrip("\r") for piece in pieces]
-    last = pieces.pop()
+    last = pieces.pop()  # empty if the text ends with a newline
     # Line(number, piece, True), without a Python call for each line.
     result = list(map(tuple.__new__, repeat(Line), zip(count(1), pieces, repeat(True))))
     if last:
-        result.append(Line(len(pieces) + 1, last, False))
+        result.append(Line(len(pieces) + 1, last, terminated=False))
     return result
 
 

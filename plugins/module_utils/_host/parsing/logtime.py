@@ -23,7 +23,7 @@ from .lines import Line, lines
 from .numbers import utc_offset_s
 
 _HOST_CLOCK = re.compile(r"([0-9]{6,12}) [0-9]{4}[-.][0-9]{2}[-.][0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2} ([+-])([0-9]{2})([0-9]{2})")
-_NUMERIC_DATE = re.compile(r"([0-9]{4})[-./]([0-9]{2})[-./]([0-9]{2})[ T]([0-9]{2}):([0-9]{2}):([0-9]{2})(?:[.,]([0-9]{1,6}))?")
+_NUMERIC_DATE = re.compile(r"([0-9]{4})[-./]([0-9]{2})[-./]([0-9]{2})[ T]([0-9]{2}):([0-9]{2}):([0-9]{2})(?:[.,](?P<decimals>[0-9]{1,6}))?")
 _CTIME_DATE = re.compile(r"[A-Z][a-z]{2} ([A-Z][a-z]{2}) {1,2}([0-9]{1,2}) ([0-9]{2}):([0-9]{2}):([0-9]{2})(?: [A-Z]{3,5})? ([0-9]{4})")
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _EPOCH = datetime(1970, 1, 1)
@@ -89,8 +89,8 @@ def measure_zone(last_write: re.Match[str], clock: HostTime | None) -> HostTime 
     """
     if clock is None:
         return None
-    modified_s, hour, minute, second = map(int, last_write.groups()[:4])
-    am_or_pm = last_write[5]
+    *numbers, am_or_pm = last_write.groups()
+    modified_s, hour, minute, second = map(int, numbers)
     if am_or_pm:
         hour = hour_of_day(hour, am_or_pm)
     # The entry has no date, so this difference is only meaningful modulo one day.
@@ -167,8 +167,9 @@ def _parse_leading_timestamp(text: str) -> tuple[datetime, float]:
     """
     numeric = _NUMERIC_DATE.match(text)
     if numeric:
-        decimals = numeric.group(7) or "0"
-        return datetime.fromisoformat(f"{text[:4]}-{text[5:7]}-{text[8:19]}"), float("0." + decimals)
+        decimals = numeric["decimals"] or "0"
+        iso_timestamp = f"{text[:4]}-{text[5:7]}-{text[8:19]}"  # replaces the date's separators with "-"
+        return datetime.fromisoformat(iso_timestamp), float("0." + decimals)
     ctime = _CTIME_DATE.match(text)
     if ctime is None:
         raise ValueError("not a timestamp")

@@ -16,9 +16,9 @@ TOOL_ERROR = "tool_error"
 NOT_UNDERSTOOD = "not_understood"
 
 
-def blank(record: type[T]) -> T:
+def blank(typed_dict: type[T]) -> T:
     """Create an instance of a TypedDict class with None in every field."""
-    return cast(T, dict.fromkeys(record.__annotations__))
+    return cast(T, dict.fromkeys(typed_dict.__annotations__))
 
 
 @dataclass(frozen=True)

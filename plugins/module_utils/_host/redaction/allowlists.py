@@ -19,14 +19,14 @@ _HEADING = re.compile(r"(?m)^(### (?:/.+|myid|environment|default|local)\r?)$")
 _SECTION = re.compile(r"\[\s*[^\]\s]*\s*\]")
 _COMMENT = re.compile(r"(\s*)(#|;|!|//)")
 # "name = value" or "name: value". The groups are everything before the value, the name, and the value.
-_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?([A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)([^\s=].*|(?<!=))""", re.DOTALL)
+_SETTING = re.compile(r"""(\s*(?:-\s+)*(?:export\s+)?["']?(?P<name>[A-Za-z_$][\w.$/-]*)["']?\s*\+?[=:]\s*)([^\s=].*|(?<!=))""", re.DOTALL)
 # A pasted password that happens to contain ":" or "=".
 _PASTED_PASSWORD = re.compile(r"[A-Za-z]+[0-9][A-Za-z0-9/]+")
 _BLOCK_START = re.compile(r"""\s*["']?[\w.$/-]+["']?\s*(?:[=:]\s*)?[\[{]\s*""")
 # A command, or a Java property without "=": it does not continue the value above it.
-_STATEMENT = re.compile(r"\s*[A-Za-z/.$][\w./-]*\s+[^\s,\\]")
+_NAME_SPACE_VALUE = re.compile(r"\s*[A-Za-z/.$][\w./-]*\s+[^\s,\\]")
 _END_OF_NAME = re.compile(r"""[\s=:"']""")
-_NAME_BEFORE_BREAK = re.compile(r"\s*[A-Za-z][\w.-]*\s+\\\s*")
+_NAME_BEFORE_BACKSLASH = re.compile(r"\s*[A-Za-z][\w.-]*\s+\\\s*")
 # The group "rest" starts a trailing comment or a further shell command. Quoted strings are matched only to skip them.
 _TRAILER = re.compile(
     r""""[^"]*"|'[^']*'|(?P<rest>#|\s;|(?<![:/])(?<![A-Za-z])//|&&|(?<=["']);(?=\s*[A-Za-z])|;(?=\s+[a-z]+\s)|(?<=[\w"'])(?<!export)\s(?=\w+=))"""
@@ -39,15 +39,15 @@ _INLINE_SETTING = re.compile(
     r"""("{3}.*|"(?:\\.|[^"\\])*"|'.*'|["'].*|\[[^{\]]*(?:\]|$)|[^\s,{}\[][^,}]*|$)"""
 )
 # A setting whose name has blanks or unusual characters.
-_ODD_SETTING = re.compile(r"""=|:\s|["']\s*:""")
+_ANY_ASSIGNMENT = re.compile(r"""=|:\s|["']\s*:""")
 _QUOTED = re.compile(r"""(?s)"{3}.*?"{3}|"(?!"")(?:\\.|[^"\\])*"|'[^']*'""")
 # The password before a host name, and the query of a URL.
 _CREDENTIALS_OR_QUERY = re.compile(r"(?<=\w[:%])(?!//|\*\*\*)[^\s,\"']{1,200}(?=@)|(?<=[\w/]\?)[^\s\"'<]+|(?<=[/ =])[^\s/:@]{1,200}(?=@)")
 # Punctuation, or a number by itself such as that of a ZooKeeper server.
-_WORDLESS = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
+_PUNCTUATION_OR_SMALL_NUMBER = re.compile(r"\W*|\s*[0-9]{1,3}\s*")
 # Values that only open a block.
-_OPENING = re.compile(r"[\[{]?\s*")
-_SWITCH = re.compile(r"""(?:true|false|"?(?i:TRACE|DEBUG|INFO|WARN|ERROR|OFF)"?),?\s*(?:\s#.*)?""")
+_EMPTY_OR_OPENING_BRACKET = re.compile(r"[\[{]?\s*")
+_BOOLEAN_OR_LOG_LEVEL = re.compile(r"""(?:true|false|"?(?i:TRACE|DEBUG|INFO|WARN|ERROR|OFF)"?),?\s*(?:\s#.*)?""")
 # A number may be a PIN, so the setting's name must say that it is a quantity.
 _QUANTITY_NAME = re.compile(r"(?i)(?:time|timeout|interval|keepalive|retry|size|buffer|_count|limit|threads|threshold|_ms|_[km]b)$")
 _QUANTITY = re.compile(r""""?[0-9]{1,10} ?(?:ms|[smh]|[kKMG]i?B?)?"?\s*""")
@@ -61,7 +61,7 @@ _SAFE_JAVA_ARGUMENT = re.compile(
 _PROPERTY = re.compile(r"-D([\w.-]+)=\S*")
 
 
-def settings(text: str, allowlist: Sequence[str]) -> str:
+def mask_settings(text: str, allowlist: Sequence[str]) -> str:
     """Mask the values in configuration files, except those of allowed settings and harmless ones such as timeouts.
 
     The supported formats are `name = value`, `name: value`, shell variables, YAML, HOCON and XML. A list below a setting counts as its
@@ -91,7 +91,7 @@ class _LineMasker:
         self.allowlist = allowlist
         self.in_allowed_setting = False  # the current setting is on the allowlist
         self.masked_value = ""  # the masked value so far, which the next line may continue
-        self.indent = 0  # the column at which the last setting's name starts
+        self.setting_indent = 0  # the column at which the last setting's name starts
         self.expects_masked_value = False  # the last setting is not allowed, and its value may follow below it
 
     def mask(self, text: str) -> str:
@@ -114,7 +114,8 @@ class _LineMasker:
         self.masked_value = ""
 
         setting = _SETTING.fullmatch(line)
-        if setting is not None and not _PASTED_PASSWORD.fullmatch(setting.group(2)):
+        # A bare password that contains "=" or ":" looks like a setting, but its first half must not be kept as a name.
+        if setting is not None and not _PASTED_PASSWORD.fullmatch(setting["name"]):
             return self._mask_setting(setting)
         # An indented "[word]" below "name =" is that setting's value, not an INI section.
         is_list = self.expects_masked_value and line[0].isspace() and _SECTION.fullmatch(line.strip())
@@ -130,16 +131,16 @@ class _LineMasker:
         """
         if not self.masked_value:
             return False
-        # The format is not known, so a stray quote or indent must not hide a setting that facts need.
+        # The format is not known, so a stray quote or indent must not hide a setting on the allowlist.
         first_word = _END_OF_NAME.split(line.lstrip(" \t\"'-"), maxsplit=1)[0]
         setting = _SETTING.fullmatch(line)
-        if _is_allowed(setting.group(2) if setting else first_word, self.allowlist):
+        if _is_allowed(setting["name"] if setting else first_word, self.allowlist):
             return False
         # If the host has already redacted part of the value, the closing quote may have gone with it.
         has_open_quote = self.masked_value[0] in "\"'" and not _QUOTED.match(self.masked_value) and HIDDEN not in self.masked_value
         if has_open_quote or self.masked_value.rstrip().endswith("\\"):
             return True
-        is_indented = len(line) - len(line.lstrip()) > self.indent
+        is_indented = len(line) - len(line.lstrip()) > self.setting_indent
         if self.masked_value[0] in "|>":  # a YAML block scalar
             return is_indented
         return is_indented and not _is_harmless_line(line, setting)
@@ -151,7 +152,7 @@ class _LineMasker:
         """
         before_value, name, value = setting.groups()
         self.in_allowed_setting = _is_allowed(name, self.allowlist)
-        self.indent = setting.start(2)
+        self.setting_indent = setting.start("name")
         self.expects_masked_value = not self.in_allowed_setting and not value.strip()
         if self.in_allowed_setting or _is_harmless(name, value):
             return self._clean_kept_line(setting.group())
@@ -163,17 +164,17 @@ class _LineMasker:
 
         The line must either start with an allowed name, as in "name value", or continue the allowed value above it.
         """
-        if _STATEMENT.match(line) or _NAME_BEFORE_BREAK.fullmatch(line):
+        if _NAME_SPACE_VALUE.match(line) or _NAME_BEFORE_BACKSLASH.fullmatch(line):
             return _is_allowed(line.split(maxsplit=1)[0], self.allowlist)
-        remainder = _INLINE_SETTING.sub("", _without_trailer(line))
-        starts_other_setting = _ODD_SETTING.search(remainder) or _BLOCK_START.fullmatch(line)
+        remainder = _INLINE_SETTING.sub("", _without_trailing_comment(line))
+        starts_other_setting = _ANY_ASSIGNMENT.search(remainder) or _BLOCK_START.fullmatch(line)
         if starts_other_setting:
             return False
-        return self.in_allowed_setting and bool(_CONTINUATION.match(line) or _WORDLESS.fullmatch(line))
+        return self.in_allowed_setting and bool(_CONTINUATION.match(line) or _PUNCTUATION_OR_SMALL_NUMBER.fullmatch(line))
 
     def _clean_kept_line(self, line: str) -> str:
         """Remove the trailing comment from a line that is kept, and mask any disallowed settings that share the line."""
-        return _INLINE_SETTING.sub(self._mask_inline, _without_trailer(line))
+        return _INLINE_SETTING.sub(self._mask_inline, _without_trailing_comment(line))
 
     def _mask_inline(self, setting: re.Match[str]) -> str:
         """Mask the value of a setting in the middle of a line, such as `b` in "{a: 1, b: 2}", unless it is allowed or harmless."""
@@ -193,12 +194,12 @@ def _is_harmless_line(line: str, setting: re.Match[str] | None) -> bool:
         _before_value, name, value = setting.groups()
         if value and _is_harmless(name, value):
             return True
-    return bool(_BLOCK_START.fullmatch(line) or _WORDLESS.fullmatch(line))
+    return bool(_BLOCK_START.fullmatch(line) or _PUNCTUATION_OR_SMALL_NUMBER.fullmatch(line))
 
 
 def _is_structure(line: str) -> bool:
     """Return whether a line is only a section header, the start of a block, punctuation or a small number."""
-    return bool(_SECTION.fullmatch(line.strip()) or _BLOCK_START.fullmatch(line) or _WORDLESS.fullmatch(line))
+    return bool(_SECTION.fullmatch(line.strip()) or _BLOCK_START.fullmatch(line) or _PUNCTUATION_OR_SMALL_NUMBER.fullmatch(line))
 
 
 def _is_harmless(name: str, value: str) -> bool:
@@ -207,20 +208,20 @@ def _is_harmless(name: str, value: str) -> bool:
     Empty values, opening brackets, booleans and log levels are safe. A number could be a PIN, so it is only safe if the setting's name
     marks it as a quantity, such as a size or a timeout.
     """
-    if _OPENING.fullmatch(value) or _SWITCH.fullmatch(value):
+    if _EMPTY_OR_OPENING_BRACKET.fullmatch(value) or _BOOLEAN_OR_LOG_LEVEL.fullmatch(value):
         return True
     return bool(_QUANTITY.fullmatch(value) and _QUANTITY_NAME.search(name))
 
 
-def _without_trailer(line: str) -> str:
+def _without_trailing_comment(line: str) -> str:
     """Cut off a line's trailing comment, or a shell command that follows the value. The separator, such as "#", stays."""
     for match in _TRAILER.finditer(line):
-        if match["rest"]:
+        if match["rest"]:  # the other matches are quoted strings, in which a separator does not count
             return line[: match.end()]
     return line
 
 
-def arguments(text: str, allowlist: Sequence[str]) -> str:
+def filter_arguments(text: str, allowlist: Sequence[str]) -> str:
     """Remove the arguments that may hold secrets from a process list with lines of "PID PPID AGE COMMAND…".
 
     Each process keeps its program or script name and, for Java, its class, memory sizes, -XX switches and the -D properties whose names
@@ -229,7 +230,7 @@ def arguments(text: str, allowlist: Sequence[str]) -> str:
     return "\n".join(_reduce_process(line, allowlist) for line in text.split("\n"))
 
 
-def programs(text: str) -> str:
+def drop_arguments(text: str) -> str:
     """Reduce lines of "PID COMMAND ARGUMENT…" to the PID and the command."""
     return re.sub(r"(?m)^(\d+ [^\s(]\S*) .*", r"\1", text)
 
@@ -282,8 +283,8 @@ class _XmlMasker:
 
     def __init__(self, allowlist: Sequence[str]) -> None:
         self.allowlist = allowlist
-        self.parameter = ""  # the text of the last <param-name>, until its <param-value> ends
-        self.element = ""  # the name of the open element; empty after a closing tag
+        self.param_name = ""  # the text of the last <param-name>, until its <param-value> ends
+        self.open_element = ""  # the name of the open element; empty after a closing tag
 
     def mask(self, text: str) -> str:
         """Return the file with its comments emptied and its disallowed text and attributes masked."""
@@ -298,25 +299,25 @@ class _XmlMasker:
         if token["tag"]:
             return self._mask_tag(token)
         if token.group().startswith("<"):  # a declaration, or a malformed tag
-            self.element = ""
+            self.open_element = ""
         return self._mask_text(token.group())
 
     def _mask_tag(self, token: re.Match[str]) -> str:
         """Mask a tag's attributes, and track which element and which web.xml parameter the following text belongs to."""
-        self.element = token["tag"]
+        self.open_element = token["tag"]
         attributes = _ATTRIBUTE.sub(self._mask_attribute, token["attributes"])
         is_between_name_and_value = token["start"] in ("</param-name", "<param-value") or token["tag"] == "description"
         if not is_between_name_and_value:
-            self.parameter = ""
+            self.param_name = ""
         ends_element = "/" in token["start"] + token["end"]
         if ends_element:
-            self.element = ""
+            self.open_element = ""
         return token["start"] + attributes + token["end"]
 
     def _mask_attribute(self, attribute: re.Match[str]) -> str:
         """Mask the value of a matched `name="value"` attribute, unless it holds a name or a log level. Line breaks are kept."""
         name, equals, value = attribute.groups()
-        setting_name = self.element if name == "value" else name  # <level value="INFO"/> sets "level"
+        setting_name = self.open_element if name == "value" else name  # <level value="INFO"/> sets "level"
         if setting_name in _ALWAYS_ALLOWED:
             return attribute.group()
         return f'{name}{equals}"{HIDDEN}"' + "\n" * value.count("\n")
@@ -326,9 +327,9 @@ class _XmlMasker:
 
         A <param-value> is looked up in the allowlist under the text of the <param-name> before it.
         """
-        if self.element == "param-name":
-            self.parameter += text.strip()
-        name = self.parameter if self.element == "param-value" else self.element
+        if self.open_element == "param-name":
+            self.param_name += text.strip()
+        name = self.param_name if self.open_element == "param-value" else self.open_element
         if name in _ALWAYS_ALLOWED or _is_allowed(name, self.allowlist):
             return text
         return re.sub(r"\S[^\r\n]*", HIDDEN, text)

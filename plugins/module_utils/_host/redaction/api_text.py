@@ -14,7 +14,7 @@ from functools import lru_cache
 
 from . import free_text
 from .allowlists import HIDDEN
-from .pseudonyms import MARK, Pseudonymiser
+from .pseudonyms import PSEUDONYM_PREFIX, Pseudonymiser
 
 # The fields whose text is kept. They are in lower case and without separators, because each client spells them differently.
 _ALLOWED_FIELDS = frozenset(
@@ -49,10 +49,10 @@ _SAFE_LINE = re.compile(rf"### .*|HTTP/\S+ \d+[A-Za-z \r]*|SSH-.*|(?i:content-(?
 _HEADER = re.compile(r"^([A-Za-z][\w-]*: )[^\r]+")
 _LONG_LIST = re.compile(r'(\[(?<![^\n]\[)\{".{2000,})')  # at the start of a line; "^" would be tried at every character
 # People sometimes note credentials in the name of an object.
-_NOTE = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
+_CREDENTIALS_IN_NAME = re.compile(r"(?i)((?<![a-z])(?:pass(?:word|wd|phrase)?|pwd?|psk|pin|login)[ :=]|\b(?:root|admin)[/:])(.*)")
 
 
-def responses(text: str, pseudonymiser: Pseudonymiser) -> str:
+def redact_responses(text: str, pseudonymiser: Pseudonymiser) -> str:
     """Redact API responses, preserving their line count and JSON structure.
 
     JSON values are masked according to their keys. HTTP status lines and a few harmless headers stay, other headers lose their values, and
@@ -84,7 +84,7 @@ def responses(text: str, pseudonymiser: Pseudonymiser) -> str:
             return line
         if line.endswith("\r"):  # HTTP headers end in CRLF
             line = _HEADER.sub(rf"\1{HIDDEN}", line)
-        return free_text.log(line)
+        return free_text.redact_log(line)
 
     parts = []
     for position, part in enumerate(_LONG_LIST.split(text)):
@@ -95,9 +95,9 @@ def responses(text: str, pseudonymiser: Pseudonymiser) -> str:
     return "".join(parts)
 
 
-def _mask_notes(name: str) -> str:
-    """Mask credentials that someone noted in an object's name: after a word like "password", only basic words are kept."""
-    return _NOTE.sub(lambda match: match[1] + free_text.comment(match[2]), name)
+def _mask_credentials_in_name(name: str) -> str:
+    """Mask the text after a word like "password" in an object's name, except for very common words and harmless values."""
+    return _CREDENTIALS_IN_NAME.sub(lambda match: match[1] + free_text.redact_comment(match[2]), name)
 
 
 @lru_cache(maxsize=1024)
@@ -144,7 +144,8 @@ def _is_harmless(field: str, text: str) -> bool:
         return True
     if _ID_OR_ADDRESS.fullmatch(text) and not _SECRET_FIELD.search(field):
         return True
-    return text.startswith(MARK) and free_text.comment(text) == text
+    # Text that starts with a pseudonym could still have a secret after it, so it must also pass the strictest filter unchanged.
+    return text.startswith(PSEUDONYM_PREFIX) and free_text.redact_comment(text) == text
 
 
 def _mask_text(field: str, text: str, pseudonymiser: Pseudonymiser) -> str:
@@ -153,13 +154,13 @@ def _mask_text(field: str, text: str, pseudonymiser: Pseudonymiser) -> str:
     Allowed fields, BGP status and messages are filtered for secrets. A DHCP option stays if it is an MTU or a list of addresses. Any other
     text is masked entirely.
     """
-    # A malformed ID is a finding, so it stays.
+    # A malformed ID is kept so that checks can report it.
     if field in _ALLOWED_FIELDS or (field.endswith("id") and _MALFORMED_ID.fullmatch(text)):
-        return _mask_notes(pseudonymiser.scrub_text(text))
+        return _mask_credentials_in_name(pseudonymiser.scrub_text(text))
     if field in ("optvalue", "value") and _PLAIN_DHCP_OPTION.fullmatch(text):
         return text
     if field == "bgpstatus":
-        return free_text.sessions(pseudonymiser.scrub_text(text))
+        return free_text.redact_bgp_sessions(pseudonymiser.scrub_text(text))
     if field in ("message", "statusmessage"):
-        return free_text.log(pseudonymiser.scrub_text(text, prose=True))
+        return free_text.redact_log(pseudonymiser.scrub_text(text, prose=True))
     return HIDDEN

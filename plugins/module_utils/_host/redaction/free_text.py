@@ -33,11 +33,11 @@ class Context(NamedTuple):
     """Lookups in the host's other output that help to decide whether a word is safe.
 
     Attributes:
-        is_name: Returns whether the other output shows the word in clear text, so that masking it would hide nothing.
+        is_visible_elsewhere: Returns whether the other output shows the word in clear text, so that masking it would hide nothing.
         is_secret: Returns whether the word was replaced as a secret elsewhere in the host's output.
     """
 
-    is_name: Callable[[str], bool] = lambda _word: False
+    is_visible_elsewhere: Callable[[str], bool] = lambda _word: False
     is_secret: Callable[[str], bool] = lambda _word: False
 
 
@@ -141,8 +141,8 @@ _SLOTS = (
     _Slot(r"Saved cluster name |!= configured name |ClusterName mismatch from \S+ (?:[\w -]+!=)?", _LABEL),
     _Slot(r"Keyspace '?|for keyspace |unconfigured (?:table|columnfamily) ", _LABEL),
 )
-_SLOT_PATTERNS = [(re.compile(f"(?:{slot.before})$"), re.compile(slot.form)) for slot in _SLOTS]
-_MAX_LEAD_LENGTH = 300
+_FIXED_MESSAGE_PATTERNS = [(re.compile(f"(?:{slot.before})$"), re.compile(slot.form)) for slot in _SLOTS]
+_MAX_LOOKBEHIND_LENGTH = 300
 # A driver's name and its device's PCI address, at the start of a kernel message.
 _DRIVER = re.compile(r" [a-z][a-z0-9_]{1,15} [0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\.\d\b")
 
@@ -158,7 +158,7 @@ _CLASS = re.compile(
 )
 _KERNEL_TIME = re.compile(r"\[ *\d+\.\d+\] ")
 # A kernel message starts with its source: "bcache: ", "GPFS (sda1): ", "usbhid 1-1:1.0: ". A word plus a number is no driver.
-_KERNEL_SOURCE = re.compile(
+_KERNEL_DRIVER_PREFIX = re.compile(
     r" (?![a-z]{3}\d\d|[a-z]{4}\d+\b)"
     r"(?:(?:[a-z]{2,12}|[a-z]{1,4}\d{1,4}[a-z]{0,4})(?:[_-][a-z]{1,12}\d?){0,3}|[A-Z]{2,5})"
     r"(?: \([\w-]+\)| \d[\d:.-]*)?: "
@@ -194,7 +194,7 @@ _SAFE_ROUTING_STATEMENT = re.compile(
     r"|interface|route-map|match|set|access-list|(?:ip|ipv6) (?:route|address|forwarding|prefix-list|as-path|nht)"
     r"|neighbor \S+ (?:activate|shutdown|timers|interface|passive|port|bfd|weight|capability|(?!\S*(?:auth|key|pas))\w+-[\w-]+))(?: .*)?"
 )
-_STATEMENT = re.compile(r"[ \t]*(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]*[ \t]|exit\S*|end$)?")
+_STATEMENT_KEYWORD = re.compile(r"[ \t]*(?:no )?(?:neighbor \S+ )?(?:[a-z][a-z-]*[ \t]|exit\S*|end$)?")
 # Lines that start scripts, the JVM and loggers mix into a tool's output. The tool's own lines all have a number or a label.
 _STRAY_MESSAGE = re.compile(
     r"(?:^| )-[DX]\w|^\++ |^\w+ ?= ?|\b(?:DEBUG|INFO|WARN|WARNING|ERROR)\b|Exception\b|://|^(?!###|.*(?:[:=]|\b\d+\b))"
@@ -202,7 +202,7 @@ _STRAY_MESSAGE = re.compile(
 _DENIED_FILE = re.compile(r'\b((?:path|name)=")([^"\n]*)')
 
 
-def log(text: str, context: Context = _NO_CONTEXT) -> str:
+def redact_log(text: str, context: Context = _NO_CONTEXT) -> str:
     """Replace the unknown words of a log or error message with ***.
 
     Args:
@@ -219,11 +219,12 @@ def _mask_message(line: str, context: Context, is_identifier: _TokenTest) -> str
     """
     prefix = _LOG_PREFIX.match(line)
     start = prefix.end() if prefix else 0
+    # A kernel message starts with "[uptime]", which a driver's name and PCI address may follow.
     if line.startswith("[") and (driver := _DRIVER.match(line, start)):
         start = driver.end()
     message = _QUERY.sub(HIDDEN, line[start:])
     is_known = _choose_word_test(line, start)
-    is_sensitive_line = is_known is not _is_known_compound  # only ordinary lines get the most lenient test
+    is_sensitive_line = _is_strict_test(is_known)
     if is_sensitive_line:
         return line[:start] + _mask_unknown_words(is_known, message, context)
     return line[:start] + _mask_unknown_words(is_known, message, context, is_identifier)
@@ -241,34 +242,39 @@ def _choose_word_test(line: str, start: int) -> Callable[[str], bool]:
     return _is_known_compound
 
 
-def comment(text: str) -> str:
-    """Mask a text that a person wrote, such as a comment, keeping only basic words and harmless forms such as addresses."""
+def _is_strict_test(word_test: Callable[[str], bool]) -> bool:
+    """Return whether a vocabulary test is one for text that may quote a secret, rather than the lenient one for ordinary log lines."""
+    return word_test is not _is_known_compound
+
+
+def redact_comment(text: str) -> str:
+    """Mask a text that a person wrote, such as a comment, keeping only a short list of common words and values such as addresses."""
     return _mask_unknown_words(_is_basic_word, text)
 
 
-def remarks(text: str) -> str:
+def redact_embedded_comments(text: str) -> str:
     """Redact the comments, descriptions and aliases in a tool's output, in which people may have noted secrets.
 
     They keep only the basic words (vocabulary.BASIC). The rest of the output is unchanged.
     """
     if not any(word in text for word in _REMARK_WORDS):
         return text
-    return _REMARK.sub(lambda match: match["key"] + comment(match["text"]), text)
+    return _REMARK.sub(lambda match: match["key"] + redact_comment(match["text"]), text)
 
 
-def firewall(text: str) -> str:
+def redact_firewall_rules(text: str) -> str:
     """Redact the free text in iptables or nftables rules: comments, log prefixes and string matches."""
-    # A saved rule is read option by option, so that nothing within quotes can start a comment.
-    lines = (line if _SAVED_RULE.match(line) else remarks(line) for line in text.split("\n"))
-    return _RULE_OPTION.sub(lambda match: match[1] + comment(match[2]), "\n".join(lines))
+    # Lines from iptables-save are only redacted option by option, below, so that quoted text is not mistaken for the start of a comment.
+    lines = (line if _SAVED_RULE.match(line) else redact_embedded_comments(line) for line in text.split("\n"))
+    return _RULE_OPTION.sub(lambda match: match[1] + redact_comment(match[2]), "\n".join(lines))
 
 
-def sessions(text: str) -> str:
+def redact_bgp_sessions(text: str) -> str:
     """Redact the free text in the output of `show ip bgp neighbors`: peer descriptions and shutdown messages."""
-    return _PEER_SHUTDOWN_MESSAGE.sub(lambda match: match[1] + log(match[2]), remarks(text))
+    return _PEER_SHUTDOWN_MESSAGE.sub(lambda match: match[1] + redact_log(match[2]), redact_embedded_comments(text))
 
 
-def routing(text: str) -> str:
+def redact_routing_config(text: str) -> str:
     """Redact the configuration of Quagga or FRR.
 
     Statements about BGP and routes take only names, addresses and numbers, so they stay. Other statements keep their keyword and basic
@@ -279,17 +285,17 @@ def routing(text: str) -> str:
         """Keep a safe routing statement, redact other statements and comments strictly, and treat the rest as log messages."""
         if _SAFE_ROUTING_STATEMENT.fullmatch(line):
             return line
-        keyword = _STATEMENT.match(line)
+        keyword = _STATEMENT_KEYWORD.match(line)
         if keyword and keyword[0]:
-            return keyword[0] + comment(line[keyword.end() :])
+            return keyword[0] + redact_comment(line[keyword.end() :])
         if line[:1] in "!#":
-            return comment(line)
-        return log(line)
+            return redact_comment(line)
+        return redact_log(line)
 
     return "\n".join(map(mask_line, text.split("\n")))
 
 
-def kernel(text: str, context: Context) -> str:
+def redact_kernel_log(text: str, context: Context) -> str:
     """Mask the unknown words in the kernel's log.
 
     A message that kernel_log.py recognises has a fixed form, so only the file names in it are checked.
@@ -298,25 +304,26 @@ def kernel(text: str, context: Context) -> str:
     def mask_line(line: str) -> str:
         """Redact one line as a recognised kernel message, as another timestamped kernel message, or as ordinary log text."""
         if kernel_log.signature(line[:4096]):
-            return denials(line)
+            return redact_denied_paths(line)
         if _KERNEL_TIME.match(line):
             return _mask_message(line, context, _is_kernel_identifier)
-        return log(line, context)
+        return redact_log(line, context)
 
     return "\n".join(map(mask_line, text.split("\n")))
 
 
-def denials(text: str) -> str:
+def redact_denied_paths(text: str) -> str:
     """Mask file names that look like secrets in SELinux and AppArmor events."""
     return _DENIED_FILE.sub(lambda match: match[1] + _mask_path(match[2], _NO_CONTEXT), text)
 
 
-def tool(text: str, context: Context) -> str:
+def redact_java_tool_output(text: str, context: Context) -> str:
     """Redact the log and error messages that a Java tool, such as nodetool, mixes into its output. Its tables stay unchanged."""
 
     def mask_line(line: str) -> str:
+        """Redact a line if it looks like a log message, mentions logging in or is an error; otherwise return it unchanged."""
         is_message = _STRAY_MESSAGE.search(line) or _LOGIN.search(line) or errors.error_message(line)
-        return log(line, context) if is_message else line
+        return redact_log(line, context) if is_message else line
 
     return "\n".join(map(mask_line, text.split("\n")))
 
@@ -359,18 +366,18 @@ def _is_safe_word(token: re.Match[str], is_known: Callable[[str], bool], context
     text = token.string
     if len(word) > _MAX_WORD_LENGTH:
         return False
-    is_sensitive_line = is_known is not _is_known_compound  # only ordinary lines get the most lenient test
+    is_sensitive_line = _is_strict_test(is_known)
     if is_sensitive_line and context.is_secret(word):
         return False
     if _QUOTED_VALUE.match(text, token.start()) or _PASSPHRASE.fullmatch(word):
         # A quoted value, or a word like LetMeIn, may well be a password.
         is_known = _is_basic_word
-    if is_known(word) or _is_key(token) or _AFTER_HOST_NAME.match(text, token.end()):
+    if is_known(word) or _labels_a_value(token) or _AFTER_HOST_NAME.match(text, token.end()):
         return True
     if _is_name_in_fixed_message(token):
         return not context.is_secret(word)
     # Keep a name that the host's other output shows anyway. Ordinary words and numbers don't count: they occur there by chance.
-    return not _is_known_word(word) and context.is_name(word)
+    return not _is_known_word(word) and context.is_visible_elsewhere(word)
 
 
 def _may_be_secret(token: re.Match[str], context: Context) -> bool:
@@ -400,9 +407,9 @@ def _is_kernel_identifier(token: re.Match[str]) -> bool:
     """Return whether a matched word in the kernel's log is a driver, a device, a function or a kernel term, and so can be kept."""
     word = token["word"]
     is_first_word = token.start() == 1  # the message starts with the space after the timestamp
-    if is_first_word and _KERNEL_SOURCE.match(token.string):
+    if is_first_word and _KERNEL_DRIVER_PREFIX.match(token.string):
         return True
-    if frame := _KERNEL_FRAME.match(token.string, token.start()):
+    if frame := _KERNEL_FRAME.match(token.string, token.start()):  # a line of a call trace, such as "schedule+0x29/0x70"
         return _is_function(frame["function"]) or _is_kernel_term(frame["function"])
     if _KERNEL_DEVICE.fullmatch(word):
         return True
@@ -436,16 +443,16 @@ def _is_function(word: str) -> bool:
 
 def _text_before(token: re.Match[str]) -> str:
     """Return up to 300 characters of the text before a match."""
-    return token.string[max(0, token.start() - _MAX_LEAD_LENGTH) : token.start()]
+    return token.string[max(0, token.start() - _MAX_LOOKBEHIND_LENGTH) : token.start()]
 
 
 def _is_name_in_fixed_message(token: re.Match[str]) -> bool:
     """Return whether a matched word is a harmless name that a program's fixed message inserts, as in "for keyspace NAME"."""
     preceding_text = _text_before(token)
-    return any(form.fullmatch(token["word"]) and before.search(preceding_text) for before, form in _SLOT_PATTERNS)
+    return any(form.fullmatch(token["word"]) and before.search(preceding_text) for before, form in _FIXED_MESSAGE_PATTERNS)
 
 
-def _is_key(token: re.Match[str]) -> bool:
+def _labels_a_value(token: re.Match[str]) -> bool:
     """Return whether a matched word is made of known words and labels a value, as in `timeout=5` or `"timeout": 5`.
 
     A word before "==" does not count, because that is the padding of base64.
@@ -462,7 +469,7 @@ def _mask_path(path: str, context: Context) -> str:
         """Return whether a path component is made of known words, does not look random, or appears in the host's other output."""
         if len(name) > _MAX_WORD_LENGTH:
             return False
-        return _is_known_compound(name) or not _RANDOM_FILE_NAME.search(name) or context.is_name(name)
+        return _is_known_compound(name) or not _RANDOM_FILE_NAME.search(name) or context.is_visible_elsewhere(name)
 
     return "/".join(name if is_ordinary(name.rstrip(".")) else HIDDEN for name in path.split("/"))
 

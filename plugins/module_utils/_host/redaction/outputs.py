@@ -20,33 +20,33 @@ from typing import Callable
 from ..collector.command import Command, Output, Redaction
 from . import allowlists, api_text, free_text, pseudonyms
 
-TOO_MUCH = "left out: its secrets could not be removed within the host's deadline"
+REDACTION_TIMED_OUT = "left out: its secrets could not be removed within the host's deadline"
 
 _HUGE_LENGTH = 200_000  # characters; no log is this long
-_PSEUDONYM = re.compile(re.escape(pseudonyms.MARK) + r"\(len=\d+,sha8=\w+\)\*\*\*")
+_PSEUDONYM = re.compile(re.escape(pseudonyms.PSEUDONYM_PREFIX) + r"\(len=\d+,sha8=\w+\)\*\*\*")
 _NAME = re.compile(r"\w[\w.-]*")
 
-_LOGS: tuple[Redaction, ...] = ("log", "kernel_log")
+_LOG_KINDS: tuple[Redaction, ...] = ("log", "kernel_log")
 
 # Each kind of output except "api" has its final filter in one of the next two tables.
 # These kinds contain messages, which may keep names that the host's other output shows.
 _MESSAGE_FILTERS: Mapping[Redaction, Callable[[str, free_text.Context], str]] = {
-    "java_tool": free_text.tool,
-    "kernel_log": free_text.kernel,
-    "log": free_text.log,
+    "java_tool": free_text.redact_java_tool_output,
+    "kernel_log": free_text.redact_kernel_log,
+    "log": free_text.redact_log,
 }
 # These kinds have free text only in known places.
 _TEXT_FILTERS: Mapping[Redaction, Callable[[str], str]] = {
-    "bgp_sessions": free_text.sessions,
-    "config": free_text.remarks,
-    "denials": free_text.denials,
+    "bgp_sessions": free_text.redact_bgp_sessions,
+    "config": free_text.redact_embedded_comments,
+    "denials": free_text.redact_denied_paths,
     "fields": str,  # unchanged: the host already selected the fields, and a name in them may look like a comment
-    "firewall": free_text.firewall,
+    "firewall": free_text.redact_firewall_rules,
     "mounts": allowlists.without_logins,
-    "processes": free_text.remarks,
-    "programs": allowlists.programs,
-    "routing": free_text.routing,
-    "table": free_text.remarks,
+    "processes": free_text.redact_embedded_comments,
+    "programs": allowlists.drop_arguments,
+    "routing": free_text.redact_routing_config,
+    "table": free_text.redact_embedded_comments,
 }
 
 
@@ -100,12 +100,12 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
             try:
                 with _cpu_time_limit(cpu_deadline - time.process_time()):
                     scrubbed[position] = self.scrub(output, command, other_outputs)
-                    # Include secrets that the host found in settings that are now masked.
+                    # Remember the pseudonyms that the host inserted, even if they are now masked, to recognise those secrets in logs.
                     other_outputs += _PSEUDONYM.findall(output.stdout)
-                    if command.redact not in _LOGS:
+                    if command.redact not in _LOG_KINDS:
                         other_outputs.append(scrubbed[position].stdout[:_HUGE_LENGTH])
             except TimeoutError:
-                scrubbed[position] = Output(output.command_id, output.round, "not_run", reason=TOO_MUCH)
+                scrubbed[position] = Output(output.command_id, output.round, "not_run", reason=REDACTION_TIMED_OUT)
         return [scrubbed[position] for position in range(len(outputs))]
 
     def scrub(self, output: Output, command: Command, other_outputs: Sequence[str] = ()) -> Output:
@@ -118,9 +118,9 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
         reason = self.scrub_text(output.reason, prose=True)
         context = self._build_context(other_outputs, stderr)
         if output.state == "failed":  # the reason quotes standard error
-            reason = free_text.log(reason, context)
+            reason = free_text.redact_log(reason, context)
         stdout = self._scrub_stdout(output.stdout, command, other_outputs)
-        return replace(output, stdout=stdout, stderr=free_text.log(stderr, context), reason=reason)
+        return replace(output, stdout=stdout, stderr=free_text.redact_log(stderr, context), reason=reason)
 
     def _scrub_stdout(self, text: str, command: Command, other_outputs: Sequence[str]) -> str:
         """Redact a command's standard output according to the kind of output that the command declares.
@@ -130,12 +130,13 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
         """
         kind = command.redact
         if kind == "api":
-            return api_text.responses(text, self)
+            return api_text.redact_responses(text, self)
         if kind == "config":
-            text = allowlists.settings(text, command.settings or ())
+            text = allowlists.mask_settings(text, command.settings or ())
         elif kind == "processes":
-            text = allowlists.arguments(text, command.arguments or ())
-        text = self.scrub_text(text, prose=bool(command.scrub) or kind in _LOGS)
+            text = allowlists.filter_arguments(text, command.arguments or ())
+        is_scrubbed_on_host = bool(command.scrub)  # such output is expected to hold secrets, so it gets the broader patterns, as logs do
+        text = self.scrub_text(text, prose=is_scrubbed_on_host or kind in _LOG_KINDS)
         if kind in _MESSAGE_FILTERS:
             return _MESSAGE_FILTERS[kind](text, self._build_context(other_outputs, text))
         return _TEXT_FILTERS[kind](text)
@@ -157,17 +158,22 @@ class Pseudonymiser(pseudonyms.Pseudonymiser):
             return whole_names | {part for name in whole_names for part in name.split(".")}
 
         def is_secret(word: str) -> bool:
+            """Return whether this word was replaced with a pseudonym anywhere in the host's output so far."""
             return self.pseudonym(word) in used_pseudonyms()
 
-        def is_name(word: str) -> bool:
+        def is_visible_elsewhere(word: str) -> bool:
             return word in visible_names() and not is_secret(word)
 
-        return free_text.Context(is_name, is_secret)
+        return free_text.Context(is_visible_elsewhere, is_secret)
 
 
 def _scrub_rank(output: Output, command: Command) -> int:
-    """Return the sort key for the order of redaction: ordinary outputs by length, outputs with errors, logs, then huge outputs."""
-    if command.redact in _LOGS:
+    """Return the sort key for the order of redaction: ordinary outputs by length, outputs with errors, logs, then huge outputs.
+
+    The key is the output's length. Errors and logs rank as if they were nearly huge, because their redaction looks up words in the ordinary
+    outputs, which must be finished first.
+    """
+    if command.redact in _LOG_KINDS:
         return _HUGE_LENGTH
     if output.stderr:
         return max(len(output.stdout), _HUGE_LENGTH - 1)

@@ -17,7 +17,7 @@ from typing import Iterator, NamedTuple
 
 from ..parsing.strings import sent_bytes
 
-MARK = "***REDACTED"
+PSEUDONYM_PREFIX = "***REDACTED"
 
 # MidoNet's default Quagga password. It is public, so it gets a recognisable pseudonym.
 DEFAULT_PASSWORD = "zebra_password"
@@ -33,7 +33,7 @@ _VALUE = r"[ub]?\"(?:[^\"\\\n]|\\.)*\"|[ub]?'(?:[^'\\\n]|\\.)*'|\\\"[^\"\\\n]*\\
 
 # Each alternative starts with text that is rare in evidence, so one pass is enough.
 # The last named group of a match is the secret.
-_PATTERN = re.compile(
+_SECRET_PATTERN = re.compile(
     # -----BEGIN … PRIVATE KEY----- to its end, on one line or several
     r"-----BEGIN[A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?P<pem>[^-]*(?:-(?!----)[^-]*)*)"
     # <param-name>…password</param-name> <param-value>x</param-value>, over several lines
@@ -97,15 +97,15 @@ _PATTERN = re.compile(
     r"|(?-i:AKIA[0-9A-Z]{16})|(?-i:gh[opsru]_)\w{30,}|(?-i:xox[abeprs]-)[\w-]{10,}|(?-i:glpat-)[\w-]{20,})"
     r"|\b(?:Bearer|Basic|Digest)[ \t]+(?P<bearer>(?=[^\s\d+/=]{0,200}[\d+/=])[\w+/.~-]{8,}=*)"
     # "token": {"id": "x"}; key = value, key: value, "key": "value", ('key', 'value'), -Dkey=value
-    rf"|(?=[pstcajmhe])(?P<word>{_WORDS})"
+    rf"|(?=[pstcajmhe])(?P<keyword>{_WORDS})"
     r"(?:[\w-]{0,20}\"[ \t]*:[ \t]*\{[^{}\n]{0,200}?\"(?:id|value|key|data)\"[ \t]*:[ \t]*\"(?P<inner>[^\"\n]+)\""
-    r"|(?P<tail>[\w.-]{0,40})(?P<close>\\?[\"']?)(?P<sep>[ \t]*(?:=>|->|:=|[=:]|(?<=[\"']),(?=[ \t]*[\"']))[ \t]*)"
+    r"|(?P<key_suffix>[\w.-]{0,40})(?P<key_quote>\\?[\"']?)(?P<sep>[ \t]*(?:=>|->|:=|[=:]|(?<=[\"']),(?=[ \t]*[\"']))[ \t]*)"
     rf"(?P<value>{_VALUE}))",
     re.IGNORECASE | re.MULTILINE,
 )
 
 # A second pass for logs and errors. These patterns are too broad for other output.
-_IN_PROSE = re.compile(
+_SECRET_IN_PROSE = re.compile(
     # a keyword, then punctuation (possibly escaped), then a mix of letters and digits
     rf"(?:{_WORDS}|\bpin|sessionid)(?:s|_?id)?(?:&\w{{2,4}};|%[0-9a-f]{{2}}|CDATA|[^\w*/.,]){{1,12}}"
     r"(?P<near>(?=[a-z]{0,60}\d)(?=\d{0,60}[a-z])(?!0x)[a-z0-9]{8}[\w+/!@#$^~-]*)"
@@ -128,20 +128,20 @@ _IN_PROSE = re.compile(
 # Structured lines that contain user-chosen names or comments. Values are scrubbed one by one to keep the structure.
 _STRUCTURED = re.compile(
     r'^(?:(?<!:\n)(?P<json>[ \t\[\]{},]*".*)'
-    r'|(?P<rule>(?:\[\d+:\d+\] )?-A .*|\t\t.*\b(?:(?:comment|prefix) "|vmap \{).*)'
-    r"|(?P<listed>(?=.{0,80} -- )(?:(?!/\* ).)*/\* )(?P<comment>.*?)(?P<options> \*/.*)"  # iptables -L
-    r"|(?P<head>(?:midonet> )*[a-z]+ \S+ name )(?P<name>.*)(?P<rest> (?:state|alive|type) .*))",
+    r'|(?P<firewall_rule>(?:\[\d+:\d+\] )?-A .*|\t\t.*\b(?:(?:comment|prefix) "|vmap \{).*)'
+    r"|(?P<iptables_row>(?=.{0,80} -- )(?:(?!/\* ).)*/\* )(?P<comment>.*?)(?P<options> \*/.*)"  # iptables -L
+    r"|(?P<cli_row>(?:midonet> )*[a-z]+ \S+ name )(?P<name>.*)(?P<rest> (?:state|alive|type) .*))",
     re.MULTILINE,
 )
 # A string may be cut off by the end of the text.
-_STRING = r'"(?P<string>[^"\\]*(?:\\.?[^"\\]*)*)(?P<end>"?)'
+_STRING = r'"(?P<string>[^"\\]*(?:\\.?[^"\\]*)*)(?P<closing_quote>"?)'
 _RULE_WORD = re.compile(rf"{_STRING}|\S+")
 _JSON_TOKEN = re.compile(rf"{_STRING}(?P<colon>\s*:)?|-?\d[\d.eE+-]*|[{{}}]")
 _JSON_REST = re.compile(r"[\s\[\],truefalsn]*")
-_SECRET_KEY = re.compile(rf"(?P<word>{_WORDS})(?P<tail>[\w.-]{{0,40}})$", re.IGNORECASE)
+_SECRET_KEY = re.compile(rf"(?P<keyword>{_WORDS})(?P<key_suffix>[\w.-]{{0,40}})$", re.IGNORECASE)
 
 # Suffixes that make a key harmless, as in password_file or token_ttl.
-_NON_SECRET_TAIL = re.compile(
+_NON_SECRET_KEY_SUFFIX = re.compile(
     r"s?[_.-]?(?:file|path|dir|location|ttl|timeout|expir|len|type|count|size|auth|require|prompt|enable|disable|policy|cache|interval"
     r"|ar(?:y|ies|iat)|less|i[sz]e|ur[il]|endpoint|alias|algorithm|provider|encrypt|lifetime|valid|id(?![a-z])|name|format|_?hash_?alg"
     r"|warn|retr|limit|per|rate)",
@@ -249,6 +249,7 @@ def _find_search_end(lowered: str, start: int, end: int) -> int:
     The value may be on the next line if this line ends in a separator. Private keys, XML values and YAML blocks can extend further.
     """
     search_end = end
+    # A YAML block may start with "|-" or ">+", hence the stripped signs.
     value_may_follow = lowered[start:end].rstrip().rstrip("+-").endswith((":", "|", ">", "="))
     if value_may_follow:
         search_end = _line_end(lowered, min(end + 1, len(lowered)))
@@ -261,7 +262,8 @@ def _find_search_end(lowered: str, start: int, end: int) -> int:
 def _line_around(text: str, offset: int) -> tuple[int, int]:
     """Return the (start, end) span of the line at an offset, or of a window around the offset if the line is very long."""
     start = text.rfind("\n", max(0, offset - _MAX_LINE_SEARCH), offset) + 1
-    if not start and offset > _MAX_LINE_SEARCH:
+    line_starts_out_of_reach = start == 0 and offset > _MAX_LINE_SEARCH
+    if line_starts_out_of_reach:
         start = offset - _MAX_LINE_SEARCH // 10
     end = text.find("\n", offset, offset + _MAX_LINE_SEARCH)
     if end < 0:
@@ -284,7 +286,7 @@ def _is_non_secret(keyword: str, key_suffix: str, value: str) -> bool:
         keyword: The keyword found in the key, in lower case.
         key_suffix: The rest of the key after the keyword, such as "_file".
     """
-    if MARK in value or _NON_SECRET_TAIL.match(key_suffix) or _NON_SECRET_VALUE.fullmatch(value):
+    if PSEUDONYM_PREFIX in value or _NON_SECRET_KEY_SUFFIX.match(key_suffix) or _NON_SECRET_VALUE.fullmatch(value):
         return True
     is_plural = key_suffix.startswith(("s", "S"))
     if _NUMBER.fullmatch(value) and (is_plural or keyword in ("cookie", "community")):
@@ -297,10 +299,10 @@ def _is_secret_member(key: str, value: str) -> bool:
 
     A key that merely ends in "key" only counts if the value looks like one: a long mix of letters and digits.
     """
-    keyword = _SECRET_KEY.search(key)
-    if keyword and not _is_non_secret(keyword["word"].lower(), keyword["tail"], value):
+    match = _SECRET_KEY.search(key)
+    if match and not _is_non_secret(match["keyword"].lower(), match["key_suffix"], value):
         return True
-    return key.lower().endswith("key") and _PATTERN.fullmatch(f"key={value}") is not None
+    return key.lower().endswith("key") and _SECRET_PATTERN.fullmatch(f"key={value}") is not None
 
 
 def _is_false_match(group_name: str, value: str) -> bool:
@@ -310,7 +312,7 @@ def _is_false_match(group_name: str, value: str) -> bool:
         group_name: The pattern's group that captured the value. "snmp" may capture a BGP community instead of an SNMP one, and "option"
             (`--password x`) a placeholder such as "none".
     """
-    if not value.strip() or MARK in value:
+    if not value.strip() or PSEUDONYM_PREFIX in value:
         return True
     if group_name == "snmp":
         return _BGP_COMMUNITY.fullmatch(value) is not None
@@ -371,7 +373,7 @@ class Pseudonymiser:
     def __init__(self, key: bytes) -> None:
         """Set up the keyed hash from `key`, which can be any secret bytes."""
         self.host_key = hmac.new(key, b"midonet.diagnostics pseudonyms", hashlib.sha256).hexdigest()
-        self._keyed = hashlib.sha256(self.host_key.encode("ascii"))
+        self._keyed_hash = hashlib.sha256(self.host_key.encode("ascii"))
 
     def scrub_text(self, text: str, prose: bool = False) -> str:
         """Replace the secrets in a text with pseudonyms, in linear time.
@@ -381,12 +383,12 @@ class Pseudonymiser:
                 count as secrets. In other output, such strings may be names.
         """
         regions = _candidate_spans(text)
-        if any(_PATTERN.search(text, start, end) for start, end in regions):
+        if any(_SECRET_PATTERN.search(text, start, end) for start, end in regions):
             text = self._scrub_by_structure(text)
         if not prose:
             return text
         if regions:
-            text = self._scrub_plain(text, _IN_PROSE)
+            text = self._scrub_plain(text, _SECRET_IN_PROSE)
         # This comes last, because the pattern would miss the rest of a partly replaced secret.
         return _RANDOM.sub(self._replace_if_random, text)
 
@@ -408,15 +410,14 @@ class Pseudonymiser:
     def _scrub_structured_line(self, line: re.Match[str]) -> str | None:
         """Replace the secrets in one structured line, value by value, or return None if the line only looked like JSON.
 
-        The matched group shows the kind of line: "rule" for iptables-save and nftables, "listed" for `iptables -L`, "head" for a row of
-        midonet-cli, and otherwise JSON.
+        The line is a rule from iptables-save or nftables, a row of `iptables -L` or of midonet-cli, or otherwise JSON.
         """
-        if line["rule"]:
+        if line["firewall_rule"]:
             return _RULE_WORD.sub(self._scrub_token, line[0])
-        if line["listed"]:
-            return "".join(map(self._scrub_plain, line.group("listed", "comment", "options")))
-        if line["head"]:
-            return line["head"] + self._scrub_plain(line["name"]) + line["rest"]
+        if line["iptables_row"]:
+            return "".join(map(self._scrub_plain, line.group("iptables_row", "comment", "options")))
+        if line["cli_row"]:
+            return line["cli_row"] + self._scrub_plain(line["name"]) + line["rest"]
         if not _candidate_spans(line[0]):  # no keyword that hints at a secret
             return line[0]
         if _is_json(line[0]):
@@ -471,9 +472,9 @@ class Pseudonymiser:
         if clean == value:
             return token[0]
         # A string that was cut off stays without its closing quote.
-        return json.dumps(clean)[:-1] + token["end"]
+        return json.dumps(clean)[:-1] + token["closing_quote"]
 
-    def _scrub_plain(self, text: str, pattern: re.Pattern[str] = _PATTERN) -> str:
+    def _scrub_plain(self, text: str, pattern: re.Pattern[str] = _SECRET_PATTERN) -> str:
         """Replace every secret that the pattern finds with its pseudonym, ignoring the structure of the text."""
         parts: list[str] = []
         copied_up_to = 0
@@ -501,11 +502,11 @@ class Pseudonymiser:
         password is public, so it is labelled "default" instead.
         """
         if value == DEFAULT_PASSWORD:
-            return f"{MARK}(default)***"
+            return f"{PSEUDONYM_PREFIX}(default)***"
         data = sent_bytes(value, "surrogatepass")
-        digest = self._keyed.copy()
+        digest = self._keyed_hash.copy()
         digest.update(data)
-        return f"{MARK}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
+        return f"{PSEUDONYM_PREFIX}(len={len(data)},sha8={digest.hexdigest()[:8]})***"
 
     def _replacement(self, match: re.Match[str]) -> _Replacement:
         """Return the span and the replacement text for a matched secret.
@@ -534,8 +535,8 @@ class Pseudonymiser:
             return re.sub(r"=([^,=]+)", lambda key: f"={self.pseudonym(key[1])}", value)
         is_quoted = len(value) > 1 and value.startswith('"') and value.endswith('"')
         if is_quoted:
-            return f'"{self._replace_once(value[1:-1])}"'
-        if "\n" in value:  # a multi-line XML value
+            return f'"{self._pseudonym_unless_redacted(value[1:-1])}"'
+        if "\n" in value:  # a multi-line XML value or a YAML block
             return self._replace_lines(value)
         return self.pseudonym(value)
 
@@ -544,12 +545,12 @@ class Pseudonymiser:
         lines = []
         for line in value.split("\n"):
             secret = line.strip()
-            lines.append(line.replace(secret, self._replace_once(secret), 1))
+            lines.append(line.replace(secret, self._pseudonym_unless_redacted(secret), 1))
         return "\n".join(lines)
 
-    def _replace_once(self, value: str) -> str:
+    def _pseudonym_unless_redacted(self, value: str) -> str:
         """Return the pseudonym of a value, or the value itself if it is empty or already a pseudonym."""
-        if not value or value.startswith(MARK):
+        if not value or value.startswith(PSEUDONYM_PREFIX):
             return value
         return self.pseudonym(value)
 
@@ -560,13 +561,13 @@ class Pseudonymiser:
         if the key starts the line or is an Authorization header.
         """
         start, end = match.span("value")
-        keyword = match["word"].lower()
+        keyword = match["keyword"].lower()
         opening, secret, closing = _split_quotes(match["value"])
-        if _is_non_secret(keyword, match["tail"], secret):
+        if _is_non_secret(keyword, match["key_suffix"], secret):
             return _Replacement(start, end, None)
         if closing:
             return _Replacement(start, end, opening + self.pseudonym(secret) + closing)
-        key_quote = match["close"]
+        key_quote = match["key_quote"]
         if key_quote:  # the key is quoted, so quote the pseudonym too, to keep JSON valid
             return _Replacement(start, end, key_quote + self.pseudonym(secret) + key_quote)
         if keyword == "authorization" or _KEY_AT_LINE_START.fullmatch(_before_keyword(match)):

@@ -19,7 +19,7 @@ _BLANK = "[[:blank:]]"
 # The second group of a match, marked as a secret.
 _MARK_GROUP_2 = rf"{OPEN}\2{CLOSE}"
 # Skips the remaining rules once a line has matched.
-_DONE = "\nt"
+_STOP_IF_MATCHED = "\nt"
 _SPACES = "[[:space:]]*"
 _NAME = "[A-Za-z0-9_.-]*"
 _EQUALS = rf"[\"']\{{0,1\}}{_BLANK}*+\{{0,1\}}[=:]{_BLANK}*"
@@ -43,8 +43,8 @@ def _assignment_rules() -> str:
 
     If the key contains a keyword such as "passw", the whole rest of the line is the secret.
     """
-    rules = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_MARK_GROUP_2}/{_DONE}" for name in _SECRET_NAMES]
-    return "\n".join([*rules, _URLS])
+    rules = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_MARK_GROUP_2}/{_STOP_IF_MATCHED}" for name in _SECRET_NAMES]
+    return "\n".join([*rules, _URL_PASSWORD_RULE])
 
 
 def _config_file_rules() -> str:
@@ -67,7 +67,7 @@ def _config_file_rules() -> str:
             rf"s/^\([[:blank:]#;\"'-]*{_NAME}[[:blank:]\"'+=:]*\){_START}\(.*\)/\1{_MARK_GROUP_2}/",
             *(rf"s/{_START}\({value}\)/{OPEN}\1{CLOSE}/g" for value in _INLINE_VALUES),
             f"s/{_START}//g",
-            _URLS,
+            _URL_PASSWORD_RULE,
             ":settled",
         ]
     )
@@ -122,7 +122,7 @@ def _continuation_rules() -> list[str]:
 
 
 # user:password@ in a URL.
-_URLS = rf"s#\(://[^/:@[:space:]]*:\)\([^@/[:space:]]*\)@#\1{_MARK_GROUP_2}@#g"
+_URL_PASSWORD_RULE = rf"s#\(://[^/:@[:space:]]*:\)\([^@/[:space:]]*\)@#\1{_MARK_GROUP_2}@#g"
 
 # Quagga prefixes a hashed password with "8".
 _PASSWORD_TO_END = rf"\(8{_BLANK}\{{1,\}}\)\{{0,1\}}\([^[:blank:]].*\)$"
@@ -138,7 +138,7 @@ def _routing_password_rules() -> str:
         "authentication-key",
         "key-string",
     )
-    rules = [rf"s/\({keyword}{_BLANK}\{{1,\}}\){_PASSWORD_TO_END}/\1\2{OPEN}\3{CLOSE}/{_DONE}" for keyword in keywords]
+    rules = [rf"s/\({keyword}{_BLANK}\{{1,\}}\){_PASSWORD_TO_END}/\1\2{OPEN}\3{CLOSE}/{_STOP_IF_MATCHED}" for keyword in keywords]
     rules.append(rf"s/\(snmp-server community{_BLANK}\{{1,\}}\)\([^[:space:]]*\)/\1{_MARK_GROUP_2}/")
     return "\n".join(rules)
 
@@ -154,7 +154,7 @@ def _argument_rules() -> str:
         rf"s/\(--[A-Za-z0-9-]*{_any_case(key)}[A-Za-z0-9-]*{_BLANK}\{{1,\}}\)\([^-[:space:]][^[:space:]]*\)/\1{_MARK_GROUP_2}/g"
         for key in ("passw", "passphrase", "secret", "token")
     ]
-    return "\n".join([*rules, _URLS])
+    return "\n".join([*rules, _URL_PASSWORD_RULE])
 
 
 def _xml_rules() -> str:
@@ -187,7 +187,7 @@ def _xml_rules() -> str:
         "t mark",
         f"s/[{_START}{_END}]//g",
     ]
-    return "\n".join([*read_file, *find_keywords, *find_parameters, *find_elements, *find_attributes, *mark_each_line, _URLS])
+    return "\n".join([*read_file, *find_keywords, *find_parameters, *find_elements, *find_attributes, *mark_each_line, _URL_PASSWORD_RULE])
 
 
 # The sed program for each name in a command's "scrub" list. xml_secrets ends the program, so it comes last in a list.

@@ -159,7 +159,7 @@ def _tcp_listeners(evidence: Evidence) -> list[listening.Socket] | None:
     if not evidence.was_collected(_SOCKETS):
         return None
     try:
-        own_namespace = evidence.sections(_SOCKETS).get("")
+        own_namespace = evidence.sections(_SOCKETS).get("")  # the unnamed section, before the first header
     except Missing:
         return None
     sockets = evidence.parse_nonblank_section(_SOCKETS, own_namespace, listening.parse)
@@ -202,9 +202,11 @@ def parse_connect(text: str) -> Parsed[list[Connection]]:
 def _parse_connect_line(line: str) -> Connection | None:
     """Parse a line such as "connect 10.20.0.12 2181 open", or return None if its form or its result is not recognised."""
     match = _CONNECT_LINE.fullmatch(line)
-    if match is None or match[3] not in get_args(ConnectResult):
+    if match is None:
         return None
     host, port, result = match.groups()
+    if result not in get_args(ConnectResult):
+        return None
     return Connection(server=f"{host}:{int(port)}", address=host.strip("[]"), port=int(port), result=cast(ConnectResult, result))
 
 
@@ -221,4 +223,7 @@ def max_heap_bytes(environment: Mapping[str, str]) -> int | None:
     The result is None if the variable is unset or is not a size such as "2048M".
     """
     size = _JAVA_SIZE.fullmatch(environment.get("MAX_HEAP_SIZE", "").strip())
-    return int(size[1]) * _SIZE_UNITS[size[2].lower()] if size else None
+    if size is None:
+        return None
+    number, unit = size.groups()
+    return int(number) * _SIZE_UNITS[unit.lower()]

@@ -78,7 +78,7 @@ _MINIONS_LOG = "/minions.log"
 _NO_LOG = "no log:"
 ERROR_LEVELS = ("error", "fatal")
 _PROBLEM_LEVELS = (*ERROR_LEVELS, "warn")
-_NEWEST_MESSAGES = 5
+_MAX_LISTED_MESSAGES = 5
 _BUSIEST_LOGGERS = 20
 _MAX_STACK_LINE_LENGTH = 300
 
@@ -90,7 +90,7 @@ def build(evidence: Evidence, command_id: str) -> Log | None:
     log = read(evidence, command_id)
     if log is None:
         return None
-    return summarise(log, lacks_end(evidence, command_id))
+    return summarise(log, end_is_missing=lacks_end(evidence, command_id))
 
 
 def read(evidence: Evidence, command_id: str) -> logs.Log | None:
@@ -166,14 +166,14 @@ def summarise(log: logs.Log, end_is_missing: bool, skip_event_logs: bool = False
         last_error_age_s=_age_of_newest(errors, now_s),
         signatures=_summarise_known_messages(records, now_s),
         loggers=_busiest_loggers(records),
-        newest=[_to_message(record, now_s) for record in notable[-_NEWEST_MESSAGES:]],
+        newest=[_to_message(record, now_s) for record in notable[-_MAX_LISTED_MESSAGES:]],
         last_burst=[_to_message(record, now_s) for record in _last_burst(errors)],
         messages=_group_messages(with_minions, now_s),
     )
 
 
 def oldest_first(records: list[logs.Record]) -> list[logs.Record]:
-    """Sort the records of several files by time. A record without a timestamp stays after the one that precedes it."""
+    """Sort the records of several log files by time. A record without a timestamp stays after the one that precedes it."""
     timed = []
     time_s = 0.0
     for record in records:
@@ -183,7 +183,7 @@ def oldest_first(records: list[logs.Record]) -> list[logs.Record]:
 
 
 def main_process_records(log: logs.Log) -> list[logs.Record]:
-    """Return the records of the agent's main process that have a timestamp, oldest first."""
+    """Return the log records of the agent's main process that have a timestamp, oldest first."""
     dated = [record for record in _without_minions(log["records"]) if record["time_s"] is not None]
     return sorted(dated, key=lambda record: record["time_s"] or 0)
 
@@ -206,6 +206,7 @@ def _covered_period_s(log: logs.Log) -> float | None:
     start, the file's oldest record is used. The result is None if every file was read in full or the host's clock is unknown.
     """
     now_s = log["now_s"]
+    # "since_s" lists only the files that were read in part, each with the time at which that part starts.
     partly_read = {file: since for file, since in log["since_s"].items() if not _is_console_copy(file, log)}
     if now_s is None or not partly_read:
         return None
@@ -281,9 +282,14 @@ def _is_routing_record(record: logs.Record) -> bool:
 
 def _to_occurrence(record: logs.Record, now_s: int | None) -> messages.Occurrence:
     """Convert a log record to the input of messages.group(), which has an age instead of a timestamp."""
-    age = age_s(record["time_s"], now_s)
     return messages.Occurrence(
-        age, record["level"], record["signature"], record["message"], record["stack"], record["thread"], _is_minions_record(record)
+        age_s=age_s(record["time_s"], now_s),
+        level=record["level"],
+        signature=record["signature"],
+        message=record["message"],
+        stack=record["stack"],
+        thread=record["thread"],
+        of_minions=_is_minions_record(record),
     )
 
 
@@ -298,7 +304,7 @@ def _last_burst(errors: list[logs.Record]) -> list[logs.Record]:
         seconds_before_last = (dated[-1]["time_s"] or 0) - (error["time_s"] or 0)
         if seconds_before_last <= BURST_S:
             first_by_message.setdefault(error["message"], error)
-    return list(first_by_message.values())[:_NEWEST_MESSAGES]
+    return list(first_by_message.values())[:_MAX_LISTED_MESSAGES]
 
 
 def _count_last_hour(records: list[logs.Record], now_s: int | None) -> int:
@@ -306,7 +312,7 @@ def _count_last_hour(records: list[logs.Record], now_s: int | None) -> int:
 
 
 def _age_of_newest(records: list[logs.Record], now_s: int | None) -> float | None:
-    """Return the age of the newest record in seconds, or None if no record's age is known."""
+    """Return the age of the newest log record in seconds, or None if no record's age is known."""
     ages = [age_s(record["time_s"], now_s) for record in records]
     return min((age for age in ages if age is not None), default=None)
 

@@ -172,30 +172,31 @@ class _Reader:
             records=[],
         )
         self._host_clock = clock
-        self._clock = clock  # in the zone of the current file
-        self._next_clock: logtime.HostTime | None = None  # in the measured zone of the next file
-        self._file: str | None = None
-        self._record: Record | None = None  # the record that the next line may continue
+        self._file_clock = clock  # in the zone of the current file
+        self._next_file_clock: logtime.HostTime | None = None  # in the measured zone of the next file
+        self._current_file: str | None = None
+        self._current_record: Record | None = None  # the record that the next line may continue
 
     def read(self, line: Line) -> bool:
         """Parse a line as a header, a new record or a continuation of the last record, and return whether it was any of these."""
         text = line.text
         if text.startswith("#") and self._read_header(text):
             return True
-        record = _parse_record(text, self._file, self._clock)
-        if record is not None and logtime.is_in_future(record["time_s"], self._clock):
-            # The record must have been written before the logger was given its own time zone.
-            record = _parse_record(text, self._file, self._host_clock)
+        record = _parse_record(text, self._current_file, self._file_clock)
+        if record is not None and logtime.is_in_future(record["time_s"], self._file_clock):
+            # The file's time zone cannot apply: the record must date from when the logger still used the host's zone.
+            record = _parse_record(text, self._current_file, self._host_clock)
         if record is not None:
             self.log["records"].append(record)
-            self._record = record
+            self._current_record = record
             if _UTC_LAYOUT.match(text):
-                self.log["zone_from"].setdefault(self._file or "", "layout")
+                # This line format suggests that the file is in UTC, which helps to correct its times if its zone was not measured.
+                self.log["zone_from"].setdefault(self._current_file or "", "layout")
             return True
         # An unterminated line may be the start of the next record.
-        if self._record is None or not line.terminated:
+        if self._current_record is None or not line.terminated:
             return False
-        _continue_record(self._record, text)
+        _continue_record(self._current_record, text)
         return True
 
     def _read_header(self, line: str) -> bool:
@@ -204,7 +205,7 @@ class _Reader:
         Such a line gives the next file's last write (which reveals its time zone), the age limit for records, or the next file's path.
         """
         if last_write := logtime.LAST_WRITE.fullmatch(line):
-            self._next_clock = logtime.measure_zone(last_write, self._host_clock)
+            self._next_file_clock = logtime.measure_zone(last_write, self._host_clock)
         elif max_age := _MAX_AGE.fullmatch(line):
             self.log["max_age_s"] = int(max_age[1])
         elif header := _FILE.fullmatch(line.rstrip()):
@@ -219,15 +220,15 @@ class _Reader:
         If only the end of the file was collected, the header is "### PATH from TIME", with "?" for an unknown time.
         """
         path, since = header.groups("")
-        if self._next_clock:
+        if self._next_file_clock:
             self.log["zone_from"][path] = "last_write"
-        self._clock = self._next_clock or self._host_clock
-        self._next_clock = None
-        self._file = path
-        self._record = None
+        self._file_clock = self._next_file_clock or self._host_clock
+        self._next_file_clock = None
+        self._current_file = path
+        self._current_record = None
         self.log["files"].append(path)
         if " from " in header[0]:
-            self.log["since_s"][path] = logtime.parse_local_time(since, self._clock)
+            self.log["since_s"][path] = logtime.parse_local_time(since, self._file_clock)
 
 
 def _parse_record(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
@@ -250,7 +251,7 @@ def _parse_after_timestamp(rest: str) -> Record | None:
     A failing service repeats its messages, so leaving out the timestamp makes the result worth caching. A dummy timestamp lets the usual
     patterns match.
     """
-    return _parse_any_layout("2000-01-01 00:00:00.000 " + rest, None, None)
+    return _parse_any_layout("2000-01-01 00:00:00.000 " + rest, file=None, clock=None)
 
 
 def _parse_any_layout(line: str, file: str | None, clock: logtime.HostTime | None) -> Record | None:
@@ -372,7 +373,8 @@ def _match_known_message(file: str, message: str, *stack: str) -> tuple[str | No
     exception = innermost_exception(stack, message)
     for name, phrases, exception_pattern in _known_messages_for_file(file):
         if all(phrase in text for phrase in phrases) and re.match(exception_pattern, exception):
-            return name, name is None
+            is_harmless = name is None
+            return name, is_harmless
     return None, False
 
 

@@ -20,7 +20,7 @@ from ....module_utils._host.collector import script
 from ....module_utils._host.collector.command import DEADLINE_PASSED, Command, Output
 from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.evidence import FINISHED
-from ....module_utils._host.redaction.outputs import TOO_MUCH, Pseudonymiser
+from ....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
 from ..record.record import CollectionState, Record
 from ..run import loaders, topology_readers
@@ -230,7 +230,7 @@ def redact(collected: HostOutput, commands: list[Command], options: HostOptions)
     reason = pseudonymiser.scrub_text(collected.reason)
     allowed_s = nsdb_call.time_to_redact_s(collected.outputs, options.host_deadline)
     outputs = tuple(pseudonymiser.scrub_all(collected.outputs, commands, allowed_s))
-    if any(output.reason == TOO_MUCH for output in outputs):
+    if any(output.reason == REDACTION_TIMED_OUT for output in outputs):
         return replace(collected, state="partial", reason=describe_unfinished(outputs), outputs=outputs)
     return replace(collected, reason=reason, outputs=outputs)
 

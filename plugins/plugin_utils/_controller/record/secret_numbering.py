@@ -10,10 +10,10 @@ from __future__ import annotations
 import contextlib
 import re
 
-from ....module_utils._host.redaction.pseudonyms import MARK
+from ....module_utils._host.redaction.pseudonyms import PSEUDONYM_PREFIX
 from .record import Record, RecordError, is_host_output_file
 
-_REDACTION_MARK = re.compile(rf"{re.escape(MARK)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
+_REDACTION_MARK = re.compile(rf"{re.escape(PSEUDONYM_PREFIX)}\((?:len=[0-9]+,sha8=)?([0-9a-f]+)\)\*\*\*")
 
 
 class SecretNumbers:
@@ -36,9 +36,9 @@ class SecretNumbers:
             is_hash = "sha8=" in match[0]
             scope = "" if is_hash else source  # an old number is only unique within its source record
             assigned = self._number_by_secret.setdefault((hash_or_old_number, scope), len(self._number_by_secret) + 1)
-            return f"{MARK}({assigned})***"
+            return f"{PSEUDONYM_PREFIX}({assigned})***"
 
-        return _REDACTION_MARK.sub(numbered_mark, text) if MARK in text else text
+        return _REDACTION_MARK.sub(numbered_mark, text) if PSEUDONYM_PREFIX in text else text
 
 
 def number_secrets(record: Record) -> None:

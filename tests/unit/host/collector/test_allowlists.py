@@ -19,9 +19,9 @@ RECORDS = {name: Record.open(str(ROOT / "tests/inventories" / name)) for name in
 def cut(command_id: str, text: str) -> str:
     command = COMMANDS[command_id]
     return (
-        allowlists.arguments(text, command.arguments)
+        allowlists.filter_arguments(text, command.arguments)
         if command.arguments is not None
-        else allowlists.settings(text, command.settings or ())
+        else allowlists.mask_settings(text, command.settings or ())
     )
 
 

@@ -42,7 +42,7 @@ def test_flows_between_two_vms(generation: str, tmp_path: Path) -> None:
         for flow in flow_parser.flows(dump.read_text().partition("\n")[2])
         for view in [flow_fields.FlowEndpoints(flow)]
         if view.ethertype == 0x0800 and flow["packets"] > 0
-        for addresses in [{side: value for kind, side, value in view.shown if kind == "address"}]
+        for addresses in [{side: value for kind, side, value in view.printed_values if kind == "address"}]
     ]
     one, other, _packets = max(ends, key=lambda end: end[2])
     params = {"path_from": [one, "fa:16:3e:99:99:99"], "path_to": [other], "path_peers": ["192.0.2.9"], "path_dump": "yes"}

@@ -21,7 +21,7 @@ MONITORS = ["/bin/sh /opt/monitor.sh", "pgrep -f", "sudo java -Xmx1g", "java -ja
 
 
 def facts_of(processes: str) -> dict:
-    output = Output("agent.processes", exit_code=0, stdout=allowlists.arguments(processes, []))
+    output = Output("agent.processes", exit_code=0, stdout=allowlists.filter_arguments(processes, []))
     return facts.build(
         {(output.command_id, 1): output}, {"name": "h", "groups": ["compute", "api", "cassandra", "zookeeper"], "state": "complete"}
     )

@@ -279,4 +279,4 @@ def test_actions_that_were_not_understood_are_no_drop_flow() -> None:
     ],
 )
 def test_classes_that_no_dump_holds(text: str, wanted: dict[str, Any]) -> None:
-    assert flow_parser.key(text) == wanted
+    assert flow_parser.parse_key(text) == wanted
