@@ -59,7 +59,7 @@ class NsdbSnapshot:
 
 
 def _nodes(tree: nsdb_nodes.Tree) -> Nodes:
-    return {kind: tree.nodes[kind] for kind in tree.listed}
+    return {kind: tree.nodes[kind] for kind in tree.node_counts}
 
 
 def read(members: Mapping[str, Member], since_s: float | None = None, python: str = sys.executable) -> NsdbSnapshot:

@@ -57,7 +57,7 @@ def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
     parsed = nsdb_nodes.parse(record.outputs(topology_of(record).origin.host)["topology.nsdb", 1].stdout)
     tree = parsed.data
     for kind in filter(tree.nodes.get, tree.nodes):
-        without = tree._replace(nodes={**tree.nodes, kind: []}, listed={**tree.listed, kind: 0})
+        without = tree._replace(nodes={**tree.nodes, kind: []}, node_counts={**tree.node_counts, kind: 0})
         with mock.patch.object(nsdb_nodes, "parse", return_value=type(parsed)(parsed.state, without)):
             yield kind, topology_of(Record.open(record.path))
 

@@ -237,7 +237,7 @@ class Connection(TypedDict):
 
 # ss -i prints TCP MD5 keys directly before its heading, without a space.
 _HEADER = re.compile(
-    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.TITLE
+    r"(?:\S{0,400}(?:State|Netid) +){0,2}Recv-Q +Send-Q +.*|Proto +Recv-Q.*|Active Internet connections.*|" + listening.NETSTAT_TITLE
 )
 _NETSTAT_NOTICE = re.compile(r"\((?:Not all|No info|servers|only).*|will not be shown.*|you would have to be root.*")
 _NETSTAT = re.compile(r"tcp6?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)\s+([A-Z0-9_]+)(?:\s+(.*))?")
@@ -267,7 +267,7 @@ def parse_sockets(text: str) -> Parsed[list[Connection]]:
             connections.append(connection)
         elif not line.terminated:
             scan.truncated = True
-        elif connections and listening.DETAILS.fullmatch(line.text):
+        elif connections and listening.SS_DETAIL_LINE.fullmatch(line.text):
             continue  # further details of the previous connection
         elif not _NETSTAT_NOTICE.fullmatch(stripped):
             scan.reject(line)
@@ -282,12 +282,12 @@ def _parse_connection(line: str) -> Connection | None:
         pid, process = owner.groups() if owner else (None, None)
     elif ss := _SS.fullmatch(line):
         state, local_column, peer_column, users = ss.groups("")
-        owner = listening.USER.search(users)
+        owner = listening.OWNING_PROCESS.search(users)
         process, pid = owner.groups() if owner else (None, None)
     else:
         return None
-    local = listening.endpoint(local_column)
-    peer = listening.endpoint(peer_column)
+    local = listening.parse_endpoint(local_column)
+    peer = listening.parse_endpoint(peer_column)
     if local is None or peer is None:
         return None
     return Connection(

@@ -303,7 +303,7 @@ def redact_kernel_log(text: str, context: Context) -> str:
 
     def mask_line(line: str) -> str:
         """Redact one line as a recognised kernel message, as another timestamped kernel message, or as ordinary log text."""
-        if kernel_log.signature(line[:4096]):
+        if kernel_log.classify_message(line[:4096]):
             return redact_denied_paths(line)
         if _KERNEL_TIME.match(line):
             return _mask_message(line, context, _is_kernel_identifier)

@@ -101,7 +101,7 @@ def parse_ps(text: str) -> Parsed[list[Process]]:
             words = stripped.split()
             if words[:3] == ["PID", "PPID", "ELAPSED"]:  # the heading of the default columns
                 continue
-            if not processes and line.terminated and _is_heading(words):
+            if not processes and line.terminated and _is_heading(words):  # only above the first process
                 heading = words
                 continue
         process = _parse_named_columns(heading, line) if heading else _parse_default_columns(line.text)

@@ -30,16 +30,16 @@ class ReadScope(NamedTuple):
     """The scope of a partial read of NSDB, which starts from the ports that one query is about.
 
     Attributes:
-        whole: The kinds of node that were read completely.
-        absent: The IDs that were looked up but do not exist.
-        opened: The IDs of the bridges and routers whose ports were all read.
-        names: The names that were searched for, in lower case.
+        complete_kinds: The kinds of node that were read completely.
+        absent_ids: The IDs that were looked up but do not exist.
+        devices_with_all_ports: The IDs of the bridges and routers whose ports were all read.
+        searched_names: The names that were searched for, in lower case.
     """
 
-    whole: frozenset[str]
-    absent: frozenset[str]
-    opened: frozenset[str]
-    names: frozenset[str]
+    complete_kinds: frozenset[str]
+    absent_ids: frozenset[str]
+    devices_with_all_ports: frozenset[str]
+    searched_names: frozenset[str]
 
 
 class Tree(NamedTuple):
@@ -50,10 +50,10 @@ class Tree(NamedTuple):
         mode: That server's mode, such as "follower".
         generation: The MidoNet generation, "legacy" or "v5".
         time_s: When the read ended, in epoch seconds by the clock of the host that ran it.
-        listed: The number of nodes that exist, by kind.
-        changing: The IDs of the objects that had changed again each time they were read.
+        node_counts: The number of nodes that exist, by kind.
+        changing_ids: The IDs of the objects that had changed again each time they were read.
         nodes: The nodes by kind. The kind "changes" lists the most recently written objects.
-        part: The scope of a partial read; None if everything was to be read.
+        partial_scope: The scope of a partial read; None if everything was to be read.
         overlaps_writes: Objects were written during the read, so the snapshot may be inconsistent.
         history: The period that the section "history" covers. Only a read of ZooKeeper's data files has one.
     """
@@ -62,15 +62,15 @@ class Tree(NamedTuple):
     mode: str | None
     generation: str | None
     time_s: int | None
-    listed: dict[str, int]
-    changing: list[str]
+    node_counts: dict[str, int]
+    changing_ids: list[str]
     nodes: dict[str, list[Node]]
-    part: ReadScope | None = None
+    partial_scope: ReadScope | None = None
     overlaps_writes: bool = False
     history: Node | None = None
 
 
-_EMPTY_TREE = Tree(None, None, None, None, {}, [], {})
+_EMPTY_TREE = Tree(server=None, mode=None, generation=None, time_s=None, node_counts={}, changing_ids=[], nodes={})
 
 
 def parse(text: str) -> Parsed[Tree]:
@@ -89,10 +89,10 @@ def parse(text: str) -> Parsed[Tree]:
         mode=get_str(header, "state"),
         generation=get_str(header, "type"),
         time_s=get_int(header, "time"),
-        listed={kind: count for kind, count in counts.items() if isinstance(count, int)},
-        changing=get_strings(header, "changing"),
+        node_counts={kind: count for kind, count in counts.items() if isinstance(count, int)},
+        changing_ids=get_strings(header, "changing"),
         nodes={kind: _parse_nodes(section, unparsed) for kind, section in sections_by_name.items()},
-        part=_parse_scope(get_object(header, "part")) if "part" in header else None,
+        partial_scope=_parse_scope(get_object(header, "part")) if "part" in header else None,
         overlaps_writes=header.get("overlaps_writes") is True,
         history=get_object(header, "history") or None,
     )
@@ -111,10 +111,10 @@ def _parse_scope(scope: Node) -> ReadScope:
         return frozenset(value for value in values if value)
 
     return ReadScope(
-        whole=unwrap("whole", "type"),
-        absent=frozenset(get_strings(scope, "absent")),
-        opened=frozenset(get_strings(scope, "opened")),
-        names=unwrap("question", "name"),
+        complete_kinds=unwrap("whole", "type"),
+        absent_ids=frozenset(get_strings(scope, "absent")),
+        devices_with_all_ports=frozenset(get_strings(scope, "opened")),
+        searched_names=unwrap("question", "name"),
     )
 
 
@@ -126,7 +126,7 @@ def _parse_nodes(section: Section, unparsed: list[UnparsedLine]) -> list[Node]:
         if isinstance(decoded, list) and all(map(_is_node, decoded)):
             nodes += decoded
         elif line.strip():
-            unparsed.append(UnparsedLine(number, 1, line[:200]))
+            unparsed.append(UnparsedLine(line=number, column=1, text=line[:200]))
     return nodes
 
 

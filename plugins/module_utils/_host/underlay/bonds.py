@@ -51,8 +51,8 @@ class Bond(BondStatus):
 
 
 _SECTION_PREFIX = "bond "
-_NO_PARTNER = "00:00:00:00:00:00"
-_TITLE = re.compile(r"Ethernet Channel Bonding Driver: .*")
+_NO_PARTNER_MAC = "00:00:00:00:00:00"
+_FIRST_LINE_OF_FILE = re.compile(r"Ethernet Channel Bonding Driver: .*")
 _FIELD = re.compile(r"([A-Za-z0-9][A-Za-z0-9_ ./()-]{1,60}):(?: +(.*))?")
 _HEADINGS = re.compile(
     r"802\.3ad info|Active Aggregator Info:|details (?:actor|partner) lacp pdu:|(?:ARP|NS IPv6) .*|bond \S{1,64} has no active aggregator"
@@ -61,7 +61,7 @@ _ACTOR_DETAILS = "details actor lacp pdu:"
 _PARTNER_DETAILS = "details partner lacp pdu:"
 _DUPLEX = {"full": "Full", "half": "Half"}
 _SPEED = re.compile(r"([0-9]{1,7}) ?Mbps")
-_NONE = ("None", "")
+_NO_ACTIVE_MEMBER = ("None", "")
 _DISTRIBUTING = 0x20  # a bit of the port state (IEEE 802.1AX)
 
 
@@ -85,7 +85,7 @@ def parse_bonding(text: str) -> Parsed[list[BondStatus]]:
     heading = ""
     for line, stripped in nonblank(text):
         field = _FIELD.fullmatch(stripped)
-        if _TITLE.fullmatch(stripped):
+        if _FIRST_LINE_OF_FILE.fullmatch(stripped):
             bonds.append({**blank(BondStatus), "members": []})
             heading = ""
         elif bonds and _HEADINGS.fullmatch(stripped):
@@ -111,7 +111,7 @@ def _update_bond(bond: BondStatus, name: str, value: str) -> None:
     elif name == "MII Status":
         bond["up"] = value == "up"
     elif name == "Currently Active Slave":
-        bond["active"] = None if value in _NONE else value
+        bond["active"] = None if value in _NO_ACTIVE_MEMBER else value
     elif name == "Aggregator ID":
         bond["aggregator"] = maybe_integer(value)
     elif name == "Partner Mac Address":
@@ -127,7 +127,7 @@ def _update_member(member: Member, name: str, value: str, heading: str) -> None:
         heading: The last subheading. The LACP details of the host (actor) and the switch (partner) use the same field names.
     """
     if name == "MII Status":
-        # "going down" and "going back" are transitional states.
+        # "going down" and "going back" are transitional states, and do not count as up.
         member["up"] = value == "up"
     elif name == "Speed":
         member["speed_mbps"] = _speed_mbps(value)
@@ -208,7 +208,7 @@ def _is_unbundled(member: Member, bond_partner_mac: str | None, in_active_aggreg
         bond_partner_mac: The MAC address of the switch that the bond's active aggregator is connected to, if known.
     """
     partner_mac = member["partner_mac"]
-    if (partner_mac or bond_partner_mac) == _NO_PARTNER:
+    if (partner_mac or bond_partner_mac) == _NO_PARTNER_MAC:
         return True
     if in_active_aggregator:
         return member["distributing"] is False

@@ -35,7 +35,7 @@ class WallClock(TypedDict):
     epoch_s: Annotated[int | None, "The host's time, in seconds since 1970-01-01 UTC."]
 
 
-_CLOCK = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
+_EPOCH_AND_ZONE = re.compile(r"([0-9]{1,12})\s+([+-])([0-9]{2}):?([0-9]{2})(?:\s+(\S{1,40}))?")
 # The default format of `date` in English locales.
 _MONTH_FIRST = re.compile(
     r"[A-Z][a-z]{2} +([A-Z][a-z]{2}) +([0-9]{1,2}) ([0-9]{2}:[0-9]{2}:[0-9]{2})(?: ([AP]M))? +([A-Z]{1,6}|[+-][0-9]{2,4}) ([0-9]{4})"
@@ -48,7 +48,7 @@ _ISO = re.compile(r"([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9]{2}:[0-9]{2}:[0-9]{2})
 # In other languages, only the zone is read.
 _ANY_LANGUAGE = re.compile(r"(?=.{0,60}(?<![0-9])[0-9]{4}(?![0-9]))[^\n]{3,50}?[0-9]{2}:[0-9]{2}:[0-9]{2} ([A-Z]{1,6})(?: [0-9]{4})?")
 _OFFSET = re.compile(r"([+-])([0-9]{2}):?([0-9]{2})")
-_UTC = ("UTC", "GMT")  # only these zone names are unambiguous
+_UTC_NAMES = ("UTC", "GMT")  # only these zone names are unambiguous
 
 
 def parse_date(text: str) -> Parsed[WallClock]:
@@ -77,11 +77,11 @@ def _parse_clock_line(line: str, terminated: bool) -> WallClock | None:
     Args:
         terminated: The line ended with a newline. Otherwise it may be truncated.
     """
-    match = _CLOCK.fullmatch(line)
+    match = _EPOCH_AND_ZONE.fullmatch(line)
     if match is None:
         return _parse_calendar_date(line) if terminated else None
     epoch, sign, hours, minutes, zone = match.groups()
-    # An unterminated line is usable once it reaches the third word.
+    # Even in a truncated line, the time and the offset are complete if the zone's name follows them.
     if not terminated and not zone:
         return None
     return WallClock(epoch_s=int(epoch), utc_offset_s=utc_offset_s(sign, hours, minutes), timezone=zone)
@@ -112,7 +112,7 @@ def _parse_localised_date(line: str) -> WallClock | None:
     if match is None:
         return None
     zone = match.group(1)
-    return WallClock(epoch_s=None, utc_offset_s=0 if zone in _UTC else None, timezone=zone)
+    return WallClock(epoch_s=None, utc_offset_s=0 if zone in _UTC_NAMES else None, timezone=zone)
 
 
 def _from_local_time(local_time: str, time_format: str, zone: str) -> WallClock | None:
@@ -124,7 +124,7 @@ def _from_local_time(local_time: str, time_format: str, zone: str) -> WallClock 
         local_s = int(datetime.strptime(f"{local_time} +0000", f"{time_format} %z").timestamp())
     except ValueError:
         return None
-    if zone in _UTC:
+    if zone in _UTC_NAMES:
         return WallClock(epoch_s=local_s, utc_offset_s=0, timezone=zone)
     offset = _OFFSET.fullmatch(zone)
     if offset is None:
@@ -154,7 +154,7 @@ class Clock(WallClock, SyncStatus):
     skew_error_s: Annotated[float | None, "Margin of error of skew_s (half the round trip), in seconds."]
 
 
-_DATE = "underlay.clock"
+_DATE_COMMAND = "underlay.clock"
 _TIME_DAEMON = "underlay.time_daemon"
 
 
@@ -176,14 +176,14 @@ _SOURCE_STATES: dict[str, SourceState] = {
 }
 
 
-@subsystem("clock", [_DATE, _TIME_DAEMON])
+@subsystem("clock", [_DATE_COMMAND, _TIME_DAEMON])
 def build(evidence: Evidence) -> Clock:
     """Build the clock facts from `date`, the time daemon's status, and the clock skew that the controller measured.
 
     Raises:
         Missing: None of the three is available.
     """
-    wall_clock = evidence.read_optional(_DATE, parse_date, allow_empty=False)
+    wall_clock = evidence.read_optional(_DATE_COMMAND, parse_date, allow_empty=False)
     try:
         status, listed_sources = _read_daemon_status(evidence)
     except Missing as missing:
@@ -208,7 +208,7 @@ def build(evidence: Evidence) -> Clock:
     )
 
 
-def is_own_clock(source: str) -> bool:
+def is_local_clock_driver(source: str) -> bool:
     """Return whether an ntpd source is the local clock driver (127.127.1.x or LOCAL) rather than a real time source."""
     return _LOCAL_CLOCK.match(source) is not None
 
@@ -223,7 +223,7 @@ def _skew_s(evidence: Evidence, measured_s: float | None, host_time_s: int | Non
         measured_s: The skew that the controller measured. If it is None, so is the result.
         host_time_s: The epoch time that `date` printed, if known.
     """
-    output = evidence.output(_DATE)
+    output = evidence.output(_DATE_COMMAND)
     if measured_s is None or output is None or host_time_s is None:
         return measured_s
     started_s = epoch_seconds(output.started)
@@ -240,7 +240,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
     """Return the sync status and the sources of the first time daemon that responded to its client.
 
     A host may have all the clients installed. They are tried in this order: chronyd, ntpd, ntpd-rs, OpenNTPD and systemd. The sources are
-    None if they are not known.
+    None if they are not known. If there is no status because a daemon is down, the clock is reported as unsynchronised.
 
     Raises:
         Missing: The output is unavailable, or does not show whether the clock is synchronised.
@@ -254,6 +254,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
         tracking = evidence.parse_section(_TIME_DAEMON, sections["chronyc"], parse_chronyc)
         if tracking is not None:
             if not tracking["synced"]:
+                # These values mean nothing without a selected source.
                 tracking["stratum"] = tracking["offset_s"] = None
             return tracking, evidence.parse_nonblank_section(_TIME_DAEMON, sections.get("chronyc_sources"), parse_chronyc_sources)
         daemon_is_down |= _reports_daemon_down(parse_chronyc(sections["chronyc"].text))
@@ -274,7 +275,7 @@ def _read_daemon_status(evidence: Evidence) -> tuple[SyncStatus, list[ListedSour
         return status, None
     if daemon_is_down:
         # A client is installed but its daemon is not running, so nothing disciplines the clock.
-        return _status(None, synced=False), None
+        return _status_without_source(None, synced=False), None
     raise Missing(f"{_TIME_DAEMON}: no time daemon responded")
 
 
@@ -294,7 +295,7 @@ def _reports_daemon_down(parsed: Parsed[Any]) -> bool:
     return parsed.state == TOOL_ERROR and ("Cannot talk to daemon" in error or "Connection refused" in error)
 
 
-def _status(daemon: Daemon | None, synced: bool, stratum: int | None = None) -> SyncStatus:
+def _status_without_source(daemon: Daemon | None, synced: bool, stratum: int | None = None) -> SyncStatus:
     """Build a SyncStatus that has no source or offset."""
     return SyncStatus(daemon=daemon, synced=synced, source=None, stratum=stratum, offset_s=None)
 
@@ -305,10 +306,10 @@ def _ntpd_status(peers: list[ListedSource]) -> SyncStatus:
     The host's stratum is one higher than that peer's.
     """
     for peer in peers:
-        if _SOURCE_STATES.get(peer["daemon_state"]) == "selected" and not is_own_clock(peer["name"]):
+        if _SOURCE_STATES.get(peer["daemon_state"]) == "selected" and not is_local_clock_driver(peer["name"]):
             stratum = None if peer["stratum"] is None else peer["stratum"] + 1
             return SyncStatus(daemon="ntpd", synced=True, source=peer["name"], stratum=stratum, offset_s=peer["offset_s"])
-    return _status("ntpd", synced=False)
+    return _status_without_source("ntpd", synced=False)
 
 
 def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
@@ -320,8 +321,8 @@ def _ntpd_rs_status(status: NtpdRsStatus) -> SyncStatus:
     # ntpd-rs keeps its last stratum after it has lost all sources.
     has_lost_all = bool(sources) and all(source["reach"] == 0 for source in sources)
     if status["stratum"] == _UNSYNCHRONISED_STRATUM or has_lost_all:
-        return _status("ntpd-rs", synced=False)
-    sync_status = _status("ntpd-rs", synced=True, stratum=status["stratum"])
+        return _status_without_source("ntpd-rs", synced=False)
+    sync_status = _status_without_source("ntpd-rs", synced=True, stratum=status["stratum"])
     offsets_and_names = sorted((source["offset_s"], source["name"]) for source in sources if source["offset_s"] is not None)
     if offsets_and_names:
         sync_status["offset_s"], sync_status["source"] = offsets_and_names[len(offsets_and_names) // 2]
@@ -334,7 +335,7 @@ def _openntpd_status(section: Section | None) -> SyncStatus | None:
     if status is None:
         return None
     stratum = optional_int(status[1])
-    return _status("openntpd", synced=stratum is not None, stratum=stratum)
+    return _status_without_source("openntpd", synced=stratum is not None, stratum=stratum)
 
 
 def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_daemon_is_down: bool) -> SyncStatus | None:
@@ -357,11 +358,12 @@ def _systemd_status(evidence: Evidence, sections: Mapping[str, Section], other_d
         raise Missing(f"{_TIME_DAEMON}: {other_daemons[0]} is running, but its sync status is unknown")
     timesyncd_runs = systemd["timesyncd_active"]
     if timesyncd_runs is None:
+        # This timedatectl does not name the daemon. Assume timesyncd if NTP is on and there is no sign of chronyd or ntpd.
         has_other_client = "chronyc" in sections or "ntpq" in sections
         timesyncd_runs = systemd["ntp_enabled"] and not has_other_client
     if timesyncd_runs and not other_daemon_is_down:
-        return _status("timesyncd", synced=systemd["synchronized"])
-    return _status(None, synced=systemd["synchronized"])
+        return _status_without_source("timesyncd", synced=systemd["synchronized"])
+    return _status_without_source(None, synced=systemd["synchronized"])
 
 
 def _build_source(source: ListedSource) -> Source:

@@ -42,7 +42,7 @@ def build(evidence: Evidence) -> list[Filesystem]:
         Missing: The table of space is unavailable. The table of inodes is optional.
     """
     tables = sections_by_name(evidence.text(_COMMAND))
-    space_table = tables.get("")
+    space_table = tables.get("")  # printed first, without a section header
     if space_table is None:
         raise Missing(f"{_COMMAND} printed no disk usage table")
     space_rows = evidence.unwrap(_COMMAND, with_absolute_lines(parse_df(space_table.text), space_table), allow_empty=False)
@@ -82,10 +82,10 @@ class DfRow(TypedDict):
 
 # From the end of the device to the start of the mount point: three sizes and a percentage.
 _SIZES = r"\s+(-?[0-9]{1,20}|-|[0-9]{1,7}(?:[.,][0-9]{1,2})?[KMGTPEZY])" * 3 + r"\s+(-|[0-9]{1,4}%)\s+(?=\S)"
-_ROW = re.compile(rf"(?<=\S){_SIZES}")
-_TYPED_ROW = re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
+_SIZE_COLUMNS = re.compile(rf"(?<=\S){_SIZES}")
+_TYPE_AND_SIZE_COLUMNS = re.compile(rf"(?<=\S)\s+\S+{_SIZES}")
 _HUMAN_READABLE_SIZE = re.compile(r"([0-9]{1,7}(?:[.,][0-9]{1,2})?)([KMGTPEZY])")
-_TYPE = re.compile(r"\S+(?: de \S+)? +(?:Type|Typ|Tipo)\b")
+_TYPE_HEADING = re.compile(r"\S+(?: de \S+)? +(?:Type|Typ|Tipo)\b")
 _ROUNDING_TOLERANCE = 0.0100001  # df rounds up, so its percentage may exceed the exact ratio by this much
 _BLOCKS = re.compile(r"(?:^|\s)([0-9]{1,7})(K)?-")
 
@@ -94,7 +94,7 @@ class _Layout(NamedTuple):
     """The format of df's rows according to the heading: the block size, whether there is a type column, and whether it counts inodes."""
 
     block_bytes: int | None = None
-    has_type: bool = False
+    has_type_column: bool = False
     counts_inodes: bool = False
 
 
@@ -127,6 +127,7 @@ def parse_df(text: str) -> Parsed[list[DfRow]]:
         else:
             scan.reject(line)
     if not filesystems and heading is not None and not _is_certainly_heading(heading.text):
+        # No rows followed, so the supposed heading was probably some other text.
         scan.unparsed.insert(0, unparsed_line(heading))
     return scan.result(filesystems, understood=bool(filesystems))
 
@@ -149,7 +150,11 @@ def _is_certainly_heading(line: str) -> bool:
 
 def _parse_heading(heading: str) -> _Layout:
     """Work out the format of df's rows from its heading."""
-    return _Layout(block_bytes=_block_bytes(heading), has_type=_TYPE.match(heading) is not None, counts_inodes="node" in heading.lower())
+    return _Layout(
+        block_bytes=_block_bytes(heading),
+        has_type_column=_TYPE_HEADING.match(heading) is not None,
+        counts_inodes="node" in heading.lower(),  # as in "Inodes"
+    )
 
 
 def _block_bytes(heading: str) -> int | None:
@@ -167,7 +172,7 @@ def _parse_row(line: str, layout: _Layout) -> DfRow | None:
     The device and the mount point may both contain spaces, so the numeric columns are found first, and the names are the text on either
     side.
     """
-    pattern = _TYPED_ROW if layout.has_type else _ROW
+    pattern = _TYPE_AND_SIZE_COLUMNS if layout.has_type_column else _SIZE_COLUMNS
     row = pattern.search(line)
     if row is None:
         return None
@@ -192,7 +197,7 @@ def _parse_size(text: str) -> int | None:
         return int(text)
     match = _HUMAN_READABLE_SIZE.fullmatch(text)
     if match is None:
-        return maybe_integer(text)
+        return maybe_integer(text)  # a negative number, or "-"
     amount, unit = match.groups()
     unit_bytes = float(1024 ** ("KMGTPEZY".index(unit) + 1))
     return round(float(amount.replace(",", ".")) * unit_bytes)

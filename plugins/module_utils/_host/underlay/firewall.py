@@ -40,12 +40,12 @@ class Firewalld(TypedDict):
 
 _ZONE = re.compile(r"([\w.-]{1,64})(?: \(((?:active|default|permanent)(?:, (?:active|default|permanent))*)\))?")
 _FIELD = re.compile(r" {2}([a-z][a-z -]{1,40}):(?: (.*))?")
-_LISTS = ("interfaces", "sources", "services", "ports", "protocols")
-_IGNORED = frozenset(
+_LIST_FIELDS = ("interfaces", "sources", "services", "ports", "protocols")
+_IGNORED_FIELDS = frozenset(
     "icmp-block-inversion forward masquerade forward-ports source-ports icmp-blocks summary description version short egress-priority"
     " ingress-priority".split()
 )
-_STATES = {"running": True, "not running": False, "FirewallD is not running": False}
+_IS_RUNNING_BY_MESSAGE = {"running": True, "not running": False, "FirewallD is not running": False}
 _RULE = re.compile(r"\s+((?:rule |port=)\S.*)")
 
 
@@ -69,11 +69,11 @@ def parse_firewall_cmd(text: str) -> Parsed[Firewalld]:
     scan = Scan(text)
     reader = _ZoneReader()
     for line, stripped in nonblank(text):
-        if stripped in _STATES:
-            reader.running = _STATES[stripped]
+        if stripped in _IS_RUNNING_BY_MESSAGE:
+            reader.running = _IS_RUNNING_BY_MESSAGE[stripped]
         elif not line.terminated or not reader.read(line.text.rstrip()):
             scan.reject(line)
-    # A single word is only a zone name if settings follow it.
+    # Any single word looks like a zone's heading. If no zone has a "target:" line, the text is not a list of zones.
     if reader.zones and all(zone["target"] is None for zone in reader.zones):
         return outcome(text, Firewalld(running=None, zones=[]), understood=False, unparsed=[])
     return scan.result(Firewalld(running=reader.running, zones=reader.zones), understood=reader.running is not None)
@@ -85,7 +85,7 @@ class _ZoneReader:
     def __init__(self) -> None:
         self.running: bool | None = None
         self.zones: list[Zone] = []
-        self._field = ""  # the name of the last field, which any indented rules belong to
+        self._current_field = ""  # the name of the last field, which any indented rules belong to
 
     def read(self, line: str) -> bool:
         """Parse a line as a zone's field, rule or heading, and return whether it was recognised."""
@@ -104,7 +104,7 @@ class _ZoneReader:
         zone = Zone(name=name, active=active, target=None, interfaces=[], sources=[], services=[], ports=[], protocols=[], rich_rules=[])
         self.zones.append(zone)
         self.running = True
-        self._field = ""
+        self._current_field = ""
         return True
 
     def _read_field(self, line: str) -> bool:
@@ -116,11 +116,11 @@ class _ZoneReader:
         zone = self.zones[-1]
         if name == "target":
             zone["target"] = value.strip() or None
-        elif name in _LISTS:
+        elif name in _LIST_FIELDS:
             zone[name] = value.split()  # type: ignore[literal-required]
-        elif name != "rich rules" and name not in _IGNORED:
+        elif name != "rich rules" and name not in _IGNORED_FIELDS:
             return False
-        self._field = name
+        self._current_field = name
         return True
 
     def _read_rule(self, line: str) -> bool:
@@ -128,9 +128,9 @@ class _ZoneReader:
         match = _RULE.fullmatch(line)
         if match is None:
             return False
-        if self._field == "rich rules":
+        if self._current_field == "rich rules":
             self.zones[-1]["rich_rules"].append(match.group(1)[:500])
-        return self._field in ("rich rules", "forward-ports")
+        return self._current_field in ("rich rules", "forward-ports")
 
 
 class Nftables(TypedDict):
@@ -195,9 +195,9 @@ def _read_rules(evidence: Evidence, round_number: int) -> Firewall:
         Missing: The iptables rules are unavailable.
     """
     exit_code_is_from_nft = "### nft" in evidence.stdout(_RULES_COMMAND, round_number)
-    accept = None if exit_code_is_from_nft else (0,)
-    listings = sections_by_name(evidence.text(_RULES_COMMAND, round_number, accept))
-    iptables_listing = listings.get("", Section("", 1, ""))
+    accepted_exit_codes = None if exit_code_is_from_nft else (0,)
+    listings = sections_by_name(evidence.text(_RULES_COMMAND, round_number, accepted_exit_codes))
+    iptables_listing = listings.get("", Section(name="", first_line=1, text=""))
     iptables = _read_iptables(evidence, iptables_listing)
     return Firewall(
         loaded=iptables["loaded"],
@@ -250,8 +250,8 @@ def _read_iptables(evidence: Evidence, listing: Section) -> PacketFilter:
     """
     parse = parse_iptables_list if _IPTABLES_LIST.search(listing.text) else parse_iptables_save
     iptables = evidence.unwrap(_RULES_COMMAND, with_absolute_lines(parse(listing.text), listing), allow_empty=False)
-    if iptables["hidden"]:
-        reason = f"{_RULES_COMMAND}: {iptables['hidden']}"
+    if hidden_rules_warning := iptables["hidden"]:
+        reason = f"{_RULES_COMMAND}: {hidden_rules_warning}"
         if not iptables["chains"] and not iptables["rules"]:
             raise Missing(reason)
         evidence.note_gap(reason)

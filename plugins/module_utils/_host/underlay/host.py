@@ -37,7 +37,7 @@ _ASSIGNMENT = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)=(.*)")
 _RELEASE = re.compile(r"([A-Za-z][A-Za-z ]{0,60}?) release ([0-9][0-9.]{0,20})\b.*")
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
 # Pairs of a phrase in /etc/redhat-release and the matching ID in os-release.
-_REDHAT = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("scientific", "scientific"), ("oracle", "ol"))
+_OS_ID_PHRASES = (("centos", "centos"), ("red hat", "rhel"), ("fedora", "fedora"), ("scientific", "scientific"), ("oracle", "ol"))
 
 
 @memoised
@@ -64,8 +64,8 @@ def parse_system(text: str) -> Parsed[System]:
         else:
             scan.reject(line)
     system = reader.system()
-    if scan.unparsed and not reader.has_distinctive_part():
-        # Any word alone on a line could be a host's name.
+    if scan.unparsed and not reader.has_more_than_hostname():
+        # A lone word among unrecognised lines is too weak a sign to be taken for the hostname.
         system["hostname"] = None
         understood = False
     return scan.result(system, understood)
@@ -76,7 +76,7 @@ class _SystemReader:
 
     def __init__(self) -> None:
         self._hostname: str | None = None
-        self._node_name: str | None = None  # from uname
+        self._uname_hostname: str | None = None
         self._kernel: str | None = None
         self._uptime_s: float | None = None
         self._variables: dict[str, str] = {}  # os-release, and the collector's uid=
@@ -88,7 +88,7 @@ class _SystemReader:
             terminated: The line ended with a newline. Otherwise it may be truncated, and is only accepted from uname or redhat-release.
         """
         if self._kernel is None and (uname := _UNAME.fullmatch(line)):
-            self._node_name, self._kernel = uname.groups()
+            self._uname_hostname, self._kernel = uname.groups()
         elif redhat := _RELEASE.fullmatch(line):
             name, version = redhat.groups()
             self._variables.setdefault("ID", _redhat_id(name))
@@ -113,7 +113,7 @@ class _SystemReader:
             return False
         return _NAME.fullmatch(line) is not None and not error_message(line)
 
-    def has_distinctive_part(self) -> bool:
+    def has_more_than_hostname(self) -> bool:
         """Return whether anything besides a hostname was parsed, which shows that the text really is system information."""
         return bool(self._kernel or self._uptime_s or self._variables)
 
@@ -121,7 +121,7 @@ class _SystemReader:
         """Return the system information parsed so far, with None for missing values."""
         uid = self._variables.get("uid", "")
         return System(
-            hostname=self._hostname or self._node_name,
+            hostname=self._hostname or self._uname_hostname,
             kernel=self._kernel,
             uptime_s=self._uptime_s,
             os_id=self._variables.get("ID"),
@@ -133,7 +133,7 @@ class _SystemReader:
 def _redhat_id(name: str) -> str:
     """Convert a name in /etc/redhat-release to an os-release ID, such as "Red Hat ..." to "rhel". The default is its first word."""
     name = name.lower()
-    for phrase, os_id in _REDHAT:
+    for phrase, os_id in _OS_ID_PHRASES:
         if phrase in name:
             return os_id
     return name.partition(" ")[0]
@@ -198,7 +198,7 @@ def _classify_errors(name: str, errors: list[re.Match[str]]) -> BrokenObject | N
         if len(errors) < 2:
             return None
         return BrokenObject(kind="namespace", name=name, service="bgp", error=messages[0])
-    service = service_of(f"{name}/")
+    service = service_of(f"{name}/")  # the path may be the service's directory itself
     if service is None:
         return None
     return BrokenObject(kind="log" if "/var/log/" in name else "path", name=name, service=service, error=messages[0])
@@ -225,7 +225,7 @@ _COMMAND = "underlay.system"
 
 
 # Roles whose commands have nothing to find on a host without an agent.
-_AGENT_ROLES = ("agent.", "nsdb.", "overlay.")
+_AGENT_COMMAND_PREFIXES = ("agent.", "nsdb.", "overlay.")
 
 
 @subsystem("host", [_COMMAND])
@@ -234,19 +234,19 @@ def build(evidence: Evidence) -> Host:
 
     On a host without a MidoNet agent, commands that need an agent are not reported as missing.
     """
-    without_agent = list(evidence.host.get("without_agent") or ())
-    missing = evidence.not_obtained()
-    if without_agent:
-        missing = [command_id for command_id in missing if not command_id.startswith(_AGENT_ROLES)]
+    groups_lacking_agent = list(evidence.host.get("without_agent") or ())
+    missing_commands = evidence.not_obtained()
+    if groups_lacking_agent:
+        missing_commands = [command_id for command_id in missing_commands if not command_id.startswith(_AGENT_COMMAND_PREFIXES)]
     return Host(
         name=evidence.name,
         groups=sorted(evidence.groups),
-        without_agent=without_agent,
+        without_agent=groups_lacking_agent,
         address=evidence.host.get("address") or None,
         generation=evidence.generation,
         answer=evidence.host.get("state"),
         answer_reason=evidence.host.get("reason") or "",
-        missing=missing,
+        missing=missing_commands,
         broken=_find_broken_object(evidence),
         **read_system(evidence),
     )

@@ -49,10 +49,10 @@ def parse(text: str) -> Parsed[list[Address]]:
         if line.text[0].isspace():
             if not link or not _read_indented(addresses, link, line.text):
                 scan.reject(line)
-        elif header := ip_link.from_header(line.text):
+        elif header := ip_link.parse_header(line.text):
             link = header["name"]
         elif link is None or not ip_link.is_unindented_continuation(line.text):
-            link = None
+            link = None  # the addresses below an unreadable header must not go to the previous interface
             scan.reject(line)
     return scan.result(addresses, understood=bool(addresses) or link is not None)
 
@@ -63,7 +63,7 @@ def _read_indented(addresses: list[Address], link: str, line: str) -> bool:
     An "inet" or "inet6" line is appended to `addresses`. Lines that describe the interface itself are recognised but ignored.
     """
     words = line.split()
-    if words[0] not in _ADDRESS_BITS:
+    if words[0] not in ("inet", "inet6"):
         return _INTERFACE_DETAIL.match(line) is not None or ip_link.is_detail(line)
     address = _parse_address(link, words)
     if address is not None:

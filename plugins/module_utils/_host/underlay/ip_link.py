@@ -75,8 +75,8 @@ _FIELD_BY_COLUMN = {
     ("TX", "dropped"): "tx_dropped",
     ("TX", "carrier"): "tx_carrier_errors",
 }
-_TABLES = ("RX", "RX errors", "TX", "TX errors")
-_TABLE_WORDS = frozenset(
+_COUNTER_TABLES = ("RX", "RX errors", "TX", "TX errors")
+_COUNTER_COLUMN_NAMES = frozenset(
     "bytes packets errors dropped missed overrun mcast bcast compressed otherhost length crc frame fifo nohandler carrier"
     " collsns aborted window heartbeat heartbt transns".split()
 )
@@ -118,8 +118,8 @@ class _Reader:
 
     def __init__(self) -> None:
         self.links: list[Link] = []
-        self._link: Link | None = None  # the interface that indented lines belong to
-        self._columns: list[str] | None = None  # the names of the counters on the next line
+        self._current_link: Link | None = None  # the interface that indented lines belong to
+        self._pending_counter_fields: list[str] | None = None  # the names of the counters on the next line
         self._in_virtual_functions = False
 
     def read(self, line: str) -> bool:
@@ -130,29 +130,29 @@ class _Reader:
         """
         if not line[0].isspace():
             return self._read_header(line)
-        if self._link is None:
+        if self._current_link is None:
             return False
-        if self._columns is not None:
-            columns = self._columns
-            self._columns = None
-            return self._read_counters(self._link, columns, line)
-        self._columns = _counter_columns(line)
-        if self._columns is not None:
+        if self._pending_counter_fields is not None:
+            columns = self._pending_counter_fields
+            self._pending_counter_fields = None
+            return self._read_counters(self._current_link, columns, line)
+        self._pending_counter_fields = _counter_columns(line)
+        if self._pending_counter_fields is not None:
             return True
         if line.split(None, 1)[0] == "vf":
             self._in_virtual_functions = True
-        return _read_detail(self._link, line)
+        return _read_detail(self._current_link, line)
 
     def _read_header(self, line: str) -> bool:
         """Start a new interface at an unindented line, and return whether the line was recognised."""
-        if self._link is not None and is_unindented_continuation(line):
+        if self._current_link is not None and is_unindented_continuation(line):
             return True
-        self._link = from_header(line)
-        self._columns = None
+        self._current_link = parse_header(line)
+        self._pending_counter_fields = None
         self._in_virtual_functions = False
-        if self._link is None:
+        if self._current_link is None:
             return False
-        self.links.append(self._link)
+        self.links.append(self._current_link)
         return True
 
     def _read_counters(self, link: Link, columns: list[str], line: str) -> bool:
@@ -183,7 +183,7 @@ def _has_carrier(flags: list[str]) -> bool | None:
     return False if "UP" in flags else None
 
 
-def from_header(line: str) -> Link | None:
+def parse_header(line: str) -> Link | None:
     """Parse an interface's first line, such as "2: eth0@if348: <UP> mtu 1500 …", or return None for any other line.
 
     The name after "@" becomes `parent`, unless it is NONE or only an index (if348), as for a parent in another namespace.
@@ -213,9 +213,9 @@ def _parse_settings(text: str) -> Link | None:
     words = rest.split()
     if len(words) > 2 and words[2].startswith("xdp"):  # follows the MTU, and has no value
         del words[2]
-    # Keywords and values alternate: a bridge may be named "state".
+    # Pair keywords and values by position. Searching for a keyword could find a value, such as a bridge named "state".
     settings = dict(zip(words[::2], words[1::2]))
-    link = _new_link("", None, list(filter(None, flags.split(","))))
+    link = _new_link(name="", index=None, flags=list(filter(None, flags.split(","))))
     link["mtu"] = maybe_integer(settings.get("mtu", ""))
     link["qdisc"] = settings.get("qdisc")
     link["master"] = settings.get("master")
@@ -231,19 +231,20 @@ def is_unindented_continuation(line: str) -> bool:
 
 def is_detail(line: str) -> bool:
     """Return whether a non-blank line describes an interface, as "link/ether …" and "veth addrgenmode …" do."""
-    return _read_detail(_new_link("", None, []), line)
+    throwaway_link = _new_link(name="", index=None, flags=[])
+    return _read_detail(throwaway_link, line)
 
 
 def _read_detail(link: Link, line: str) -> bool:
     """Store the MAC address, type or UDP port from an indented line in `link`, and return whether the line was recognised."""
     first_word, *rest = line.split(None, 2)
     if first_word.startswith("link/"):
-        if link["mac"] is None and link["kind"] is None:
+        if link["mac"] is None and link["kind"] is None:  # a later "link/" line must not overwrite them
             _read_link_layer(link, line)
         return True
     if first_word in _DETAIL_KEYWORDS or first_word.startswith("prog/"):
         return True
-    # Recognise an unlisted type by the text that follows every type, or by being alone on its line (3.x).
+    # Recognise an unlisted type by the text that follows every type, or by being alone on its line (iproute2 3.x).
     looks_like_type = not rest or " addrgenmode " in line or " numtxqueues " in line
     if first_word in _KINDS or (looks_like_type and _WORD.fullmatch(first_word)):
         link["kind"] = first_word
@@ -280,6 +281,6 @@ def _counter_columns(line: str) -> list[str] | None:
     """
     table, _colon, rest = line.strip().partition(":")
     columns = rest.split()
-    if table not in _TABLES or not columns or not _TABLE_WORDS.issuperset(columns):
+    if table not in _COUNTER_TABLES or not columns or not _COUNTER_COLUMN_NAMES.issuperset(columns):
         return None
     return [_FIELD_BY_COLUMN.get((table, column), "") for column in columns]

@@ -56,13 +56,13 @@ def parse_ip_xfrm(text: str) -> Parsed[list[Policy]]:
 
 def _new_policy(selector: re.Match[str]) -> Policy:
     """Create a policy from its "src … dst …" line, with defaults for the direction, priority and action that later lines set."""
-    source, destination, protocol, source_port, port, rest = selector.groups()
+    source, destination, protocol, source_port, port, other_selectors = selector.groups()
     return Policy(
         source=source,
         destination=destination,
         protocol=protocol,
         port=int(port) if port else None,
-        narrowed=bool(source_port or rest),
+        narrowed=bool(source_port or other_selectors),  # it selects by more than the fields above
         direction=None,
         priority=0,
         action="bypass",

@@ -11,7 +11,7 @@ from ..parsing.lines import Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 from ..parsing.strings import split_commas
-from .packet_filter import Chain, Match, Rule, match, new_rule
+from .packet_filter import Chain, Match, Rule, new_condition, new_rule, undecidable_condition
 
 
 class PacketFilter(TypedDict):
@@ -35,7 +35,7 @@ _HOOKS = frozenset(["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"])
 _HOOKS_OF_TABLE: dict[str, set[str]] = {"filter": {"INPUT", "FORWARD", "OUTPUT"}, "raw": {"PREROUTING", "OUTPUT"}}
 
 # Options with one value, and the field that they compare.
-_FIELDS: dict[str, str] = {
+_FIELD_BY_OPTION: dict[str, str] = {
     "-p": "protocol",
     "-s": "source",
     "-d": "destination",
@@ -61,7 +61,7 @@ _FIELDS: dict[str, str] = {
     "--icmp-type": "icmp_type",
 }
 # Options without a value, and the (field, values) that each one matches.
-_FLAGS: dict[str, tuple[str, list[str]]] = {
+_VALUELESS_OPTIONS: dict[str, tuple[str, list[str]]] = {
     "--syn": ("flags", ["SYN/FIN,SYN,RST,ACK"]),
     "-f": ("fragment", ["yes"]),
     "--physdev-is-bridged": ("bridge_port", ["+"]),
@@ -155,7 +155,7 @@ def _add_chain_or_rule(ruleset: PacketFilter, table: str, line: str) -> bool:
         name, policy = arguments[:2]
         ruleset["chains"].append(_new_chain(table, name, policy, *counters))
     elif command == "-N" and len(arguments) == 1:
-        ruleset["chains"].append(_new_chain(table, arguments[0], "-", None, None))
+        ruleset["chains"].append(_new_chain(table, arguments[0], policy="-", packets=None, byte_count=None))
     else:
         return False
     return True
@@ -205,7 +205,7 @@ def _read_options(rule: Rule, words: list[str]) -> None:
             index += 1
         option = _word_at(words, index)
         index += 1
-        if option in _FIELDS and _word_at(words, index) == "!":  # before 1.4.3: "-s ! 10.0.0.0/8"
+        if option in _FIELD_BY_OPTION and _word_at(words, index) == "!":  # before iptables 1.4.3: "-s ! 10.0.0.0/8"
             negated = True
             index += 1
         value = _word_at(words, index)
@@ -231,7 +231,10 @@ def _word_at(words: Sequence[str], index: int) -> str:
 
 
 def _target_option(words: Sequence[str]) -> str | None:
-    """Return the redirect destination or the mark from the words after -j, or None if the target has no option of interest."""
+    """Return the redirect destination or the mark from the words after -j, or None if the target has no option of interest.
+
+    --notrack is of interest too. It takes no value, so it gives whichever word follows, or "" at the end of the rule.
+    """
     for index, word in enumerate(words):
         if word in _TARGET_OPTIONS:
             return _word_at(words, index + 1)
@@ -251,18 +254,18 @@ def _extension_match(name: str, options: Sequence[str]) -> Match:
     Only rpfilter is understood. Any other extension gets the field None, which means that it cannot be evaluated.
     """
     if name != "rpfilter":
-        return match(None, [name])
+        return undecidable_condition(name)
     route = "missing" if "--invert" in options else "exists"
-    return match("reverse_path", [route])
+    return new_condition("reverse_path", [route])
 
 
 def _value_count(option: str, next_word: str) -> int:
     """Return how many values follow an iptables option. An unknown option is assumed to take one, unless another option comes next."""
-    if option in _FLAGS or option.startswith("--limit-iface"):
+    if option in _VALUELESS_OPTIONS or option.startswith("--limit-iface"):
         return 0
     if option == "--tcp-flags":
         return 2
-    if option in _FIELDS or option in ("-m", "--comment"):
+    if option in _FIELD_BY_OPTION or option in ("-m", "--comment"):
         return 1
     return 0 if next_word.startswith("-") else 1
 
@@ -279,25 +282,25 @@ def _option_match(option: str, value: str, second_value: str) -> Match | None:
     """
     if option in ("-m", "--comment") or option.startswith("--limit-iface"):
         return None
-    if option in _FLAGS:
-        return match(*_FLAGS[option])
+    if option in _VALUELESS_OPTIONS:
+        return new_condition(*_VALUELESS_OPTIONS[option])
     if option == "--tcp-flags":
-        return match("flags", [f"{second_value}/{value}"])
-    if option not in _FIELDS or not value:
-        return match(None, [option])
-    field = _FIELDS[option]
+        return new_condition("flags", [f"{second_value}/{value}"])
+    if option not in _FIELD_BY_OPTION or not value:
+        return undecidable_condition(option)
+    field = _FIELD_BY_OPTION[option]
     if field == "protocol" and value in ("all", "0"):
         return None
     values = list(filter(None, value.split(",")))
     if field in ("port", "source_port"):
         return _port_match(field, values)
-    return match(field, values)
+    return new_condition(field, values)
 
 
 def _port_match(field: str, ports: list[str]) -> Match:
     """Return a condition on ports, rewriting "1:1023" as "1-1023". Service names cannot be evaluated, so they give the field None."""
     are_numeric = all(map(_PORTS.fullmatch, ports))
-    return match(field if are_numeric else None, [port.replace(":", "-") for port in ports])
+    return new_condition(field if are_numeric else None, [port.replace(":", "-") for port in ports])
 
 
 _CHAIN = re.compile(r"Chain (\S{1,64}) \((?:policy ([A-Z]+)(?: (\S+) packets, (\S+) bytes)?|-?[0-9]+ references?)\)")
@@ -306,13 +309,13 @@ _UNITS = {"": 1, "K": 1000, "M": 1000**2, "G": 1000**3, "T": 1000**4}
 _ADDRESS = re.compile(r"!?(?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-fA-F:]{2,39})(?:/[0-9A-Fa-f.:]{1,39})?")
 _NETWORKS = {"loopback/8": "127.0.0.0/8", "link-local/16": "169.254.0.0/16", "default": "0.0.0.0/0"}
 _ANYWHERE = ("0.0.0.0/0", "::/0", "anywhere")
-_ANY = ("all", "0", "*", "any", *_ANYWHERE)
+_WILDCARDS = ("all", "0", "*", "any", *_ANYWHERE)
 _LISTED_PORTS = re.compile(r"(?:tcp|udp|sctp) dpts?:(!?)([0-9:]{1,11})$|multiport dports (\S+)$")
 _RANGE = re.compile(r"[0-9]{1,5}(?:-[0-9]{1,5})?")
 _STATE = re.compile(r"(?:ct)?state (!?)(\S+)$")
 _COMMENT = re.compile(r"/\* .*? \*/")
 # Target options affect the action, not the match.
-_TARGET_OPTION = re.compile(r"\[goto\]|reject-with \S+|LOG (?:flags|level) .*|(?:tcp|udp|sctp)$")
+_NOT_A_CONDITION = re.compile(r"\[goto\]|reject-with \S+|LOG (?:flags|level) .*|(?:tcp|udp|sctp)$")
 # The match extensions and target options that follow the destination.
 _EXTENSIONS = re.compile(
     r"(?:tcp|udp|sctp) dpts?:!?[0-9:]+|multiport dports \S+|(?:ct)?state \S+|reject-with \S+|\[goto\]|LOG (?:flags|level) .*|\S+"
@@ -356,7 +359,7 @@ def parse_iptables_list(text: str) -> Parsed[PacketFilter]:
         elif _is_heading(words):
             heading = words
         elif stripped.startswith("#"):
-            if "legacy tables present" in stripped:
+            if "legacy tables present" in stripped:  # iptables-nft warns that it cannot show the rules of iptables-legacy
                 ruleset["hidden"] = stripped.lstrip("# ")[:200]
         elif not line.terminated or not _add_listed_rule(ruleset, heading, stripped):
             scan.reject(line)
@@ -408,8 +411,10 @@ def _split_row(heading: list[str], line: str) -> _Row | None:
     source, destination = words[source_index : source_index + 2]
     if not _is_address(destination) or _parse_counter(columns.get("pkts", "0")) is None:
         return None
-    extensions = "".join(line.split(None, source_index + 2)[source_index + 2 :])
-    return _Row(columns, source, destination, _COMMENT.sub("", extensions), " ".join(words))
+    # Anything after the destination is free text, such as "udp dpt:6677".
+    column_count = source_index + 2
+    extensions = "".join(line.split(None, column_count)[column_count:])
+    return _Row(columns, source, destination, extensions=_COMMENT.sub("", extensions), text=" ".join(words))
 
 
 def _find_source(words: list[str], column: int) -> int | None:
@@ -435,14 +440,14 @@ def _listed_matches(row: _Row) -> list[Match]:
     }
     matches = []
     for field, value in values.items():
-        if value and value.lstrip("!") not in _ANY:
-            matches.append(match(field, [value.lstrip("!")], negated=value.startswith("!")))
+        if value and value.lstrip("!") not in _WILDCARDS:
+            matches.append(new_condition(field, [value.lstrip("!")], negated=value.startswith("!")))
     if row.columns.get("opt", "--") != "--":  # this column shows the -f option
-        matches.append(match("fragment", ["yes"], negated=row.columns["opt"].startswith("!")))
+        matches.append(new_condition("fragment", ["yes"], negated=row.columns["opt"].startswith("!")))
     if "in" not in row.columns:
         # Without -v, the rule may be limited to an interface that is not shown.
-        matches.append(match(None, ["interface"]))
-    extensions = [extension for extension in _EXTENSIONS.findall(row.extensions) if not _TARGET_OPTION.match(extension)]
+        matches.append(undecidable_condition("interface"))
+    extensions = [extension for extension in _EXTENSIONS.findall(row.extensions) if not _NOT_A_CONDITION.match(extension)]
     return matches + list(map(_listed_extension_match, extensions))
 
 
@@ -476,5 +481,5 @@ def _listed_extension_match(extension: str) -> Match:
         return Match(field="port" if are_numeric else None, one_of=values, negated=negation == "!")
     if state := _STATE.match(extension):
         negation, states = state.groups()
-        return match("state", split_commas(states), negated=negation == "!")
-    return match(None, [extension])
+        return new_condition("state", split_commas(states), negated=negation == "!")
+    return undecidable_condition(extension)

@@ -139,7 +139,8 @@ def build(evidence: Evidence) -> Kernel:
     """
     # The exit code comes from the search for built-in modules, which usually finds none.
     listings = sections_by_name(evidence.text(_COMMAND, accept=None))
-    modules = evidence.parse_section(_COMMAND, listings.get(""), parse_proc_modules, allow_empty=False)
+    proc_modules = listings.get("")  # printed first, without a section header
+    modules = evidence.parse_section(_COMMAND, proc_modules, parse_proc_modules, allow_empty=False)
     ovs_file = evidence.parse_nonblank_section(_COMMAND, listings.get("modinfo"), parse_modinfo)
     built_in = _is_built_in(evidence, listings.get("builtin"), ovs_file)
 
@@ -180,7 +181,7 @@ def _is_built_in(evidence: Evidence, search_result: Section | None, ovs_file: Mo
         return None
     if "/openvswitch.ko" in search_result.text:
         return True
-    # The same search looks for vxlan: a hit means that the list was read.
+    # Absence only counts if grep could read modules.builtin: it exited with "no match", or it found vxlan, which it also looks for.
     list_was_read = evidence.exit_code(_COMMAND) == _GREP_FOUND_NOTHING or search_result.text.strip()
     return False if list_was_read else None
 
@@ -208,5 +209,5 @@ def _releases_of(module_file: ModuleFile) -> set[str]:
         releases.add(module_file["vermagic"].split()[0])
     path = module_file["filename"] or ""
     if path.startswith("/lib/modules/"):
-        releases.add(path.split("/")[3])
+        releases.add(path[len("/lib/modules/") :].partition("/")[0])
     return releases

@@ -23,7 +23,7 @@ def read_resources(evidence: Evidence) -> dict[str, str]:
     Raises:
         Missing: The command printed no files.
     """
-    section = evidence.sections(RESOURCES).get("")
+    section = evidence.sections(RESOURCES).get("")  # the files come first, without a section header
     text = section.text if section else ""
     return _contents_by_path(evidence, RESOURCES, text)
 
@@ -34,6 +34,7 @@ def read_activity(evidence: Evidence, round_number: int = 1) -> dict[str, str]:
     Raises:
         Missing: The command printed no files in that round.
     """
+    # grep exits with 1 if nothing matches, and with 2 if this host lacks one of the files.
     text = evidence.text(ACTIVITY, round_number, accept=(0, 1, 2))
     return _contents_by_path(evidence, ACTIVITY, text)
 
@@ -41,11 +42,11 @@ def read_activity(evidence: Evidence, round_number: int = 1) -> dict[str, str]:
 def read_second_activity(evidence: Evidence) -> dict[str, str] | None:
     """Return the second sample of the kernel's counter files by path, or None if there is none.
 
-    Unusable output is noted as a gap in the facts. A run without a second round is not.
+    Unusable output also gives None, and marks the facts as incomplete. A run that took no second sample leaves them complete.
     """
-    if evidence.output(ACTIVITY, 2) is None:
+    if evidence.output(ACTIVITY, round_number=2) is None:
         return None
-    return evidence.optional(lambda: read_activity(evidence, 2))
+    return evidence.optional(lambda: read_activity(evidence, round_number=2))
 
 
 def _contents_by_path(evidence: Evidence, command_id: str, text: str) -> dict[str, str]:

@@ -14,7 +14,7 @@ from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.memo import memoised
 from ..parsing.numbers import utc_offset_s
 from ..parsing.parsed import Parsed
-from ..services import messages as _messages
+from ..services import messages as log_messages
 from ..services.log_summary import is_in_last_hour
 from . import ip_link
 
@@ -22,7 +22,7 @@ from . import ip_link
 class Message(TypedDict):
     """One message."""
 
-    signature: str  # see SIGNATURES, or _UNLISTED
+    signature: str  # see SIGNATURES, or _UNKNOWN_SIGNATURE
     subject: str | None  # the process, interface, device, … that it is about
     epoch_s: float | None  # when, in seconds since the epoch; None without the host's clock or uptime
     message: str
@@ -37,7 +37,7 @@ class Log(TypedDict):
     unlisted: list[Message]  # the last hour's messages that have no signature and are not known to be harmless
 
 
-_UNLISTED = "other"
+_UNKNOWN_SIGNATURE = "other"
 # (signature, pattern). A signature names a known kind of message. The first matching pattern wins, and captures the subject.
 SIGNATURES: tuple[tuple[str, str], ...] = (
     # VMs and systemd units that reached their own limit. Other cgroups are containers.
@@ -147,21 +147,21 @@ def parse(text: str) -> Parsed[Log]:
     for line, stripped in nonblank(text):
         if not reader.read(line, stripped):
             scan.reject(line)
-    now_s = float(reader.now.epoch_s) if reader.now else None
-    log = Log(now_s=now_s, lines=reader.message_count, events=reader.events[-_MAX_EVENTS:], unlisted=reader.unlisted[-_MAX_EVENTS:])
-    return scan.result(log, understood=bool(reader.message_count or reader.now or reader.has_journal_notice))
+    now_s = float(reader.host_clock.epoch_s) if reader.host_clock else None
+    log = Log(now_s=now_s, lines=reader.message_count, events=reader.known_messages[-_MAX_EVENTS:], unlisted=reader.unknown_messages[-_MAX_EVENTS:])
+    return scan.result(log, understood=bool(reader.message_count or reader.host_clock or reader.has_journal_notice))
 
 
 class _Reader:
     """A line-by-line parser for the host's clock and uptime, followed by the kernel's messages."""
 
     def __init__(self) -> None:
-        self.now: logtime.HostTime | None = None
-        self.events: list[Message] = []
-        self.unlisted: list[Message] = []
+        self.host_clock: logtime.HostTime | None = None
+        self.known_messages: list[Message] = []
+        self.unknown_messages: list[Message] = []
         self.message_count = 0
         self.has_journal_notice = False
-        self._uptime_s: float | None = None
+        self._host_uptime_s: float | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
         """Parse one non-blank line, and return False if it is truncated or not recognised.
@@ -174,48 +174,48 @@ class _Reader:
         if _JOURNAL_NOTICE.fullmatch(stripped):
             self.has_journal_notice = True
             return True
-        message = _split_timestamps(line.text, self.now)
+        message = _split_timestamps(line.text, self.host_clock)
         if message is None:
             is_continuation = self.message_count > 0 and line.text[0] in " \t"
             return is_continuation and line.terminated
         self.message_count += 1
         if line.terminated:
-            self._add_event(message)
+            self._store_message(message)
         return line.terminated
 
     def _read_clock(self, line: str) -> bool:
         """Store the host's current time or uptime, and return whether the line holds either."""
         if now := logtime.parse_host_clock(line):
-            self.now = now
+            self.host_clock = now
         elif uptime := _PROC_UPTIME.fullmatch(line):
-            self._uptime_s = float(uptime.group(1))
+            self._host_uptime_s = float(uptime.group(1))
         else:
             return False
         return True
 
-    def _add_event(self, message: _TimestampedText) -> None:
-        """Add a known kind of message to `events`, or an unknown one to `unlisted` if it is from the last hour and not harmless."""
-        signature_and_subject = signature(message.text)
+    def _store_message(self, message: _TimestampedText) -> None:
+        """Store a kernel message if it is of a known kind, or else if it is from the last hour and not known to be harmless."""
+        signature_and_subject = classify_message(message.text)
         if signature_and_subject is not None:
-            self.events.append(self._build_message(message, *signature_and_subject))
-        elif self._is_recent(message) and not _HARMLESS.search(message.text):
-            self.unlisted.append(self._build_message(message, _UNLISTED, None))
+            self.known_messages.append(self._build_message(message, *signature_and_subject))
+        elif self._is_from_last_hour(message) and not _HARMLESS.search(message.text):
+            self.unknown_messages.append(self._build_message(message, _UNKNOWN_SIGNATURE, subject=None))
 
-    def _build_message(self, message: _TimestampedText, name: str, subject: str | None) -> Message:
-        """Build a dated Message with the signature `name`, shortening its text to 300 characters."""
+    def _build_message(self, message: _TimestampedText, signature: str, subject: str | None) -> Message:
+        """Build a dated, shortened Message. `signature` is its kind, such as "link_down", and `subject` what it names, such as "eth1"."""
         text = message.text.strip()[:300]
-        return Message(signature=name, subject=subject, epoch_s=self._epoch_s(message), message=text)
+        return Message(signature=signature, subject=subject, epoch_s=self._epoch_s(message), message=text)
 
-    def _is_recent(self, message: _TimestampedText) -> bool:
-        return self.now is not None and is_in_last_hour(self._epoch_s(message), self.now.epoch_s)
+    def _is_from_last_hour(self, message: _TimestampedText) -> bool:
+        return self.host_clock is not None and is_in_last_hour(self._epoch_s(message), self.host_clock.epoch_s)
 
     def _epoch_s(self, message: _TimestampedText) -> float | None:
         """Return when a message was logged in seconds since the epoch, from its date or else its time since boot; None if unknown."""
         if message.epoch_s is not None:
             return message.epoch_s
-        if message.uptime_s is None or self.now is None or self._uptime_s is None:
+        if message.uptime_s is None or self.host_clock is None or self._host_uptime_s is None:
             return None
-        boot_s = self.now.epoch_s - self._uptime_s
+        boot_s = self.host_clock.epoch_s - self._host_uptime_s
         return round(boot_s + message.uptime_s, 3)
 
 
@@ -273,13 +273,14 @@ def _clock_in_zone(zone: str) -> logtime.HostTime:
 
 
 @memoised
-def signature(message: str) -> tuple[str, str | None] | None:
+def classify_message(message: str) -> tuple[str, str | None] | None:
     """Classify a kernel message by the first pattern in SIGNATURES that matches it.
 
     Returns:
         (signature, subject) such as ("link_down", "eth1"), or None for an unknown message. The subject is the process, interface or device
         that the message names, or None.
     """
+    # Most messages match no pattern, and a search for keywords shows that faster.
     if not any(map(message.lower().__contains__, _SIGNATURE_KEYWORDS)):
         return None
     for name, pattern in _SIGNATURES:
@@ -309,8 +310,8 @@ class KernelLog(TypedDict):
     """Messages in the kernel buffer that indicate problems."""
 
     events: Annotated[list[Event], "Similar messages are grouped, and ordered by their last occurrence."]
-    datapath: Annotated[list[_messages.MessageGroup], "The last hour's datapath and packet checksum messages, grouped by message."]
-    messages: Annotated[list[_messages.MessageGroup], "All other messages of the last hour, known or not, except harmless ones."]
+    datapath: Annotated[list[log_messages.MessageGroup], "The last hour's datapath and packet checksum messages, grouped by message."]
+    messages: Annotated[list[log_messages.MessageGroup], "All other messages of the last hour, known or not, except harmless ones."]
 
 
 _COMMAND = "underlay.kernel_log"
@@ -337,8 +338,8 @@ def build(evidence: Evidence) -> KernelLog:
     host_events = [event for event in log["events"] if event["signature"] not in _DATAPATH_SIGNATURES and event["epoch_s"] is not None]
     return KernelLog(
         events=[_summarise_group(messages, log["now_s"]) for messages in _group_messages(log["events"])],
-        datapath=_messages.group(_to_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, datapath_events)),
-        messages=_messages.group(_to_occurrence(event, log["now_s"]) for event in (*host_events, *log["unlisted"])),
+        datapath=log_messages.group(_to_occurrence(event, log["now_s"]) for event in _mark_other_datapaths(evidence, datapath_events)),
+        messages=log_messages.group(_to_occurrence(event, log["now_s"]) for event in (*host_events, *log["unlisted"])),
     )
 
 
@@ -373,18 +374,18 @@ def _concerns_other_datapath(event: Message, ovs_system_ports: set[str]) -> bool
     return event["subject"] in ovs_system_ports and not is_about_a_nic
 
 
-def _to_occurrence(event: Message, now: float | None) -> _messages.Occurrence:
+def _to_occurrence(event: Message, now: float | None) -> log_messages.Occurrence:
     """Convert a kernel message to the form in which all services' log messages are grouped.
 
     The two catch-all signatures identify no particular message, so they become None. `now` is the host's time in epoch seconds.
     """
     age = age_s(event["epoch_s"], now)
-    signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNLISTED) else event["signature"]
-    return _messages.Occurrence(age_s=age, level=None, signature=signature, message=event["message"])
+    signature = None if event["signature"] in (_ANY_DATAPATH_MESSAGE, _UNKNOWN_SIGNATURE) else event["signature"]
+    return log_messages.Occurrence(age_s=age, level=None, signature=signature, message=event["message"])
 
 
 def _group_messages(messages: list[Message]) -> list[list[Message]]:
-    """Group messages by signature and subject, ordered by last occurrence."""
+    """Group kernel messages by their kind and the process or device that they name, ordered by last occurrence."""
     groups: dict[tuple[str, str | None], list[Message]] = {}
     for message in messages:
         key = (message["signature"], message["subject"])

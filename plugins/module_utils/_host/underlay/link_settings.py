@@ -57,15 +57,15 @@ _FEATURE = re.compile(r"([a-zA-Z0-9_-][a-zA-Z0-9_ -]{0,60}): (on|off)( \[.*\])?"
 _SPEED = re.compile(r"([0-9]{1,7})Mb/s.*")
 _DRIVER_FIELDS = {"driver": "driver", "version": "driver_version", "firmware-version": "firmware", "bus-info": "bus"}
 _OTHER_DRIVER_LINES = ("expansion-rom-version", "supports-")
-# ethtool prints these notes on stderr and continues.
-_NOTES = re.compile(
+# ethtool prints these warnings on stderr and continues.
+_WARNINGS = re.compile(
     r"(?i)(?:netlink error: .*|no (?:stats|data) available|cannot get .*|cannot restore .*|actual changes:.*|standard stats for .*"
     r"|ethtool: bad command line argument.*|offset [0-9]+.*)"
 )
 
 _match_heading = memoised(_HEADING.fullmatch)
 _match_feature = memoised(_FEATURE.fullmatch)
-_match_note = memoised(_NOTES.fullmatch)
+_match_warning = memoised(_WARNINGS.fullmatch)
 
 
 @memoised
@@ -85,7 +85,7 @@ def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
     Releases before 3.3 print "Offload parameters for eth1:" as the last heading. Each "Settings for" starts a new interface.
 
     Returns:
-        The interfaces in the order printed. The name is None for -i or -S alone, which do not print it. Output that consists only of notes
+        The interfaces in the order printed. The name is None for -i or -S alone, which do not print it. Output that has only warnings
         such as "Cannot get …" counts as a tool error.
     """
     scan = Scan(text)
@@ -93,18 +93,18 @@ def parse_ethtool(text: str) -> Parsed[list[LinkSettings]]:
     for line, stripped in nonblank(text):
         if not reader.read(line, stripped):
             scan.reject(line)
-    if reader.notes and not reader.devices and not scan.unparsed:
-        return Parsed(TOOL_ERROR, [], [], reader.notes[0][:200])
+    if reader.warnings and not reader.devices and not scan.unparsed:
+        return Parsed(TOOL_ERROR, data=[], unparsed=[], error=reader.warnings[0][:200])
     return scan.result(reader.devices, understood=bool(reader.devices))
 
 
 class _Reader:
-    """A line-by-line parser that collects the interfaces in `devices`, and ethtool's non-fatal errors in `notes`."""
+    """A line-by-line parser that collects the interfaces in `devices`, and ethtool's non-fatal errors in `warnings`."""
 
     def __init__(self) -> None:
         self.devices: list[LinkSettings] = []
-        self.notes: list[str] = []
-        self._read_in_section: Callable[[LinkSettings, str], bool] | None = None
+        self.warnings: list[str] = []
+        self._section_parser: Callable[[LinkSettings, str], bool] | None = None
 
     def read(self, line: Line, stripped: str) -> bool:
         """Parse one non-blank line, and return whether it was recognised.
@@ -115,15 +115,15 @@ class _Reader:
             self._start_named_section(*heading.groups())
         elif stripped in _STATISTICS_HEADINGS:
             self._start_section(_skip_counter)
-        elif _match_note(stripped):
-            self.notes.append(stripped)
+        elif _match_warning(stripped):
+            self.warnings.append(stripped)
         elif not line.terminated:
             return False
         else:
             # The driver's section has no heading.
             if line.text.rstrip().startswith("driver: "):
                 self._start_section(_read_driver_field)
-            return self._read_in_section is not None and self._read_in_section(self.devices[-1], line.text)
+            return self._section_parser is not None and self._section_parser(self.devices[-1], line.text)
         return True
 
     def _start_named_section(self, title: str, name: str) -> None:
@@ -135,13 +135,13 @@ class _Reader:
         if not is_same_device:
             self.devices.append(_new_device())
         self.devices[-1]["name"] = name
-        self._read_in_section = _read_setting if title == "Settings" else _read_feature
+        self._section_parser = _read_setting if title == "Settings" else _read_feature
 
     def _start_section(self, read_line: Callable[[LinkSettings, str], bool]) -> None:
         """Start a section that names no interface (-i or -S), whose lines `read_line` will parse into the current interface."""
         if not self.devices:
             self.devices.append(_new_device())
-        self._read_in_section = read_line
+        self._section_parser = read_line
 
 
 def _new_device() -> LinkSettings:

@@ -55,7 +55,7 @@ def build_links(evidence: Evidence) -> list[Link]:
     first_sample = evidence.read(_LINKS_COMMAND, ip_link.parse, allow_empty=False)
     second_sample = evidence.read_second_sample(_LINKS_COMMAND, ip_link.parse) or []
     seconds = evidence.seconds_between(_LINKS_COMMAND)
-    # A recreated interface has a new index.
+    # Match by index too: a recreated interface has a new index, and its counters cannot be compared with the old ones.
     later_links = {(link["name"], link["index"]): link for link in second_sample}
     links = []
     for link in first_sample:

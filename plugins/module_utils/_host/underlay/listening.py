@@ -13,13 +13,13 @@ from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 
-# The public patterns and endpoint() are also used to parse lists of established connections.
+# The public patterns and parse_endpoint() are also used to parse lists of established connections.
 # netstat's title in any language.
-TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
+NETSTAT_TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
 # The name and PID of each process in users:(("java",pid=1801,fd=5)).
-USER = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
+OWNING_PROCESS = re.compile(r"\(\"([^\"]{0,64})\",(?:pid=)?([0-9]{1,10}),(?:fd=)?[0-9]{1,10}\)")
 # The indented second line that ss -i and -e print.
-DETAILS = re.compile(r"[ \t]+\S.*")
+SS_DETAIL_LINE = re.compile(r"[ \t]+\S.*")
 _IPV4_MAPPED_PREFIX = "::ffff:"
 
 
@@ -31,7 +31,7 @@ class Endpoint(NamedTuple):
     port: int | None  # None: any
 
 
-def endpoint(text: str) -> Endpoint | None:
+def parse_endpoint(text: str) -> Endpoint | None:
     """Parse a socket address as ss or netstat prints it, or return None if it has no valid port.
 
     Examples are "0.0.0.0:2181", "*:*", ":::6688", "[::ffff:10.0.0.1]:22" and "127.0.0.53%lo:53".
@@ -68,16 +68,16 @@ class Socket(TypedDict):
 
 _HEADING = re.compile(
     r"(?:Netid +|State +)+Recv-Q.*|Proto +Recv-Q.*|Active Internet connections.*|\((?:Not all|No info|servers|only).*|will not be shown.*"
-    rf"|{TITLE}"
+    rf"|{NETSTAT_TITLE}"
 )
 _SS_LISTENING = re.compile(r"(?:(tcp|udp|udpl|raw|sctp|dccp|mptcp)\s+)?(LISTEN|UNCONN)\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
-# The state column is empty for UDP.
 _SS_CONNECTED = re.compile(
     r"(?:(?:tcp|udp|udpl|sctp|dccp|mptcp)\s+)?(?:ESTAB|SYN-SENT|SYN-RECV|FIN-WAIT-[12]|TIME-WAIT|CLOSE-WAIT|LAST-ACK|CLOSING|CLOSED|UNKNOWN)"
     r"\s+[0-9]+\s+[0-9]+\s+(\S+)\s+\S+(?:\s+\S.*)?"
 )
 # Non-network sockets, which netstat lists without -t and -u.
 _UNIX = re.compile(r"Active UNIX domain sockets .*|Proto +RefCnt +Flags .*|unix +[0-9]+ +\[ .*")
+# The state column is empty for UDP.
 _NETSTAT = re.compile(r"(tcp|udp|udplite|raw)(6)?\s+[0-9]+\s+[0-9]+\s+(\S+)\s+(\S+)(?:\s+(\S.*))?")
 _STATE = re.compile(r"[A-Z][A-Z0-9_]{2,11}")
 _PROGRAM = re.compile(r"([0-9]{1,10})/(.{0,64})")
@@ -108,7 +108,8 @@ def parse(text: str) -> Parsed[list[Socket]]:
     sockets: list[Socket] = []
     has_heading = False
     for line, stripped in nonblank(text):
-        if not stripped.startswith(("tcp ", "udp ")) and _HEADING.fullmatch(stripped):
+        is_socket_row = stripped.startswith(("tcp ", "udp "))
+        if not is_socket_row and _HEADING.fullmatch(stripped):
             has_heading = True
         elif not line.terminated or not _read_line(sockets, line):
             scan.reject(line)
@@ -124,7 +125,7 @@ def _read_line(sockets: list[Socket], line: Line) -> bool:
     row = _parse_ss_row(stripped) or _parse_netstat_row(stripped)
     if row is not None and _add_socket(sockets, row):
         return True
-    if sockets and DETAILS.fullmatch(line.text):
+    if sockets and SS_DETAIL_LINE.fullmatch(line.text):
         return True
     return _UNIX.fullmatch(stripped) is not None
 
@@ -134,12 +135,12 @@ def _parse_ss_row(line: str) -> _Row | None:
     match = _SS_LISTENING.fullmatch(line)
     if match is None:
         connection = _SS_CONNECTED.fullmatch(line)
-        return _Row(connection.group(1), is_listening=False) if connection else None
+        return _Row(local=connection.group(1), is_listening=False) if connection else None
     protocol, state, local, _peer, users = match.groups("")
     if not protocol:
         # With only -t or -u there is no protocol column, but only TCP has the LISTEN state.
         protocol = "tcp" if state == "LISTEN" else "udp"
-    owners = [Owner(name=name, pid=int(pid)) for name, pid in USER.findall(users)]
+    owners = [Owner(name=name, pid=int(pid)) for name, pid in OWNING_PROCESS.findall(users)]
     return _Row(local, is_listening=True, protocol=protocol, owners=owners)
 
 
@@ -166,7 +167,7 @@ def _parse_netstat_row(line: str) -> _Row | None:
 
 def _add_socket(sockets: list[Socket], row: _Row) -> bool:
     """Append a row's socket to `sockets` if it is listening, and return whether the row has a local address and port."""
-    local = endpoint(row.local)
+    local = parse_endpoint(row.local)
     printed_address = row.local.rpartition(":")[0]
     if local is None or local.port is None or not printed_address:
         return False

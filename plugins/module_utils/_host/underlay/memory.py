@@ -10,7 +10,7 @@ from typing import TypedDict
 from ..annotated import Annotated
 from ..evidence import Evidence, Missing, share, subsystem
 from ..parsing.lines import Scan
-from ..parsing.numbers import maybe_integer, optional_int
+from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 from ..services.daemons import PROCESSES, hides_processes
 from ..services.programs import identify_program, parse_ps
@@ -148,10 +148,12 @@ def parse_proc_status(text: str) -> Parsed[list[Swapped]]:
             continue
         has_fields = True
         pid_in_path, name, value = field.groups("")
-        if pid_in_path or name == "Name":  # "Name" begins the next process
-            pid = optional_int(pid_in_path)
+        if pid_in_path:
+            pid = int(pid_in_path)
+        elif name == "Name":
+            pid = None  # the next process begins, and its "Pid" line is still to come
         elif name == "Pid":
             pid = maybe_integer(value.strip())
         if name == "VmSwap" and pid is not None and (size := _SIZE.fullmatch(value.strip())):
             processes.append(Swapped(pid=pid, bytes=int(size[1]) * _KIBIBYTE, program=None))
-    return scan.result(processes, has_fields)
+    return scan.result(processes, understood=has_fields)

@@ -37,7 +37,7 @@ def build(evidence: Evidence) -> list[Name]:
     Raises:
         Missing: getent is missing, or the output has no complete lookup.
     """
-    # The exit code reflects the last name. 2 means that it does not resolve, which is a valid result.
+    # sections() accepts any exit code. That matters because getent exits with 2 if the last name does not resolve, a valid result.
     lookups = list(evidence.sections(_COMMAND).values())
     output = evidence.output(_COMMAND)
     if not lookups or output is None or output.exit_code == COMMAND_NOT_FOUND:

@@ -102,7 +102,7 @@ _PROXY_ARP_FILE = re.compile(r"/proc/sys/net/ipv4/conf/(.*)/proxy_arp")
 _CARRIER_CHANGES_FILE = re.compile(r"/sys/class/net/(.+)/carrier_changes")
 _MEMBER_FAILURES_FILE = re.compile(r"/sys/class/net/(.+)/bonding_slave/link_failure_count")
 # The kernel's name for each field of Counters.
-_KERNEL_COUNTERS = {
+_NSTAT_NAME_BY_FIELD = {
     "received_packets": "IpInReceives",
     "reverse_path_drops": "TcpExtIPReversePathFilter",
     "address_errors": "IpInAddrErrors",
@@ -235,14 +235,14 @@ def _select_counters(values: dict[str, int] | None) -> Counters | None:
     """Pick the fields of Counters from all the kernel's counters, which are keyed by nstat name; return None without a sample."""
     if values is None:
         return None
-    return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _KERNEL_COUNTERS.items()})
+    return cast(Counters, {field: values.get(kernel_name) for field, kernel_name in _NSTAT_NAME_BY_FIELD.items()})
 
 
 def _delta(before: Counters | None, after: Counters | None, seconds: float | None) -> Delta | None:
     """Return each counter's increase between two samples, or None if a sample or the interval is unknown, or a counter was reset."""
     if before is None or after is None or seconds is None:
         return None
-    deltas = counter_deltas(before, after, _KERNEL_COUNTERS)
+    deltas = counter_deltas(before, after, _NSTAT_NAME_BY_FIELD)
     if deltas is None:
         return None
     return Delta(seconds=seconds, **cast(Counters, deltas))
@@ -369,7 +369,7 @@ _CONNTRACK_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_([a-z0-9_]{1,4
 _OTHER_CONNTRACK_SETTING = re.compile(r"\S{0,80}[./](?:nf|ip)_conntrack_[a-z0-9_]{1,40}(?: ?= ?|:).*")
 _COUNT = re.compile(r"[0-9]{1,20}")
 _HEX = re.compile(r"[0-9a-f]{8,16}")
-_PER_CPU = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
+_PER_CPU_STATISTICS = re.compile(r"cpu=[0-9]{1,6}((?:\s+[a-z_]{1,20}=[0-9]{1,20})+)")
 _NETFILTER_DIRECTORY = "/proc/sys/net/netfilter/"
 
 
@@ -410,10 +410,10 @@ def parse_conntrack(text: str) -> Parsed[Conntrack]:
         elif words[0] == "entries" and "insert_failed" in words:
             heading = words
         elif len(words) == len(heading) and all(map(_HEX.fullmatch, words)):
-            table["count"] = int(words[0], 16)  # every processor's line has the same number
+            table["count"] = int(words[0], 16)  # the "entries" column is a total, repeated on every CPU's line
         elif _COUNT.fullmatch(stripped):
             table["count"] = int(stripped)
-        elif not _OTHER_CONNTRACK_SETTING.fullmatch(stripped) and not _PER_CPU.fullmatch(stripped):
+        elif not _OTHER_CONNTRACK_SETTING.fullmatch(stripped) and not _PER_CPU_STATISTICS.fullmatch(stripped):
             scan.reject(line)
             continue
         understood = True

@@ -23,7 +23,7 @@ from typing import NamedTuple, TypedDict
 from ..parsing.lines import Scan, lines
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
-from .packet_filter import Chain, Match, Rule, match, new_rule
+from .packet_filter import Chain, Match, Rule, new_condition, new_rule, undecidable_condition
 
 
 class Ruleset(TypedDict):
@@ -57,7 +57,7 @@ _COMMENT = re.compile(r' ?comment "[^"]*"$| ?# handle [0-9]+$')
 _UNTRANSLATED_EXTENSION = re.compile(r"# xt_(\w+)")
 
 # Match fields, named as in packet_filter.py. Any other field makes a rule undecidable.
-_FIELDS = {
+_FIELD_BY_EXPRESSION = {
     "ip saddr": "source",
     "ip daddr": "destination",
     "ip protocol": "protocol",
@@ -92,11 +92,11 @@ _HIGHEST_PORT = 65535
 # Statements that neither test the packet nor accept or drop it.
 _ACTIONS = frozenset("log masquerade snat dup fwd tproxy set update add delete mangle offload last flow continue".split())
 # Statements that depend on state which the listing does not show, such as a rate limit.
-_UNDECIDABLE = frozenset("limit quota numgen jhash symhash socket osf ipsec exthdr tunnel meter #".split())
+_STATEFUL_STATEMENTS = frozenset("limit quota numgen jhash symhash socket osf ipsec exthdr tunnel meter #".split())
 _ARGUMENT_TERMINATORS = frozenset([*_VERDICTS, "jump", "goto", "counter", "vmap", "dnat", "redirect", "notrack", "xt"])
-_STATEMENTS = _ACTIONS | _UNDECIDABLE | (_ARGUMENT_TERMINATORS - {"vmap"})  # everything that does not start with a field
-_RULE_START_WORDS = _ACTIONS | _UNDECIDABLE | _FIELD_PREFIXES | _META_KEYS | _ARGUMENT_TERMINATORS | {"fib"}
-_CONDITION_START_WORDS = _UNDECIDABLE | _FIELD_PREFIXES | _META_KEYS | {"fib", "@ll", "@nh", "@th", "@ih"}
+_STATEMENTS = _ACTIONS | _STATEFUL_STATEMENTS | (_ARGUMENT_TERMINATORS - {"vmap"})  # everything that does not start with a field
+_RULE_START_WORDS = _ACTIONS | _STATEFUL_STATEMENTS | _FIELD_PREFIXES | _META_KEYS | _ARGUMENT_TERMINATORS | {"fib"}
+_CONDITION_START_WORDS = _STATEFUL_STATEMENTS | _FIELD_PREFIXES | _META_KEYS | {"fib", "@ll", "@nh", "@th", "@ih"}
 # A field's name after one of these words is an argument, not a new condition: "log flags tcp options", "meta mark set ct mark".
 _WORDS_BEFORE_OPERAND = frozenset("set add update delete flags to snat fwd tproxy jhash ct meta rt socket original reply . & | ^".split())
 
@@ -117,14 +117,14 @@ class _RulesetReader:
 
     def __init__(self) -> None:
         self.ruleset = Ruleset(tables=[], chains=[], rules=[])
-        self._table = ""
-        self._chain: Chain | None = None
-        self._sets: dict[str, list[_Element]] = {}
-        self._object_lines: list[str] = []  # the lines so far of an unfinished set, map or other object
+        self._current_table: str | None = None  # "FAMILY NAME"
+        self._current_chain: Chain | None = None
+        self._named_sets: dict[str, list[_Element]] = {}
+        self._open_object_lines: list[str] = []  # the lines so far of an unfinished set, map or other object
 
     def read(self, line: str) -> bool:
         """Parse a stripped line according to the enclosing block (set, chain or table), and return whether it was recognised."""
-        if self._object_lines:
+        if self._open_object_lines:
             self._read_in_object(line)
             return True
         if not line or line.startswith("#"):
@@ -132,18 +132,18 @@ class _RulesetReader:
         if line == "}":
             self._close_block()
             return True
-        if self._chain:
-            return self._read_in_chain(self._chain, line)
-        if self._table:
+        if self._current_chain:
+            return self._read_in_chain(self._current_chain, line)
+        if self._current_table:
             return self._read_in_table(line)
         return self._start_table(line)
 
     def _close_block(self) -> None:
         """Handle a closing brace: end the current chain, or the table if no chain is open."""
-        if self._chain:
-            self._chain = None
+        if self._current_chain:
+            self._current_chain = None
         else:
-            self._table = ""
+            self._current_table = None
 
     def _start_table(self, line: str) -> bool:
         """Open the table declared by a line such as "table inet firewall {", and return False for any other line."""
@@ -151,9 +151,9 @@ class _RulesetReader:
         if head is None:
             return False
         family, name = head.groups()
-        self._table = f"{family} {name}"
-        self._sets = {}
-        self.ruleset["tables"].append(self._table)
+        self._current_table = f"{family} {name}"
+        self._named_sets = {}
+        self.ruleset["tables"].append(self._current_table)
         return True
 
     def _read_in_table(self, line: str) -> bool:
@@ -165,27 +165,27 @@ class _RulesetReader:
             return line.startswith(("flags", "comment"))
         head = _OBJECT.match(line)
         if head is not None and head["kind"] == "chain":
-            name = f"{self._table} {head['name']}"
-            self._chain = Chain(name=name, hook=None, priority=None, policy=None, packets=None, bytes=None, links=[])
-            self.ruleset["chains"].append(self._chain)
+            name = f"{self._current_table} {head['name']}"
+            self._current_chain = Chain(name=name, hook=None, priority=None, policy=None, packets=None, bytes=None, links=[])
+            self.ruleset["chains"].append(self._current_chain)
         else:
             self._read_in_object(line)
         return True
 
     def _read_in_object(self, line: str) -> None:
         """Buffer a line of a set, map or other object. Once its braces are balanced, store the elements of a set or map by its name."""
-        self._object_lines.append(line)
+        self._open_object_lines.append(line)
         if not line.endswith("}"):
             return
-        text = " ".join(self._object_lines)
+        text = " ".join(self._open_object_lines)
         if _has_open_brace(text):
             return
-        self._object_lines = []
+        self._open_object_lines = []
         head = _OBJECT.match(text)
         if head is not None and head["kind"] in ("set", "map"):
             element_list = _ELEMENTS.search(text)
             tokens = _TOKEN.findall(element_list.group(1)) if element_list else []
-            self._sets[head["name"]] = _parse_elements(tokens)
+            self._named_sets[head["name"]] = _parse_elements(tokens)
 
     def _read_in_chain(self, chain: Chain, line: str) -> bool:
         """Parse a chain's setting or rule, and return whether the line was recognised.
@@ -194,7 +194,7 @@ class _RulesetReader:
         """
         if _read_chain_setting(chain, line):
             return True
-        rules = _RuleReader(line, chain["name"], self._sets).rules()
+        rules = _RuleReader(line, chain["name"], self._named_sets).rules()
         self.ruleset["rules"].extend(rules)
         return bool(rules) and _begins_like_a_rule(line)
 
@@ -282,14 +282,15 @@ class _RuleReader:
 
     def __init__(self, line: str, chain: str, sets: dict[str, list[_Element]]) -> None:
         """Split the rule on `line` into tokens. `sets` holds the table's named sets and maps, which the rule may refer to."""
-        self._base = new_rule(chain, line)  # the fields shared by all rules that this line expands to
-        self._sets = sets
-        # A rule may end with a comment and then a handle.
+        self._rule_template = new_rule(chain, line)  # the fields shared by all rules that this line expands to
+        self._named_sets = sets
+        # Strip twice, because a rule may end with both 'comment "…"' and "# handle N".
         without_comments = _COMMENT.sub("", _COMMENT.sub("", line).rstrip())
+        # Rewrite "# xt_NAME", an iptables extension that nft cannot translate, as the statement 'xt "NAME"'.
         self._tokens: list[str] = _TOKEN.findall(_UNTRANSLATED_EXTENSION.sub(r'xt "\1"', without_comments))
-        self._index = 0
-        self._matches: list[Match] = []
-        self._rewrites: list[Rule] = []  # statements that change the packet without ending the rule
+        self._token_index = 0
+        self._conditions: list[Match] = []
+        self._packet_changing_rules: list[Rule] = []  # statements that change the packet without ending the rule
 
     def rules(self) -> list[Rule]:
         """Convert the nft rule into iptables-style rules, each of which has a single target.
@@ -300,24 +301,24 @@ class _RuleReader:
         while self._peek():
             verdicts = self._read_statement()
             if verdicts is not None:
-                return self._rewrites + verdicts
-        return self._rewrites or [self._build_rule(None)]
+                return self._packet_changing_rules + verdicts
+        return self._packet_changing_rules or [self._build_rule(target=None)]
 
     def _peek(self) -> str:
         """Return the next token without consuming it, or "" at the end of the rule."""
-        return self._tokens[self._index] if self._index < len(self._tokens) else ""
+        return self._tokens[self._token_index] if self._token_index < len(self._tokens) else ""
 
-    def _next(self) -> str:
+    def _consume(self) -> str:
         """Consume and return the next token, or "" at the end of the rule."""
         token = self._peek()
-        self._index += 1
+        self._token_index += 1
         return token
 
     def _consume_if(self, *tokens: str) -> bool:
         """Consume the next token if it is one of `tokens`, and return whether it was."""
         if self._peek() not in tokens:
             return False
-        self._index += 1
+        self._token_index += 1
         return True
 
     def _build_rule(self, target: str | None, goto: bool = False, option: str | None = None, extra_match: Match | None = None) -> Rule:
@@ -325,12 +326,12 @@ class _RuleReader:
 
         `option` is the target's argument, such as a mark. `extra_match` is a condition for this rule only, such as a verdict map's key.
         """
-        matches = [*self._matches, extra_match] if extra_match else list(self._matches)
-        return {**self._base, "target": target, "goto": goto, "option": option, "matches": matches}
+        matches = [*self._conditions, extra_match] if extra_match else list(self._conditions)
+        return {**self._rule_template, "target": target, "goto": goto, "option": option, "matches": matches}
 
     def _build_jump(self, keyword: str, chain: str, extra_match: Match | None = None) -> Rule:
         """Build a rule whose target is another chain of the same table. `keyword` is "jump" or "goto"."""
-        table = self._base["chain"].rsplit(" ", 1)[0]
+        table = self._rule_template["chain"].rsplit(" ", 1)[0]  # chains are named "FAMILY TABLE CHAIN"
         return self._build_rule(f"{table} {chain}", goto=keyword == "goto", extra_match=extra_match)
 
     def _read_statement(self) -> list[Rule] | None:
@@ -342,18 +343,18 @@ class _RuleReader:
         token = self._peek()
         if token not in _STATEMENTS:
             return self._read_field_statement()
-        self._index += 1
+        self._token_index += 1
         if token in _VERDICTS:
             return [self._build_rule(_VERDICTS[token])]
         if token in ("jump", "goto"):
-            return [self._build_jump(token, self._next())]
+            return [self._build_jump(token, self._consume())]
         if token in ("dnat", "redirect"):
-            destination = "".join(self._tokens[self._index :]).rpartition("to")[2]
+            destination = "".join(self._tokens[self._token_index :]).rpartition("to")[2]  # "dnat to 10.0.0.1:80"
             return [self._build_rule(token.upper(), option=destination)]
         if token == "xt":
             return self._read_extension()
         if token == "notrack":
-            self._rewrites.append(self._build_rule("NOTRACK"))
+            self._packet_changing_rules.append(self._build_rule("NOTRACK"))
         elif token == "counter":
             self._read_counter()
         else:
@@ -374,7 +375,7 @@ class _RuleReader:
         if not self._consume_if("set"):
             self._read_comparison(field)
         elif field == "mark":
-            self._rewrites.append(self._read_mark())
+            self._packet_changing_rules.append(self._read_mark())
         else:
             self._skip_arguments()
         return None
@@ -387,42 +388,47 @@ class _RuleReader:
             evaluated, unless it is only a comment.
         """
         self._consume_if("match", "target")
-        name = self._next().strip('"')
+        name = self._consume().strip('"')
         if name.isupper():
             return [self._build_rule(name)]
         if name != "comment":
-            self._matches.append(match(None, [name]))
+            self._conditions.append(undecidable_condition(name))
         return None
 
     def _read_counter(self) -> None:
         """Consume the rest of "counter packets 7 bytes 420" and store the numbers, or skip the rest of "counter name NAME"."""
-        words = self._tokens[self._index : self._index + 4]
+        words = self._tokens[self._token_index : self._token_index + 4]
         if len(words) == 4 and words[::2] == ["packets", "bytes"]:
-            self._base["packets"] = maybe_integer(words[1])
-            self._base["bytes"] = maybe_integer(words[3])
-            self._index += 4
+            self._rule_template["packets"] = maybe_integer(words[1])
+            self._rule_template["bytes"] = maybe_integer(words[3])
+            self._token_index += 4
         elif self._consume_if("name"):
-            self._index += 1
+            self._token_index += 1
 
     def _skip_statement(self, keyword: str) -> None:
         """Skip the arguments of a statement that is not modelled, such as "log" or "limit".
 
         If the statement depends on run-time state, as a rate limit or quota does, add a condition that cannot be evaluated.
         """
-        arguments = self._skip_arguments(stop_at_condition=keyword not in _UNDECIDABLE)
+        arguments = self._skip_arguments(stop_at_condition=keyword not in _STATEFUL_STATEMENTS)
         # "add @set { ip saddr limit rate 1/second }" matches only below the limit.
-        if keyword in _UNDECIDABLE or "limit" in arguments or "over" in arguments:
-            self._matches.append(match(None, [keyword]))
+        if keyword in _STATEFUL_STATEMENTS or "limit" in arguments or "over" in arguments:
+            self._conditions.append(undecidable_condition(keyword))
 
     def _skip_arguments(self, stop_at_condition: bool = True) -> list[str]:
-        """Consume and return the tokens up to the next condition, verdict, counter or similar statement that is not inside braces."""
+        """Consume and return a statement's arguments: the tokens up to the next verdict, counter or the like outside braces.
+
+        Args:
+            stop_at_condition: Also stop at the next condition, such as "tcp dport 22". A field that is merely an operand, like "ct mark" in
+                "meta mark set ct mark", does not start one.
+        """
         skipped = []
         depth = 0
         while self._peek():
-            at_condition = self._peek() in _CONDITION_START_WORDS and self._tokens[self._index - 1] not in _WORDS_BEFORE_OPERAND
+            at_condition = self._peek() in _CONDITION_START_WORDS and self._tokens[self._token_index - 1] not in _WORDS_BEFORE_OPERAND
             if depth == 0 and (self._peek() in _ARGUMENT_TERMINATORS or (stop_at_condition and at_condition)):
                 break
-            token = self._next()
+            token = self._consume()
             depth = max(0, depth + _DEPTH_CHANGE.get(token, 0))
             skipped.append(token)
         return skipped
@@ -432,36 +438,37 @@ class _RuleReader:
         fields = [self._read_field()]
         while self._consume_if("."):
             fields.append(self._read_field())
-        return None if None in fields else " . ".join(filter(None, fields))
+        known_fields = [field for field in fields if field is not None]
+        return " . ".join(known_fields) if len(known_fields) == len(fields) else None
 
     def _read_field(self) -> str | None:
         """Consume a field such as "ip saddr", and return its name in Match ("source"), or None if it is not supported.
 
         A field that implies a protocol, as "tcp dport" and "ip6 saddr" do, also adds a condition for that protocol.
         """
-        prefix = self._next()
+        prefix = self._consume()
         if prefix == "fib":
             return self._read_route_lookup()
         if prefix in _META_KEYS:
-            return _FIELDS.get(f"meta {prefix}")
+            return _FIELD_BY_EXPRESSION.get(f"meta {prefix}")
         if prefix not in _FIELD_PREFIXES:
             return None
-        name = self._next()
-        if name in ("original", "reply"):  # ct original ip saddr
+        name = self._consume()
+        if name in ("original", "reply"):  # a conntrack tuple, such as "ct original ip saddr", is skipped as unsupported
             self._consume_if("ip")
-            self._index += 1
+            self._token_index += 1
             return None
-        if name == "option":  # "tcp option maxseg size 1400", "tcp option sack-perm exists"
-            self._index += 1
+        if name == "option":  # skip the option's name and field: "tcp option maxseg size 1400", "tcp option sack-perm exists"
+            self._token_index += 1
             if self._peek() not in ("exists", "missing"):
-                self._index += 1
+                self._token_index += 1
         if prefix in _PROTOCOLS_WITH_PORTS and prefix != "th":  # "th" is the transport header of any protocol
-            self._matches.append(match("protocol", [prefix]))
+            self._conditions.append(new_condition("protocol", [prefix]))
         if prefix in _PROTOCOLS_WITH_PORTS and name in ("dport", "sport"):
             return "port" if name == "dport" else "source_port"
         if prefix in ("ip6", "icmpv6"):
-            self._matches.append(match("family", ["ipv6"]))
-        return _FIELDS.get(f"{prefix} {name}")
+            self._conditions.append(new_condition("family", ["ipv6"]))
+        return _FIELD_BY_EXPRESSION.get(f"{prefix} {name}")
 
     def _read_route_lookup(self) -> str | None:
         """Consume the rest of a "fib" expression, and return its field name in Match, or None if it is not supported.
@@ -470,10 +477,10 @@ class _RuleReader:
         """
         words = ["fib"]
         while self._peek() and words[-1] not in ("type", "oif", "oifname", "check"):
-            words.append(self._next())
+            words.append(self._consume())
         if words[:2] == ["fib", "saddr"] and words[-1] != "type":
             return "reverse_path"
-        return _FIELDS.get(" ".join(words))
+        return _FIELD_BY_EXPRESSION.get(" ".join(words))
 
     def _read_comparison(self, field: str | None) -> None:
         """Consume the optional mask, optional operator and values after a field, and add them to the rule as a condition.
@@ -481,7 +488,7 @@ class _RuleReader:
         Masked values are stored as "VALUE/MASK", and an inequality as a port range. `field` is None if the field is not supported.
         """
         mask = self._read_bits() if self._consume_if("&", "and") else ""
-        operator = self._next() if self._peek() in ("==", "!=", "!", *_INEQUALITIES) else "=="
+        operator = self._consume() if self._peek() in ("==", "!=", "!", *_INEQUALITIES) else "=="
         values = self._read_values()
         if self._consume_if("/"):  # tcp flags syn / fin,syn,rst,ack
             mask = self._read_bits()
@@ -489,16 +496,16 @@ class _RuleReader:
             values = [f"{','.join(values)}/{mask}"]
         if operator in _INEQUALITIES and len(values) == 1 and values[0].isdecimal():
             values = [_port_range(operator, int(values[0]))]
-        self._matches.append(match(field, values, negated=operator.startswith("!")))
+        self._conditions.append(new_condition(field, values, negated=operator.startswith("!")))
 
     def _read_bits(self) -> str:
         """Consume a bit mask such as "(fin | syn)", "fin,syn" or "0x4000", and return its parts joined by commas."""
-        words = [self._next()]
+        words = [self._consume()]
         if words[0] == "(":
             while self._peek() and words[-1] != ")":
-                words.append(self._next())
+                words.append(self._consume())
         while self._consume_if(",", "|"):
-            words.append(self._next())
+            words.append(self._consume())
         return ",".join(word for word in words if word not in "(),|")
 
     def _read_values(self) -> list[str]:
@@ -506,7 +513,7 @@ class _RuleReader:
         if self._peek() == "{":
             return [element.key for element in self._read_anonymous_set()]
         if self._peek().startswith("@"):
-            return self._named_set_values(self._next()[1:])
+            return self._named_set_values(self._consume()[1:])
         values = [self._read_value()]
         while self._consume_if(",", "|"):
             values.append(self._read_value())
@@ -518,27 +525,27 @@ class _RuleReader:
         An unknown or oversized set gives [], which marks the condition as impossible to evaluate. An empty set therefore gives the
         placeholder ["none"] instead.
         """
-        elements = self._sets.get(name)
+        elements = self._named_sets.get(name)
         if elements is None or len(elements) > _MAX_ELEMENTS:
             return []
         return [element.key for element in elements] or ["none"]
 
     def _read_value(self) -> str:
         """Consume one value, which may be a concatenation such as "10.0.0.1 . 22", and return it without quotes."""
-        parts = [self._next().strip('"')]
+        parts = [self._consume().strip('"')]
         while self._consume_if("."):
-            parts.append(self._next().strip('"'))
+            parts.append(self._consume().strip('"'))
         return " . ".join(parts)
 
     def _read_anonymous_set(self) -> list[_Element]:
         """Consume an inline set or map from its "{" to the matching "}", and return its elements."""
-        start = self._index + 1
+        start = self._token_index + 1
         depth = 0
         while self._peek():
-            depth += _DEPTH_CHANGE.get(self._next(), 0)
+            depth += _DEPTH_CHANGE.get(self._consume(), 0)
             if depth == 0:
                 break
-        return _parse_elements(self._tokens[start : self._index - 1])
+        return _parse_elements(self._tokens[start : self._token_index - 1])
 
     def _read_mark(self) -> Rule:
         """Consume the value in "meta mark set 0x1" and return a MARK rule, whose option is None unless the value is a plain number."""
@@ -552,12 +559,13 @@ class _RuleReader:
         If the map is unknown, too large or redacted, either verdict is possible. The result is then an ACCEPT and a DROP rule, each with a
         condition that cannot be evaluated.
         """
-        entries = self._read_anonymous_set() if self._peek() == "{" else self._sets.get(self._peek()[1:])
+        is_inline = self._peek() == "{"  # otherwise the token is "@NAME"
+        entries = self._read_anonymous_set() if is_inline else self._named_sets.get(self._peek()[1:])
         if entries is None or len(entries) > _MAX_ELEMENTS or any(map(_is_redacted, entries)):
-            return [self._build_rule(target, extra_match=match(None, ["vmap"])) for target in ("ACCEPT", "DROP")]
+            return [self._build_rule(target, extra_match=undecidable_condition("vmap")) for target in ("ACCEPT", "DROP")]
         rules = []
         for key, verdict in entries:
-            condition = None if key == "*" else match(field, [key])
+            condition = None if key == "*" else new_condition(field, [key])
             if len(verdict) > 1:  # "jump CHAIN" or "goto CHAIN"
                 rules.append(self._build_jump(verdict[0], verdict[-1], extra_match=condition))
             elif verdict:

@@ -52,7 +52,7 @@ class Chain(TypedDict):
     links: Annotated[list[str], "The interfaces it applies to; empty for all."]
 
 
-def match(field: str | None, values: list[str], negated: bool = False) -> Match:
+def new_condition(field: str | None, values: list[str], negated: bool = False) -> Match:
     """Create a firewall rule's condition, converting protocol numbers to names and interface wildcards to the form "eth+".
 
     The field None marks a condition that cannot be evaluated. It is also set if `values` is empty or has been redacted ("***").
@@ -64,6 +64,11 @@ def match(field: str | None, values: list[str], negated: bool = False) -> Match:
     elif field in ("in_link", "out_link"):
         values = list(map(_interface_pattern, values))
     return Match(field=field, one_of=values, negated=negated)
+
+
+def undecidable_condition(keyword: str) -> Match:
+    """Create a firewall rule's condition that cannot be evaluated from the listing. `keyword` names it, such as "limit"."""
+    return Match(field=None, one_of=[keyword], negated=False)
 
 
 def _interface_pattern(name: str) -> str:

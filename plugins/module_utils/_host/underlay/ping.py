@@ -85,7 +85,8 @@ def parse(text: str) -> Parsed[list[PingRun]]:
     unparsed: list[UnparsedLine] = []
     has_stray_text = False
     for section in sections(text):
-        if " " in section.name:
+        is_follow_up_probe = " " in section.name
+        if is_follow_up_probe:
             continue
         parsed = with_absolute_lines(parse_one(section.text), section)
         unparsed.extend(parsed.unparsed)
@@ -110,21 +111,21 @@ def parse_one(text: str) -> Parsed[PingRun]:
     """Parse one run of ping, which may end with the collector's "rc=N" line. The result's `peer` is the target as ping printed it."""
     scan = Scan(text)
     ping = blank(PingRun)
-    understood = False
+    has_known_line = False
     has_exit_code = False
     for line, stripped in scan.complete_lines():
         if _EXIT_CODE_LINE.fullmatch(stripped):
             has_exit_code = True
         elif _read_line(ping, stripped[:_MAX_LINE_LENGTH]):
-            understood = True
+            has_known_line = True
         else:
             scan.reject(line)
     if ping["sent"]:
         answered = min(ping["received"] or 0, ping["sent"])
         ping["loss_ratio"] = round(1 - answered / ping["sent"], 6)
-    # An error message alone is not a ping result.
-    is_only_an_error = ping["error"] == "failed" and ping["payload_bytes"] is None
-    return scan.result(ping, has_exit_code or (understood and not is_only_an_error))
+    # If ping failed before printing its "PING …" header, the text only counts as a result if it has the "rc=N" line.
+    failed_to_start = ping["error"] == "failed" and ping["payload_bytes"] is None
+    return scan.result(ping, understood=has_exit_code or (has_known_line and not failed_to_start))
 
 
 def _read_line(ping: PingRun, line: str) -> bool:

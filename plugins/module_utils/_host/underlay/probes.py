@@ -89,8 +89,8 @@ _EXIT_CODE_LINE = re.compile(r"^rc=[0-9]{1,3}\n?\Z", re.MULTILINE)
 def build_probes(evidence: Evidence) -> Probes:
     """Build the results of the small and full-size pings to the tunnel peers, and of the follow-up probes.
 
-    If small pings get no reply, the host pings the peer again and probes it with ARP if it is local. If full-size pings get no reply, the
-    host runs tracepath.
+    If small pings get no reply, the host pings the peer again and probes it with ARP if it is on-link. If full-size pings get no reply,
+    the host runs tracepath.
 
     Raises:
         Missing: Neither ping command gave usable output.
@@ -99,7 +99,7 @@ def build_probes(evidence: Evidence) -> Probes:
     full_size = evidence.read_optional(_FULL_SIZE_PING, ping.parse, round_number=2, accept=None)
     if small is None and full_size is None:
         raise Missing(evidence.describe_gaps())
-    retries = _parse_follow_ups(evidence, _SMALL_PING, "again", ping.parse_one)
+    retries = _parse_follow_ups(evidence, _SMALL_PING, program="again", parse=ping.parse_one)
     answered_again = {peer for peer, retry in retries if retry["received"]}
     return Probes(
         ping=convert_each(lambda probe: Ping(**probe, answered_again=probe["peer"] in answered_again), small),
@@ -200,7 +200,7 @@ _REPLY_HABETS = re.compile(r"[0-9]+ bytes from (?P<mac>[0-9A-Fa-f:]{17}) \(\S{1,
 _SENT = re.compile(r"Sent ([0-9]{1,9}) probe(?:s|\(s\)) \([0-9]{1,9} broadcast\(s\)\)")
 _RECEIVED = re.compile(r"Received ([0-9]{1,9}) (?:response|replies)(?:\(s\))?(?: \(.*\))?")
 _SUMMARY_HABETS = re.compile(r"([0-9]{1,9}) packets transmitted, ([0-9]{1,9}) packets received, .*")
-_NOTES_HABETS = re.compile(r"Timeout|---.*---|rtt min/avg/max.*|")
+_IGNORED_LINE_HABETS = re.compile(r"Timeout|---.*---|rtt min/avg/max.*|")
 
 
 def parse_arping(text: str) -> Parsed[list[ArpingRun]]:
@@ -223,7 +223,7 @@ def parse_arping(text: str) -> Parsed[list[ArpingRun]]:
             scan.reject(line)
     error = None if probes else error_message(text, ("arping: ", "Interface "))
     if error:
-        return outcome(text, probes, False, [], error)
+        return outcome(text, probes, understood=False, unparsed=[], error=error)
     return scan.result(probes, understood=bool(probes))
 
 
@@ -241,7 +241,7 @@ def _read_arping_line(probe: ArpingRun, line: str) -> bool:
     elif summary := _SUMMARY_HABETS.fullmatch(line):
         probe["sent"], probe["received"] = map(int, summary.groups())
     else:
-        return _NOTES_HABETS.fullmatch(line) is not None
+        return _IGNORED_LINE_HABETS.fullmatch(line) is not None
     return True
 
 
@@ -251,7 +251,7 @@ _PATH_MTU = re.compile(r"(?:Resume|Too many hops): pmtu ([0-9]{1,6})(?: hops [0-
 _HOP_ERRORS = {"!H": "host_unreachable", "!N": "network_unreachable", "!A": "prohibited", "!P": "protocol_unreachable"}
 # The words of "(This broken router returned corrupted payload)" after the first.
 _BROKEN_ROUTER_REMARK = ("broken", "router", "returned", "corrupted", "payload)", "!")
-_HOP_WORDS = frozenset(("reached", *_HOP_ERRORS, *_BROKEN_ROUTER_REMARK))
+_KNOWN_HOP_REMARKS = frozenset(("reached", *_HOP_ERRORS, *_BROKEN_ROUTER_REMARK))
 
 
 def parse_tracepath(text: str) -> Parsed[Trace]:
@@ -288,8 +288,8 @@ def _add_hop(trace: Trace, responder: str, details: str) -> bool:
     elif [responder, *words] == ["send", "failed"]:
         trace["hops"].append(None)
         trace["error"] = "send_failed"
-    elif all(word in _HOP_WORDS or word.startswith("(") for word in words):
-        trace["hops"].append(None if responder == "[LOCALHOST]" else responder)
+    elif all(word in _KNOWN_HOP_REMARKS or word.startswith("(") for word in words):
+        trace["hops"].append(None if responder == "[LOCALHOST]" else responder)  # the host itself is listed without an address
         trace["reached"] |= "reached" in words
         for word in words:
             trace["error"] = _HOP_ERRORS.get(word, trace["error"])

@@ -59,7 +59,7 @@ def build(evidence: Evidence) -> Processors:
     """Build the CPU facts from the first sample of /proc/stat, with the usage between the two samples as `delta`.
 
     Raises:
-        Missing: The first sample lacks /proc/stat, or the file cannot be parsed in either sample.
+        Missing: The first sample lacks /proc/stat, or one of the two samples of it cannot be parsed.
     """
     first = _read_stat(evidence, read_activity(evidence))
     if first is None:

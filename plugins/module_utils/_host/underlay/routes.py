@@ -55,10 +55,10 @@ def build(evidence: Evidence) -> list[Route]:
         Missing: Neither ip nor netstat gave usable output.
     """
     # If the script went on to `ip rule`, the exit code is unrelated to the main table: old kernels may not support rules.
-    accept = None if _RULES_HEADER.search(evidence.stdout(_COMMAND)) else (0,)
-    text = evidence.text(_COMMAND, accept=accept)
+    accepted_exit_codes = None if _RULES_HEADER.search(evidence.stdout(_COMMAND)) else (0,)
+    text = evidence.text(_COMMAND, accept=accepted_exit_codes)
     # The main table comes first, in the unnamed section.
-    table = next((section for section in sections(text) if not section.name), Section("", 1, ""))
+    table = next((section for section in sections(text) if not section.name), Section(name="", first_line=1, text=""))
     parse = parse_netstat_routes if _NETSTAT_HEADING.search(table.text[:2000]) else parse_ip_route
     routes = evidence.unwrap(_COMMAND, with_absolute_lines(parse(table.text), table))
     return usable_routes([route for route in routes if route["table"] in (None, "main")])
@@ -93,14 +93,14 @@ def _to_route_fact(route: ListedRoute) -> Route:
 _TYPES = frozenset("unicast local broadcast multicast throw unreachable prohibit blackhole nat anycast".split())
 _PREFIX = re.compile(r"(?:[0-9]{1,3}(?:\.[0-9]{1,3}){0,3}|[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{0,41})(?:/([0-9]{1,3}))?")
 # Flags. All other keywords take a value.
-_FLAGS = frozenset("onlink linkdown dead pervasive offload rt_offload rt_offload_failed trap rt_trap unresolved notify cache".split())
-_KEYWORDS = frozenset(
+_VALUELESS_FLAGS = frozenset("onlink linkdown dead pervasive offload rt_offload rt_offload_failed trap rt_trap unresolved notify cache".split())
+_KEYWORDS_WITH_VALUE = frozenset(
     "via dev proto scope src metric table tos dsfield mtu advmss hoplimit initcwnd initrwnd weight nhid pref realm"
     " realms error window rtt rttvar rto_min ssthresh cwnd reordering expires age users used congctl quickack iif uid"
     " fastopen_no_cookie features from preference".split()
 )
 # Nexthop objects (-d) and cached routes (-s).
-_DETAILS = ("nh_info", "cache")
+_DETAIL_LINE_KEYWORDS = ("nh_info", "cache")
 
 
 def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
@@ -121,7 +121,7 @@ def parse_ip_route(text: str) -> Parsed[list[ListedRoute]]:
     table = _Table()
     for line, _stripped in scan.complete_lines():
         words = line.text.split()
-        if line.text[0].isspace() and words[0] in _DETAILS:
+        if line.text[0].isspace() and words[0] in _DETAIL_LINE_KEYWORDS:
             continue
         parsed = table.add(words)
         if parsed.route is None:
@@ -143,31 +143,31 @@ class _Table:
 
     def __init__(self) -> None:
         self.routes: list[ListedRoute] = []
-        self._parent: ListedRoute | None = None  # the route that "nexthop" lines belong to
-        self._has_next_hops = False
+        self._preceding_route: ListedRoute | None = None  # the route that "nexthop" lines belong to
+        self._has_seen_nexthop_line = False
 
     def add(self, words: list[str]) -> _ParsedRoute:
         """Parse the words of a route or "nexthop" line, add the route to the table if it is valid, and return the parse result."""
         if words[0] == "nexthop":
             return self._add_next_hop(words[1:])
         parsed = _read_route(words)
-        self._parent = parsed.route
-        self._has_next_hops = False
+        self._preceding_route = parsed.route
+        self._has_seen_nexthop_line = False
         if parsed.route is not None:
             self.routes.append(parsed.route)
         return parsed
 
     def _add_next_hop(self, words: list[str]) -> _ParsedRoute:
         """Add a copy of the preceding route with the attributes of a "nexthop" line, and return the parse result."""
-        if self._parent is None:
-            return _ParsedRoute(None)
-        parsed = _read_attributes({**self._parent, "multipath": True}, words)
+        if self._preceding_route is None:
+            return _ParsedRoute(route=None)
+        parsed = _read_attributes({**self._preceding_route, "multipath": True}, words)
         if parsed.route is not None:
-            if not self._has_next_hops:
+            if not self._has_seen_nexthop_line:
                 # The route's own line has no gateway and no interface, so its next hops replace it.
                 self.routes.pop()
             self.routes.append(parsed.route)
-        self._has_next_hops = True
+        self._has_seen_nexthop_line = True
         return parsed
 
 
@@ -178,7 +178,7 @@ def _read_route(words: list[str]) -> _ParsedRoute:
         route_type, *words = words
     destination = _parse_destination(words[0]) if words else None
     if destination is None:
-        return _ParsedRoute(None)
+        return _ParsedRoute(route=None)
     return _read_attributes(_new_route(destination, route_type), words[1:])
 
 
@@ -193,7 +193,8 @@ def _parse_destination(word: str) -> str | None:
     match = _PREFIX.fullmatch(word)
     if match is None:
         return None
-    if match.group(1) is not None:
+    has_prefix_length = match.group(1) is not None
+    if has_prefix_length:
         return word
     host_length = 128 if ":" in word else 32
     return f"{word}/{host_length}"
@@ -216,16 +217,16 @@ def _read_attributes(route: ListedRoute, words: list[str]) -> _ParsedRoute:
             index = _skip_encapsulation(words, index)
         elif word in ("linkdown", "dead"):
             route[word] = True  # type: ignore[literal-required]
-        elif word in _FLAGS:
+        elif word in _VALUELESS_FLAGS:
             continue
-        elif word in _KEYWORDS and index < len(words):
+        elif word in _KEYWORDS_WITH_VALUE and index < len(words):
             index = _skip_qualifier(word, words, index)
             values[word] = words[index]
             index += 1
-        elif values or route["linkdown"] or route["dead"]:
+        elif values or route["linkdown"] or route["dead"]:  # an attribute has already been recognised
             unknown_word = unknown_word or word
         else:
-            return _ParsedRoute(None)
+            return _ParsedRoute(route=None)
     route["gateway"] = values.get("via", route["gateway"])
     route["link"] = values.get("dev", route["link"])
     route["source"] = values.get("src", route["source"])

@@ -75,11 +75,11 @@ def build(evidence: Evidence) -> Security:
     apparmor_status = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("apparmor"), parse_apparmor)
     if selinux_status is None and apparmor_status is None:
         raise Missing(f"{_STATUS_COMMAND} mentions neither SELinux nor AppArmor")
-    # An unreadable log may contain denials.
+    # An unreadable log may contain denials, so an error message marks the facts as incomplete.
     evidence.note_error_line(_STATUS_COMMAND)
     evidence.note_error_line(_KERNEL_LOG)
     audit_log_denials = evidence.parse_nonblank_section(_STATUS_COMMAND, listings.get("audit"), parse_access_denials) or []
-    denials = _group_denials(audit_log_denials + _denials_in_kernel_log(evidence), _host_time_s(listings.get("")))
+    denials = _group_denials(audit_log_denials + _denials_in_kernel_log(evidence), now=_host_time_s(preamble=listings.get("")))
     if apparmor_status:
         apparmor_status["enforced"].sort()
         apparmor_status["complaining"].sort()
@@ -122,8 +122,8 @@ def _merge_occurrences(occurrences: list[Denial], now: float | None) -> Denial:
 _MODES: dict[str, SelinuxMode] = {mode: mode for mode in get_args(SelinuxMode)}
 _SESTATUS_FIELD = re.compile(r"([A-Z][A-Za-z0-9_ /]{1,50}):\s+(\S.*)")
 # The booleans of `sestatus -b`. None of them concerns the programs that are checked.
-_BOOLEAN = re.compile(r"Policy booleans:|[a-z0-9_]{1,80} +(?:on|off)")
-_SYSFS = re.compile(r"(?:/\S*/enforce:)?([01])")
+_POLICY_BOOLEAN_LINE = re.compile(r"Policy booleans:|[a-z0-9_]{1,80} +(?:on|off)")
+_SYSFS_ENFORCE_FLAG = re.compile(r"(?:/\S*/enforce:)?([01])")
 
 
 def parse_selinux(text: str) -> Parsed[Selinux]:
@@ -141,13 +141,13 @@ def parse_selinux(text: str) -> Parsed[Selinux]:
             status["mode"] = _MODES[stripped.lower()]
         elif not line.terminated:
             scan.reject(line)
-        elif sysfs := _SYSFS.fullmatch(stripped):
+        elif sysfs := _SYSFS_ENFORCE_FLAG.fullmatch(stripped):
             status["mode"] = "enforcing" if sysfs.group(1) == "1" else "permissive"
         elif field := _SESTATUS_FIELD.fullmatch(stripped):
             name, value = field.groups()
             has_status_field = has_status_field or name in ("SELinux status", "Current mode")
             _update_mode(status, name, value.lower())
-        elif not _BOOLEAN.fullmatch(stripped):
+        elif not _POLICY_BOOLEAN_LINE.fullmatch(stripped):
             scan.reject(line)
     return scan.result(status, understood=has_status_field or status["mode"] is not None)
 
@@ -214,57 +214,58 @@ def parse_access_denials(text: str) -> Parsed[list[Denial]]:
         denial = _parse_denial(stripped)
         if denial is not None:
             denials.append(denial)
-        elif _is_other_record(stripped):
+        elif _is_other_audit_line(stripped):
             has_other_records = True
         else:
             scan.reject(line)
     return scan.result(denials, understood=bool(denials) or has_other_records)
 
 
-def _is_other_record(record: str) -> bool:
+def _is_other_audit_line(line: str) -> bool:
     """Return whether a line that was not parsed as a denial is still valid audit output, and can be skipped silently."""
-    if _OTHER_RECORD.fullmatch(record) or _APPARMOR.search(record):
+    if _OTHER_RECORD.fullmatch(line) or _APPARMOR.search(line):
         return True
-    return _AUDIT_EVENT_ID.search(record) is not None and "avc:" not in record
+    # An SELinux message ("avc:") in the kernel log may be a denial that could not be parsed, so it must be reported.
+    return _AUDIT_EVENT_ID.search(line) is not None and "avc:" not in line
 
 
-def _parse_denial(record: str) -> Denial | None:
+def _parse_denial(line: str) -> Denial | None:
     """Parse an audit line as an SELinux or AppArmor denial, or return None if it is neither or is too long."""
-    if len(record) > _MAX_RECORD_LENGTH:
+    if len(line) > _MAX_RECORD_LENGTH:
         return None
-    return _selinux_denial(record) or _apparmor_denial(record)
+    return _selinux_denial(line) or _apparmor_denial(line)
 
 
-def _selinux_denial(record: str) -> Denial | None:
+def _selinux_denial(line: str) -> Denial | None:
     """Parse an audit line with "avc: denied { read } for …", or return None for any other line."""
-    avc = _AVC.search(record)
+    avc = _AVC.search(line)
     if avc is None:
         return None
-    fields = _parse_audit_fields(record[avc.end() :])
+    fields = _parse_audit_fields(line[avc.end() :])
     permissive = fields.get("permissive")
     return Denial(
         system="selinux",
         enforced=None if permissive is None else permissive == "0",
         command=fields.get("comm"),
-        action=avc.group(1),
+        action=avc.group(1),  # the permissions in braces
         subject=fields.get("scontext"),
         object=fields.get("path") or fields.get("name") or fields.get("capability") or fields.get("dest"),
         object_class=fields.get("tclass"),
         count=1,
-        last_epoch_s=_epoch_s(record),
+        last_epoch_s=_epoch_s(line),
         age_s=None,
     )
 
 
-def _apparmor_denial(record: str) -> Denial | None:
+def _apparmor_denial(line: str) -> Denial | None:
     """Parse an audit line about a violation of an AppArmor profile, or return None for any other line.
 
     ALLOWED marks a violation that was only logged, because the profile is in complain mode.
     """
-    verdict = _APPARMOR.search(record)
+    verdict = _APPARMOR.search(line)
     if verdict is None or verdict.group(1) not in ("DENIED", "ALLOWED", "KILLED"):
         return None
-    fields = _parse_audit_fields(record[verdict.end() :])
+    fields = _parse_audit_fields(line[verdict.end() :])
     return Denial(
         system="apparmor",
         enforced=verdict.group(1) != "ALLOWED",
@@ -274,14 +275,14 @@ def _apparmor_denial(record: str) -> Denial | None:
         object=fields.get("name") or fields.get("capname"),
         object_class=None,
         count=1,
-        last_epoch_s=_epoch_s(record),
+        last_epoch_s=_epoch_s(line),
         age_s=None,
     )
 
 
-def _epoch_s(record: str) -> float | None:
+def _epoch_s(line: str) -> float | None:
     """Return the epoch time in an audit line's "audit(1437613933.123:456)", or None if there is none."""
-    event = _AUDIT_EVENT_ID.search(record)
+    event = _AUDIT_EVENT_ID.search(line)
     return float(event.group(1)) if event else None
 
 

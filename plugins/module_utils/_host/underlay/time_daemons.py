@@ -57,8 +57,8 @@ _REFERENCE = re.compile(r"([0-9A-Fa-f]{8}|[0-9.]{7,15})\s*(?:\(([^()]*)\))?")
 _SYSTEM_TIME = re.compile(r"([0-9]{1,15}(?:\.[0-9]{1,15})?) seconds (fast|slow) of NTP time")
 _DECIMAL = re.compile(r"[+-]?[0-9]{1,15}(?:\.[0-9]{1,15})?")
 # Reference IDs without a real source: 7F7F0101 is the host's own clock ("local stratum"), and zero means none.
-_NO_SOURCE = ("00000000", "7F7F0101", "0.0.0.0", "127.127.1.1")
-_TRACKING_COLUMNS = 14
+_NO_EXTERNAL_SOURCE_IDS = ("00000000", "7F7F0101", "0.0.0.0", "127.127.1.1")
+_TRACKING_CSV_COLUMNS = 14
 
 
 def parse_chronyc(text: str) -> Parsed[SyncStatus]:
@@ -76,7 +76,7 @@ def parse_chronyc(text: str) -> Parsed[SyncStatus]:
         name, colon, value = stripped.partition(":")
         if line.terminated and colon and name.strip() in _TRACKING_FIELDS:
             fields.setdefault(name.strip(), value.strip())
-        elif stripped.count(",") == _TRACKING_COLUMNS - 1 and not fields:
+        elif stripped.count(",") == _TRACKING_CSV_COLUMNS - 1 and not fields:
             fields = _tracking_from_csv(stripped)
         else:
             scan.reject(line)
@@ -110,7 +110,7 @@ def _parse_reference(text: str) -> tuple[str | None, str | None]:
     if match is None:
         return None, None
     reference_id = match.group(1).upper()
-    if reference_id in _NO_SOURCE:
+    if reference_id in _NO_EXTERNAL_SOURCE_IDS:
         return reference_id, None
     return reference_id, match.group(2) or None
 
@@ -121,13 +121,13 @@ def _offset_s(system_time: str) -> float | None:
     if match is None:
         return None
     seconds = float(match.group(1))
-    is_behind = match.group(2) == "slow" and seconds > 0
+    is_behind = match.group(2) == "slow" and seconds > 0  # zero must not become -0.0
     return -seconds if is_behind else seconds
 
 
 def _is_synced(reference_id: str | None, leap_status: str | None) -> bool | None:
-    """Return whether chronyd is synchronised to an external source, or None if a field of `chronyc tracking` that decides it is missing."""
-    if reference_id in _NO_SOURCE:
+    """Return whether chronyd is synchronised to an external source, or None if `chronyc tracking` lacks a field needed to decide."""
+    if reference_id in _NO_EXTERNAL_SOURCE_IDS:
         return False
     if leap_status is None:
         return None
@@ -175,7 +175,7 @@ def parse_chronyc_sources(text: str) -> Parsed[list[ListedSource]]:
             sources.append(_chrony_source(row))
         elif not _SOURCES_HEADING.fullmatch(line.text.rstrip()):
             scan.reject(line)
-        elif line.text.startswith(("MS ", "210 ")):
+        elif line.text.startswith(("MS ", "210 ")):  # the column names, or "210 Number of sources = N"
             has_heading = True
     return scan.table_result(sources, has_heading)
 
@@ -208,7 +208,7 @@ _TALLY_CODES = " x.-#+*o"
 _OCTAL = re.compile(r"[0-7]{1,4}")
 # The "t" column is a letter, or in ntpsec the number of NTS cookies left.
 _PEER_KIND = re.compile(r"[a-zA-Z0-9-]")
-_NTPQ_COLUMNS = 9  # after the source's name
+_NTPQ_COLUMNS_AFTER_NAME = 9
 
 
 def parse_ntpq(text: str) -> Parsed[list[ListedSource]]:
@@ -246,17 +246,17 @@ def _ntpd_source(line: str) -> ListedSource | None:
 
     The first character is the tally code, such as "*" for the selected source or a blank for an unused one.
     """
-    # A host name could start with a letter that is also a tally code, but the addresses that -n prints never do.
+    # Restore a blank tally code that was stripped. Unlike host names, the addresses that -n prints never start with the codes x or o.
     if line[0] not in _TALLY_CODES:
         line = " " + line
     words = line[1:].split()
-    if len(words) < _NTPQ_COLUMNS + 1:
+    if len(words) < _NTPQ_COLUMNS_AFTER_NAME + 1:
         return None
-    # "when" is the time since the last reply; `reach` is more useful.
-    _refid, stratum, kind, _when, _poll, reach, _delay, offset_ms, _jitter = words[-_NTPQ_COLUMNS:]
+    # `reach` is an octal bit mask of the last eight polls.
+    _refid, stratum, kind, _when, _poll, reach, _delay, offset_ms, _jitter = words[-_NTPQ_COLUMNS_AFTER_NAME:]
     if not _PEER_KIND.fullmatch(kind) or not _OCTAL.fullmatch(reach) or maybe_integer(stratum) is None:
         return None
-    # ntpq prints the source's clock minus the host's. Subtracting from 0 avoids -0.0.
+    # ntpq prints the source's clock minus the host's; we need the opposite. Subtracting from 0 avoids -0.0.
     offset_s = round(0 - float(offset_ms) / 1000, 9) if _DECIMAL.fullmatch(offset_ms) else None
     last_polls = int(reach, 8) & _LAST_EIGHT_POLLS
     return ListedSource(name=words[0], daemon_state=line[0], stratum=int(stratum), reach=last_polls, offset_s=offset_s)
@@ -289,15 +289,15 @@ def parse_ntp_ctl(text: str) -> Parsed[NtpdRsStatus]:
     scan = Scan(text)
     daemon_fields: dict[str, str] = {}
     fields_of_sources: list[tuple[str, dict[str, str]]] = []
-    fields = daemon_fields
+    current_fields = daemon_fields
     for line, stripped in scan.complete_lines():
         if stripped == "Servers:":
             break
         if source := _NTP_CTL_SOURCE.fullmatch(stripped):
-            fields = {}
-            fields_of_sources.append((source[1], fields))
+            current_fields = {}
+            fields_of_sources.append((source[1], current_fields))
         elif field := _NTP_CTL_FIELD.fullmatch(stripped):
-            fields[field[1]] = field[2]
+            current_fields[field[1]] = field[2]
         else:
             scan.reject(line)
     sources = [_ntpd_rs_source(name, source_fields) for name, source_fields in fields_of_sources]
@@ -320,7 +320,8 @@ def _ntpd_rs_source(name: str, fields: dict[str, str]) -> ListedSource:
     # Only the polls since the last reply are counted, so the earlier ones are taken as answered.
     source["reach"] = (_LAST_EIGHT_POLLS << missing_polls) & _LAST_EIGHT_POLLS
     if _DECIMAL.fullmatch(fields.get("Offset", "")):
-        source["offset_s"] = 0 - float(fields["Offset"])  # it has the same sign as in ntpq
+        # Like ntpq, ntp-ctl prints the source's clock minus the host's; we need the opposite. Subtracting from 0 avoids -0.0.
+        source["offset_s"] = 0 - float(fields["Offset"])
     return source
 
 
@@ -332,9 +333,9 @@ class SystemdStatus(TypedDict):
     timesyncd_active: bool | None
 
 
-_SYNCHRONIZED = ("System clock synchronized", "NTP synchronized")
-_ENABLED = ("NTP service", "NTP enabled", "Network time on")
-_TIMESYNCD = "systemd-timesyncd.service active"
+_SYNCHRONIZED_LABELS = ("System clock synchronized", "NTP synchronized")
+_NTP_ENABLED_LABELS = ("NTP service", "NTP enabled", "Network time on")
+_TIMESYNCD_LABEL = "systemd-timesyncd.service active"
 _ZONE = ("Time zone", "Timezone")
 _IGNORED_FIELDS = (
     "Local time",
@@ -346,7 +347,7 @@ _IGNORED_FIELDS = (
     "Next DST change",
     "Warning",
 )
-_SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED, *_ENABLED, _TIMESYNCD, *_ZONE, *_IGNORED_FIELDS))
+_SYSTEMD_FIELDS = frozenset((*_SYNCHRONIZED_LABELS, *_NTP_ENABLED_LABELS, _TIMESYNCD_LABEL, *_ZONE, *_IGNORED_FIELDS))
 _SYSTEMD_FIELD = re.compile(r"([A-Za-z][A-Za-z. -]{1,40}): ?(.*)")
 _DST_CHANGE = re.compile(r"[A-Z][a-z]{2} [0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]{8} \S{1,10}")
 _BOOLEAN_WORDS = {"yes": True, "active": True, "no": False, "inactive": False}
@@ -372,9 +373,9 @@ def parse_timedatectl(text: str) -> Parsed[SystemdStatus]:
         elif not _is_continuation(current_field, line):
             scan.reject(line)
     status = SystemdStatus(
-        synchronized=_BOOLEAN_WORDS.get(_first_value(fields, _SYNCHRONIZED)),
-        ntp_enabled=_BOOLEAN_WORDS.get(_first_value(fields, _ENABLED)),
-        timesyncd_active=_BOOLEAN_WORDS.get(fields.get(_TIMESYNCD, "")),
+        synchronized=_BOOLEAN_WORDS.get(_first_value(fields, _SYNCHRONIZED_LABELS)),
+        ntp_enabled=_BOOLEAN_WORDS.get(_first_value(fields, _NTP_ENABLED_LABELS)),
+        timesyncd_active=_BOOLEAN_WORDS.get(fields.get(_TIMESYNCD_LABEL, "")),
     )
     return scan.result(status, understood=bool(fields))
 

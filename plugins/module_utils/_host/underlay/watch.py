@@ -26,9 +26,9 @@ class SampleRun(NamedTuple):
 
     kind: str
     name: str
-    start: float
-    end: float
-    samples: int
+    start_s: float
+    end_s: float
+    sample_count: int
     value: str
 
 
@@ -115,32 +115,32 @@ def build(evidence: Evidence) -> list[Series]:
     all_series: list[Series] = []
     for (kind, name), target_runs in sorted(runs.items()):
         # One kind of sample can produce several series, such as one per interface.
-        for series_kind, series_name, spans in _EVALUATORS[kind](name, target_runs):
+        for series_kind, series_name, spans in _SERIES_CONVERTERS[kind](name, target_runs):
             all_series.append(_build_series(series_kind, series_name, spans, skew_s))
     return all_series
 
 
-def _evaluate_path(address: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _path_series(address: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Yield the pings to one address as a series ("path", address, runs). Their values are already states, such as "up" or "lost"."""
     yield "path", address, runs
 
 
-def _pass_through(name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _unchanged_series(name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Yield runs of samples unchanged as one series (kind, name, runs), because their values are already states such as "up"."""
     yield runs[0].kind, name, runs
 
 
-def _evaluate_zookeeper(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _zookeeper_series(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Split a ZooKeeper server's samples into two series (kind, name, runs), one for each kind of failure.
 
     "zookeeper" fails while the server does not respond ("silent"). "quorum" fails while it responds but is not serving, because it has lost
-    its peers. Each series treats the other's failure as "up".
+    its peers. Each series treats the other's failure as "up". The name is empty, because a host has only one such server.
     """
     yield "zookeeper", "", [run._replace(value="up" if run.value == "not_serving" else run.value) for run in runs]
     yield "quorum", "", [run._replace(value="up" if run.value == "silent" else run.value) for run in runs]
 
 
-def _evaluate_links(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _link_series(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Yield a series ("link", interface, up and down spans) for each watched interface.
 
     A sample such as "eth0=1/2 eth1=0/5" gives each interface's carrier (1 or 0) and its count of carrier changes. If the count changes
@@ -153,21 +153,21 @@ def _evaluate_links(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
             has_carrier = value.startswith("1/")
             previous_value = last_value.get(link, value)
             flapped_between_samples = has_carrier and previous_value.startswith("1/") and previous_value != value
-            spans.setdefault(link, []).extend(_state_spans(run, has_carrier, flapped_between_samples))
+            spans.setdefault(link, []).extend(_state_spans(run, is_up=has_carrier, was_interrupted=flapped_between_samples))
             last_value[link] = value
     for link in sorted(spans):
         yield "link", link, spans[link]
 
 
-def _evaluate_sessions(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _session_series(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Yield one series ("session", "", up and down spans) for the host's connections to ZooKeeper.
 
     The series is up as long as any connection persists, so short-lived clients do not affect it.
     """
-    yield "session", "", _connection_spans(runs, None)
+    yield "session", "", _connection_spans(runs, peer=None)
 
 
-def _evaluate_bgp(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
+def _bgp_series(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     """Yield a series ("bgp", peer address, up and down spans) for each BGP peer that had a lasting connection.
 
     A sample lists TCP connections as "ADDRESS=PORT". A connection must appear in at least two samples, which excludes the brief attempts
@@ -176,7 +176,7 @@ def _evaluate_bgp(_name: str, runs: Sequence[SampleRun]) -> _SeriesStates:
     sample_counts: dict[tuple[str, str], int] = {}
     for run in runs:
         for connection in _name_value_pairs(run):
-            sample_counts[connection] = sample_counts.get(connection, 0) + run.samples
+            sample_counts[connection] = sample_counts.get(connection, 0) + run.sample_count
     connected_peers = {address for (address, _port), samples in sample_counts.items() if samples > 1}
     for peer in sorted(connected_peers):
         yield "bgp", peer, _connection_spans(runs, peer)
@@ -196,7 +196,7 @@ def _connection_spans(runs: Sequence[SampleRun], peer: str | None) -> list[Sampl
     for run in runs:
         connections = frozenset((address, port) for address, port in _name_value_pairs(run) if peer is None or address == peer)
         was_replaced = bool(previous_connections) and previous_connections.isdisjoint(connections)
-        spans += _state_spans(run, bool(connections), was_replaced)
+        spans += _state_spans(run, is_up=bool(connections), was_interrupted=was_replaced)
         previous_connections = connections
     return spans
 
@@ -210,7 +210,7 @@ def _state_spans(run: SampleRun, is_up: bool, was_interrupted: bool) -> list[Sam
     if not is_up:
         return [run._replace(value="down")]
     if was_interrupted:
-        return [run._replace(end=run.start, samples=1, value="down"), run._replace(value="up")]
+        return [run._replace(end_s=run.start_s, sample_count=1, value="down"), run._replace(value="up")]
     return [run._replace(value="up")]
 
 
@@ -221,15 +221,15 @@ def _name_value_pairs(run: SampleRun) -> Iterator[tuple[str, str]]:
         yield name, value
 
 
-_EVALUATORS = {
-    "ping": _evaluate_path,
-    "links": _evaluate_links,
-    "process": _pass_through,
-    "tunnel": _pass_through,
-    "full_size": _pass_through,
-    "zookeeper": _evaluate_zookeeper,
-    "sessions": _evaluate_sessions,
-    "bgp": _evaluate_bgp,
+_SERIES_CONVERTERS = {
+    "ping": _path_series,
+    "links": _link_series,
+    "process": _unchanged_series,
+    "tunnel": _unchanged_series,
+    "full_size": _unchanged_series,
+    "zookeeper": _zookeeper_series,
+    "sessions": _session_series,
+    "bgp": _bgp_series,
 }
 
 
@@ -245,17 +245,17 @@ def _build_series(kind: str, name: str, spans: Sequence[SampleRun], skew_s: floa
     for span in known_spans:
         is_bad = span.value != "up"
         if is_bad and not was_bad:
-            episodes.append(BadEpisode(start_s=round(span.start - skew_s, 2), end_s=0, samples=0, state=span.value))
+            episodes.append(BadEpisode(start_s=round(span.start_s - skew_s, 2), end_s=0, samples=0, state=span.value))
         if is_bad:
-            episodes[-1]["end_s"] = round(span.end - skew_s, 2)
-            episodes[-1]["samples"] += span.samples
+            episodes[-1]["end_s"] = round(span.end_s - skew_s, 2)
+            episodes[-1]["samples"] += span.sample_count
         was_bad = is_bad
     return Series(
         kind=kind,
         name=name,
-        start_s=round(spans[0].start - skew_s, 2),
-        end_s=round(spans[-1].end - skew_s, 2),
-        samples=sum(span.samples for span in known_spans),
+        start_s=round(spans[0].start_s - skew_s, 2),
+        end_s=round(spans[-1].end_s - skew_s, 2),
+        samples=sum(span.sample_count for span in known_spans),
         bad_samples=sum(episode["samples"] for episode in episodes),
         episodes=episodes,
     )

@@ -187,6 +187,7 @@ def _state_with_process(status: str | None, reason: str | None, process_state: s
     if status == "paused":
         return "paused", reason
     if status in _PAUSE_REASON_BY_STATUS:
+        # QEMU is alive, but the guest has panicked, is suspended or is shutting down.
         return "paused", _PAUSE_REASON_BY_STATUS[status]
     return "unknown", "its QEMU runs, but libvirt does not show it as running"
 

@@ -96,14 +96,14 @@ def build(evidence: Evidence) -> Zookeeper:
     """
     running = daemons.is_running(evidence, "zookeeper")
     config = _read_config(evidence)
-    failures = _commands_without_response(evidence, running, config)
+    no_response_reasons = _commands_without_response(evidence, running, config)
     ruok = _read_reply(evidence, _RUOK, four_letter_words.parse_ruok)
     srvr = _read_reply(evidence, _SRVR, four_letter_words.parse_srvr)
     mntr = _read_reply(evidence, _MNTR, four_letter_words.parse_mntr)
     isro = _read_reply(evidence, _ISRO, four_letter_words.parse_isro)
     replies = [reply for reply in (isro, srvr, mntr) if reply]
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
-    no_response_reason = None if replies or ruok else failures.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
+    srvr_failure = None if replies or ruok else no_response_reasons.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
     status = _merge_replies(replies)
     if ruok or status["mode"]:
         # A server that responds is running, whatever its process is called.
@@ -111,10 +111,10 @@ def build(evidence: Evidence) -> Zookeeper:
     tls_only = _is_tls_only(config, running, has_replied=bool(ruok or replies))
     if tls_only:
         # The plain-text queries were bound to fail, so they show nothing about the server's health.
-        failures = {}
-        no_response_reason = None
+        no_response_reasons = {}
+        srvr_failure = None
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be queried")
-    status["serving"] = _is_serving(status["mode"], replies, failures)
+    status["serving"] = _is_serving(status["mode"], replies, no_response_reasons)
     log = log_summary.build(evidence, _LOG)
 
     connections = evidence.read_if_present(_CONS, four_letter_words.parse_zookeeper_cons) or []
@@ -125,8 +125,8 @@ def build(evidence: Evidence) -> Zookeeper:
         config=config,
         tls_only=tls_only,
         requires_authentication=_requires_authentication(evidence, config, log),
-        ruok=ruok or failures.get(_RUOK),
-        probe_failure=daemons.describe_no_response(no_response_reason, running),
+        ruok=ruok or no_response_reasons.get(_RUOK),
+        probe_failure=daemons.describe_no_response(srvr_failure, running),
         later_mode=second_status["mode"] if second_status else None,
         clients=_clients(connections),
         current_latency_ms=latency.estimate(timed_request_ms, connections, srvr, second_status),
@@ -138,6 +138,7 @@ def build(evidence: Evidence) -> Zookeeper:
         tree=_read_tree(evidence),
         log=log,
     )
+    # latency_ms is a dict even if nothing is known, so it must not count as a result.
     evidence.require_any(server, "nothing was collected about ZooKeeper", ignored_field="latency_ms")
     return server
 
@@ -153,7 +154,8 @@ def _read_config(evidence: Evidence) -> Config | None:
     files = sections_by_name(text, is_name=lambda name: name == "myid")
     my_id_file = files.get("myid")
     my_id = evidence.parse_nonblank_section(_CONFIG, my_id_file, zoo_cfg.parse_my_id)
-    config = evidence.parse_section(_CONFIG, files.get(""), lambda zoo_text: zoo_cfg.parse_config(zoo_text, my_id))
+    zoo_cfg_file = files.get("")  # printed first, without a section header
+    config = evidence.parse_section(_CONFIG, zoo_cfg_file, lambda zoo_text: zoo_cfg.parse_config(zoo_text, my_id))
     if config is None:
         evidence.note_gap(f"{_CONFIG}: zoo.cfg was not read")
         return None
@@ -215,17 +217,17 @@ def _commands_without_response(evidence: Evidence, running: bool | None, config:
     # Once the listen queue of a hung server is full, every command times out while connecting.
     if running and all(evidence.timed_out(command_id) and not evidence.stdout(command_id) for command_id in _STATUS_COMMANDS):
         return dict.fromkeys(_STATUS_COMMANDS, "timeout")
-    failures: dict[str, daemons.NoResponse] = {}
+    no_response_reasons: dict[str, daemons.NoResponse] = {}
     for command_id in _STATUS_COMMANDS:
         reason = daemons.no_response_reason(evidence, command_id)
         if reason is not None:
-            failures[command_id] = reason
-    if "refused" not in failures.values():
-        return failures
+            no_response_reasons[command_id] = reason
+    if "refused" not in no_response_reasons.values():
+        return no_response_reasons
     port = config["client_port"] if config else None
-    if daemons.refusal_is_conclusive(evidence, _RUOK, running, port, (_DEFAULT_PORT,)):
-        return failures
-    return {command_id: reason for command_id, reason in failures.items() if reason != "refused"}
+    if daemons.refusal_is_conclusive(evidence, _RUOK, running, configured_port=port, default_ports=(_DEFAULT_PORT,)):
+        return no_response_reasons
+    return {command_id: reason for command_id, reason in no_response_reasons.items() if reason != "refused"}
 
 
 def _read_reply(evidence: Evidence, command_id: str, parse: Parser[T]) -> T | None:
@@ -247,23 +249,23 @@ def _merge_replies(replies: list[Status]) -> Status:
     return status
 
 
-def _is_serving(mode: str | None, replies: list[Status], failures: Mapping[str, daemons.NoResponse]) -> bool | None:
+def _is_serving(mode: str | None, replies: list[Status], no_response_reasons: Mapping[str, daemons.NoResponse]) -> bool | None:
     """Return whether the server accepts reads and writes, in a quorum or standalone, or None if that is unknown.
 
     Args:
         mode: The role that the server reported, such as "leader", if any.
         replies: The replies to isro, srvr and mntr that were received.
-        failures: The reason for each status command that got no response, by command ID.
+        no_response_reasons: The reason for each status command that got no response, by command ID.
     """
-    # The commands are sent in sequence. If any reply says "not serving", the server is unreliable.
+    # The commands are sent one after another, so their replies can differ. One "not serving" outweighs the rest.
     if mode == "read-only" or any(reply["serving"] is False for reply in replies):
         return False
     if mode in _SERVING_MODES or any(reply["read_only"] is False for reply in replies):
         return True
-    if "refused" in failures.values():
+    if "refused" in no_response_reasons.values():
         return False
     # One reply can be lost, but a server that accepts connections and never replies is not serving.
-    never_replies = len(failures) == len(_STATUS_COMMANDS)
+    never_replies = len(no_response_reasons) == len(_STATUS_COMMANDS)
     return False if never_replies else None
 
 

@@ -70,7 +70,7 @@ class Connection(TypedDict):
 
 _NOT_SERVING = re.compile(r"This ZooKeeper instance is not currently serving requests\.?")
 _NOT_ALLOWED = re.compile(r"\w+ is not executed because it is not in the whitelist\.?")
-_CLIENT_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
+_NC_OR_SHELL_ERROR = re.compile(r"nc: |bash: |sh: |\S+: connect|.*Connection refused|.*[Nn]o such file|.*not found$")
 
 _VERSION = re.compile(r"Zookeeper version: ([^,]*?)(?:, built on (.*))?", re.IGNORECASE)
 # A distributor's build that did not expand its own variable: 3.8.0-${mvngit.commit.id}
@@ -78,15 +78,15 @@ _UNEXPANDED_VARIABLE = re.compile(r"-?\$\{[^}]{0,200}\}.*")
 _LATENCY = re.compile(r"Latency min/avg/max: *(-?[0-9.]{1,20})/(-?[0-9.E-]{1,20})/(-?[0-9.]{1,20})")
 _ZXID = re.compile(r"0x[0-9a-fA-F]{1,16}")
 # The clients that stat lists, and other lines that are not needed.
-_OTHER_SRVR = re.compile(
+_IGNORED_SRVR_LINE = re.compile(
     r"Clients:|/?\S{1,80}?\[[0-9]{1,9}\]\(.*\)|Sent:\s*-?[0-9]{1,20}"
     r"|Proposal sizes last/min/max: -?[0-9]+/-?[0-9]+/-?[0-9]+|READ-ONLY mode; serving only read-only clients"
 )
 _CONNECTION = re.compile(r"\s?/?(\S{0,80}?):[0-9]{1,5}\[[0-9a-f]{1,9}\]\(([^()]{0,600})\)")
 _MODES: dict[str, Mode] = {mode: mode for mode in get_args(Mode)}
 # The fields of Status, by their labels in the replies.
-_SRVR_COUNTS = {"Connections": "connections", "Outstanding": "outstanding", "Node count": "nodes", "Received": "received"}
-_MNTR_COUNTS = {
+_FIELD_BY_SRVR_LABEL = {"Connections": "connections", "Outstanding": "outstanding", "Node count": "nodes", "Received": "received"}
+_FIELD_BY_MNTR_METRIC = {
     "zk_outstanding_requests": "outstanding",
     "zk_num_alive_connections": "connections",
     "zk_synced_followers": "followers_synced",
@@ -142,8 +142,8 @@ def _one_word_result(text: str, data: T, understood: bool) -> Parsed[T]:
     scan = Scan(text)
     if not understood:
         for line, stripped in nonblank(text):
-            if _CLIENT_ERROR.match(line.text):
-                return outcome(text, data, False, [], stripped[:MAX_ERROR_LENGTH])
+            if _NC_OR_SHELL_ERROR.match(line.text):
+                return outcome(text, data, understood=False, unparsed=[], error=stripped[:MAX_ERROR_LENGTH])
             scan.reject(line)
     return scan.result(data, understood)
 
@@ -167,7 +167,7 @@ def parse_srvr(text: str) -> Parsed[Status]:
             scan.truncated = True
         elif _read_srvr_line(stripped, status):
             understood = True
-        elif _CLIENT_ERROR.match(stripped):
+        elif _NC_OR_SHELL_ERROR.match(stripped):
             scan.note_error(stripped)
         else:
             scan.reject(line)
@@ -181,8 +181,8 @@ def _read_srvr_line(line: str, status: Status) -> bool:
     """Store a line of srvr, such as "Mode: leader", in `status`, and return whether it was recognised."""
     label, _colon, value = line.partition(":")
     value = value.strip()
-    if label in _SRVR_COUNTS and maybe_integer(value) is not None:
-        status[_SRVR_COUNTS[label]] = int(value)  # type: ignore[literal-required]
+    if label in _FIELD_BY_SRVR_LABEL and maybe_integer(value) is not None:
+        status[_FIELD_BY_SRVR_LABEL[label]] = int(value)  # type: ignore[literal-required]
     elif label == "Mode" and value in _MODES:
         status["mode"] = _MODES[value]
         status["read_only"] = value == "read-only"
@@ -194,7 +194,7 @@ def _read_srvr_line(line: str, status: Status) -> bool:
     elif version := _VERSION.fullmatch(line):
         status["version"] = clean_version(version.group(1))
     else:
-        return _OTHER_SRVR.fullmatch(line) is not None
+        return _IGNORED_SRVR_LINE.fullmatch(line) is not None
     return True
 
 
@@ -229,7 +229,7 @@ def parse_mntr(text: str) -> Parsed[Status]:
         name, tab, value = line.text.partition("\t")
         if tab and name.startswith("zk_") and _read_mntr_value(name, value.strip(), status):
             status["serving"] = True
-        elif _CLIENT_ERROR.match(line.text):
+        elif _NC_OR_SHELL_ERROR.match(line.text):
             scan.note_error(stripped)
         else:
             scan.reject(line)
@@ -248,8 +248,8 @@ def _read_mntr_value(name: str, value: str, status: Status) -> bool:
         status["version"] = clean_version(value)
         return True
     number = _parse_number(value)
-    if name in _MNTR_COUNTS:
-        status[_MNTR_COUNTS[name]] = number  # type: ignore[literal-required]
+    if name in _FIELD_BY_MNTR_METRIC:
+        status[_FIELD_BY_MNTR_METRIC[name]] = number  # type: ignore[literal-required]
     return number is not None or value in ("NaN", "Infinity", "-Infinity") or name == "zk_peer_state"
 
 
@@ -288,7 +288,7 @@ def parse_zookeeper_cons(text: str) -> Parsed[list[Connection]]:
     for line, stripped in scan.complete_lines(reject_truncated=False):
         if connection := _CONNECTION.fullmatch(line.text.rstrip()):
             connections.append(_parse_connection(*connection.groups()))
-        elif _CLIENT_ERROR.match(line.text):
+        elif _NC_OR_SHELL_ERROR.match(line.text):
             scan.note_error(stripped)
         else:
             scan.reject(line)

@@ -11,7 +11,6 @@ from ..parsing.lines import Scan, nonblank
 from ..parsing.parsed import Parsed
 from .four_letter_words import Connection, Status
 
-# Four-letter words count as received but are not part of the average, so a few new requests prove nothing.
 _MIN_NEW_REQUESTS = 30
 
 
@@ -27,34 +26,35 @@ def parse_timed_request(text: str) -> Parsed[int | None]:
     return scan.result(milliseconds, understood=milliseconds is not None)
 
 
-def estimate(timed_ms: int | None, connections: list[Connection], first: Status | None, second: Status | None) -> int | None:
+def estimate(test_request_ms: int | None, connections: list[Connection], first: Status | None, second: Status | None) -> int | None:
     """Estimate a ZooKeeper server's current latency in milliseconds, or return None if there is no data.
 
     The estimate is the duration of the collector's test request or, failing that, the median latency of the clients' latest requests. If
     two samples of `srvr` prove a higher mean latency, that is returned instead.
 
     Args:
-        timed_ms: The duration of the test request; None if it was not measured.
+        test_request_ms: The duration of the test request; None if it was not measured.
         connections: The server's client connections.
         first: The earlier sample of `srvr`, if any.
         second: The later sample, if any.
     """
-    latest_ms = [connection["latency_last_ms"] for connection in connections if connection["latency_last_ms"] is not None]
-    measured_ms = timed_ms
-    if timed_ms is None and latest_ms:
-        measured_ms = median_low(latest_ms)
-    lower_bound_ms = _min_latency_between(first, second, must_rise=timed_ms is not None) if first and second else None
+    client_latencies_ms = [connection["latency_last_ms"] for connection in connections if connection["latency_last_ms"] is not None]
+    measured_ms = test_request_ms
+    if test_request_ms is None and client_latencies_ms:
+        measured_ms = median_low(client_latencies_ms)
+    # A direct measurement is only overruled if the server's mean latency rose between the samples.
+    lower_bound_ms = _min_latency_between(first, second, require_rising_mean=test_request_ms is not None) if first and second else None
     return max((value for value in (measured_ms, lower_bound_ms) if value is not None), default=None)
 
 
-def _min_latency_between(first: Status, second: Status, must_rise: bool) -> int | None:
+def _min_latency_between(first: Status, second: Status, require_rising_mean: bool) -> int | None:
     """Return a lower bound on the mean latency between two samples of `srvr`, in ms; None if they prove no delay.
 
     Each sample has the request count and the average latency since the server started. Their product is the total time spent on requests,
     and its increase is due to the new requests.
 
     Args:
-        must_rise: Return None unless the average has risen. It stays the same on an idle server that only monitoring talks to.
+        require_rising_mean: Return None unless the average has risen. It stays the same on an idle server that only monitoring talks to.
     """
     old_mean = first["latency_ms"]["avg"] if first["latency_ms"] else None
     new_mean = second["latency_ms"]["avg"] if second["latency_ms"] else None
@@ -63,8 +63,9 @@ def _min_latency_between(first: Status, second: Status, must_rise: bool) -> int 
         return None
     new_requests = new_count - old_count
     if new_requests < _MIN_NEW_REQUESTS:
+        # So few may all be four-letter words, which count as received but are not part of the average.
         return None
-    if must_rise and new_mean <= old_mean:
+    if require_rising_mean and new_mean <= old_mean:
         return None
     # ZooKeeper 3.4 truncates the average, so each earlier request may have taken up to 1 ms more.
     added_ms = new_mean * new_count - (old_mean + 1) * old_count

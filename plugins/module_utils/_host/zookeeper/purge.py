@@ -30,7 +30,8 @@ def effect_of(interval: str | None, version: str | None) -> Purge | None:
     match = re.fullmatch(r"([+-]?[0-9]{1,10})(ms|[smhd])?", interval.lower())
     if match is None:
         return None
-    interval_ms = int(match[1]) * _UNITS_MS[match[2] or "h"]
+    amount, unit = match.groups()
+    interval_ms = int(amount) * _UNITS_MS[unit or "h"]
     if interval_ms <= 0:
         return "off"
     is_positive_as_int32 = 0 < interval_ms % 2**32 < 2**31

@@ -36,7 +36,7 @@ class Config(TypedDict):
     purge_interval: Annotated[str | None, "autopurge.purgeInterval, in hours unless it has a unit; null if not set."]
 
 
-_SERVER = re.compile(r"server\.([0-9]{1,9})")
+_SERVER_SETTING_NAME = re.compile(r"server\.([0-9]{1,9})")
 _KNOWN_SETTINGS = frozenset(
     "clientPort secureClientPort dataDir dataLogDir tickTime initLimit syncLimit maxClientCnxns minSessionTimeout maxSessionTimeout"
     " serverId dataDirSize dataLogSize dynamicConfigFile autopurge.purgeInterval autopurge.snapRetainCount 4lw.commands.whitelist"
@@ -44,7 +44,7 @@ _KNOWN_SETTINGS = frozenset(
 )
 # Settings that make clients authenticate. Each can also be set as a Java system property, with the prefix "zookeeper.".
 AUTHENTICATION_SWITCHES = ("sessionRequireClientSASLAuth", "enforce.auth.enabled")
-_PLAIN, _TLS = 1, 2  # indexes of the client ports among the semicolon-separated fields of a server.N line
+_PLAIN_PORT_FIELD, _TLS_PORT_FIELD = 1, 2  # indexes of the client ports among the semicolon-separated fields of a server.N line
 _SETTING = re.compile(r"(\w[\w.\-]*)(?:\s*[=:]\s*|\s+|$)(.*)")
 
 
@@ -61,8 +61,8 @@ def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
     config = Config(
         servers=_parse_servers(settings),
         my_id=my_id,
-        client_port=maybe_integer(settings.get("clientPort", "")) or _client_port(settings, _PLAIN, my_id),
-        secure_client_port=maybe_integer(settings.get("secureClientPort", "")) or _client_port(settings, _TLS, my_id),
+        client_port=maybe_integer(settings.get("clientPort", "")) or _client_port_from_server_lines(settings, _PLAIN_PORT_FIELD, my_id),
+        secure_client_port=maybe_integer(settings.get("secureClientPort", "")) or _client_port_from_server_lines(settings, _TLS_PORT_FIELD, my_id),
         requires_authentication=any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
         data_dir=settings.get("dataDir"),
         data_log_dir=settings.get("dataLogDir"),
@@ -75,8 +75,8 @@ def parse_my_id(text: str) -> Parsed[int | None]:
     """Parse the myid file, which holds the server's ID in the ensemble; the value is None unless it is an integer."""
     number = maybe_integer(strip_ansi(text).strip())
     if number is None:
-        return outcome(text, None, False, [unparsed_line(line) for line, _stripped in nonblank(text)])
-    return outcome(text, number, True, [])
+        return outcome(text, None, understood=False, unparsed=[unparsed_line(line) for line, _stripped in nonblank(text)])
+    return outcome(text, number, understood=True, unparsed=[])
 
 
 def read_settings(scan: Scan) -> dict[str, str]:
@@ -88,21 +88,21 @@ def read_settings(scan: Scan) -> dict[str, str]:
         The values by setting name; empty if the text does not look like a ZooKeeper configuration.
     """
     settings: dict[str, str] = {}
-    continued: list[str] = []
+    continued_lines: list[str] = []
     for line in lines(scan.text):
         stripped = line.text.strip()
         is_blank_or_comment = not stripped or stripped[0] in "#!"
-        if is_blank_or_comment and not continued:
+        if is_blank_or_comment and not continued_lines:
             continue
         if line.text.endswith("\\"):
-            continued.append(line.text[:-1].strip())
+            continued_lines.append(line.text[:-1].strip())
             continue
-        if not _add_setting(settings, "".join(continued) + stripped):
+        if not _add_setting(settings, "".join(continued_lines) + stripped):
             scan.reject(line)
-        continued = []
-    scan.truncated = bool(continued)
+        continued_lines = []
+    scan.truncated = bool(continued_lines)
     # Any two words look like a setting, so at least one must be recognisably ZooKeeper's.
-    if not any(name in _KNOWN_SETTINGS or _SERVER.fullmatch(name) for name in settings):
+    if not any(name in _KNOWN_SETTINGS or _SERVER_SETTING_NAME.fullmatch(name) for name in settings):
         scan.reject_all()
         return {}
     return settings
@@ -114,7 +114,7 @@ def _add_setting(settings: dict[str, str], line: str) -> bool:
     if setting is None:
         return False
     name, value = setting.groups()
-    if _SERVER.fullmatch(name) and _parse_server(0, value) is None:
+    if _SERVER_SETTING_NAME.fullmatch(name) and _parse_server(number=0, value=value) is None:  # any number will do for checking the syntax
         return False
     settings[name] = value
     return True
@@ -124,7 +124,7 @@ def _parse_servers(settings: dict[str, str]) -> list[Server] | None:
     """Return the ensemble's servers sorted by ID, or None if they are listed in a dynamic configuration file instead."""
     servers = []
     for name, value in settings.items():
-        server_name = _SERVER.fullmatch(name)
+        server_name = _SERVER_SETTING_NAME.fullmatch(name)
         server = _parse_server(int(server_name.group(1)), value) if server_name else None
         if server is not None:
             servers.append(server)
@@ -153,17 +153,17 @@ def _parse_server(number: int, value: str) -> Server | None:
     }
 
 
-def _client_port(settings: dict[str, str], position: int, my_id: int | None) -> int | None:
+def _client_port_from_server_lines(settings: dict[str, str], position: int, my_id: int | None) -> int | None:
     """Return the plain or TLS client port from the server.N lines, or None if it is missing or ambiguous.
 
     A line can end with ``;[address:]plain``, and since 3.10 with ``;[[address:]plain];[address:]tls``. The line of server `my_id` is used
     if it exists. Otherwise all lines that have the port must agree.
 
     Args:
-        position: _PLAIN or _TLS.
+        position: The semicolon-separated field to read: 1 for the plain port, or 2 for the TLS port.
     """
     own_line = settings.get(f"server.{my_id}")
-    server_lines = [own_line] if own_line else [value for name, value in settings.items() if _SERVER.fullmatch(name)]
+    server_lines = [own_line] if own_line else [value for name, value in settings.items() if _SERVER_SETTING_NAME.fullmatch(name)]
     endpoints = (line.split(";")[position] for line in server_lines if line.count(";") >= position)
     ports = {endpoint.rpartition(":")[2].strip() for endpoint in endpoints}
     return maybe_integer(ports.pop()) if len(ports) == 1 else None

@@ -42,12 +42,12 @@ _HEADER_BYTES = 16
 
 
 def parse(text: str) -> Parsed[list[Node]]:
-    """Parse the hex dump into a Node for each requested path that got a reply; empty if the server refused the session."""
+    """Parse a hex dump of ZooKeeper's getChildren replies into one Node per answered path; empty if it granted no session."""
     scan = Scan(text)
     paths, stream = _read_dump(scan)
-    messages, rest = _split_messages(stream)
+    messages, rest = _split_length_prefixed(stream)
     # The first message grants the session. Each later one starts with the number of its request, counted from 1.
-    replies = {_int_at(reply, 0): reply for reply in messages[1:]}
+    replies = {_int32_at(reply, 0): reply for reply in messages[1:]}
     nodes = [_decode_reply(path, replies[request]) for request, path in enumerate(paths, 1) if request in replies]
     if paths and not messages and not scan.unparsed:
         scan.note_error("the server granted no session")
@@ -70,13 +70,13 @@ def _read_dump(scan: Scan) -> tuple[list[str], bytes]:
     return paths, bytes.fromhex("".join(hex_bytes))
 
 
-def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
-    """Split a stream of length-prefixed messages, and return the complete messages and the leftover bytes."""
+def _split_length_prefixed(stream: bytes) -> tuple[list[bytes], bytes]:
+    """Split a stream of messages or strings that each follow a 4-byte length, and return the complete ones and the leftover bytes."""
     messages: list[bytes] = []
     offset = 0
     while offset + _INT_BYTES <= len(stream):
         start = offset + _INT_BYTES
-        end = start + _int_at(stream, offset)
+        end = start + _int32_at(stream, offset)
         if not start <= end <= len(stream):
             break
         messages.append(stream[start:end])
@@ -86,7 +86,7 @@ def _split_messages(stream: bytes) -> tuple[list[bytes], bytes]:
 
 def _decode_reply(path: str, reply: bytes) -> Node:
     """Decode the getChildren reply for a path. After any error but "no node", it is unknown whether the node exists."""
-    error = _int_at(reply, _ERROR_OFFSET) if len(reply) >= _HEADER_BYTES else None
+    error = _int32_at(reply, _ERROR_OFFSET) if len(reply) >= _HEADER_BYTES else None
     if error == _OK:
         return Node(path=path, exists=True, children=_decode_children(reply[_HEADER_BYTES:]), error=None)
     if error == _NO_NODE:
@@ -98,13 +98,12 @@ def _decode_children(vector: bytes) -> list[str] | None:
     """Decode a serialised vector of strings (a count, then the strings) into sorted names; None if it is truncated."""
     if len(vector) < _INT_BYTES:
         return None
-    count = max(_int_at(vector, 0), 0)
-    # Strings are framed like messages.
-    names, _rest = _split_messages(vector[_INT_BYTES:])
+    count = max(_int32_at(vector, offset=0), 0)  # a null vector has the count -1
+    names, _rest = _split_length_prefixed(vector[_INT_BYTES:])
     if len(names) < count:
         return None
     return sorted(name.decode("utf-8", "replace") for name in names[:count])
 
 
-def _int_at(data: bytes, offset: int) -> int:
+def _int32_at(data: bytes, offset: int) -> int:
     return int.from_bytes(data[offset : offset + _INT_BYTES], "big", signed=True)

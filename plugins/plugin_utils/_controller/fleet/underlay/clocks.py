@@ -10,7 +10,7 @@ from typing import Annotated
 
 from msgspec import Struct
 
-from .....module_utils._host.underlay.clock import Clock, is_own_clock
+from .....module_utils._host.underlay.clock import Clock, is_local_clock_driver
 from ..builders import fleet_fact
 from ..entry import Built, HostEntry, about
 from ..hosts import Host
@@ -92,4 +92,4 @@ def _is_free_running(clock: Clock) -> bool:
     """Return whether the time daemon is known to be unsynchronised, with no source other than the local clock."""
     if clock["synced"] is not False or clock["sources"] is None:
         return False
-    return all(is_own_clock(source["name"]) for source in clock["sources"])
+    return all(is_local_clock_driver(source["name"]) for source in clock["sources"])

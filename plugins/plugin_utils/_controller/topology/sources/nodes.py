@@ -78,18 +78,18 @@ class NodeSource:
 
     def received_all(self, *kinds: str) -> bool:
         """Return whether the snapshot has as many nodes of each of these kinds as its header announces, so that none were cut off."""
-        return all(kind in self.tree.listed and len(self.nodes(kind)) >= self.tree.listed[kind] for kind in kinds)
+        return all(kind in self.tree.node_counts and len(self.nodes(kind)) >= self.tree.node_counts[kind] for kind in kinds)
 
     def requested_all(self, kind: str) -> bool:
-        """Return whether every node of this kind was requested. A partial snapshot (`tree.part`) requests only some kinds in full."""
-        return self.tree.part is None or kind in self.tree.part.whole
+        """Return whether every node of this kind was requested. A partial snapshot requests only some kinds in full."""
+        return self.tree.partial_scope is None or kind in self.tree.partial_scope.complete_kinds
 
     def is_absent(self, kind: str, uuid: str) -> bool:
         """Return whether a node that is missing from the snapshot is known not to exist in ZooKeeper.
 
         The node must have been requested, no nodes of its kind may have been cut off, and it must not have changed during the read.
         """
-        was_looked_for = self.requested_all(kind) or (self.tree.part is not None and uuid in self.tree.part.absent)
+        was_looked_for = self.requested_all(kind) or (self.tree.partial_scope is not None and uuid in self.tree.partial_scope.absent_ids)
         return was_looked_for and self.received_all(kind) and uuid not in self.topology.changing
 
     # Decoding
@@ -136,8 +136,8 @@ class NodeSource:
         objects = {uuid_of(node): self.try_decode(kind, node, convert) for node in self.nodes(kind)}
         catalog.fill((entry for entry in objects.values() if entry and not is_test_object(entry)), is_whole=self.requested_all(kind))
         catalog.malformed = {uuid for uuid, entry in objects.items() if entry is None}
-        if self.tree.part:
-            catalog.absent = self.tree.part.absent
+        if self.tree.partial_scope:
+            catalog.absent = self.tree.partial_scope.absent_ids
 
     def fill_children(
         self,

@@ -47,9 +47,9 @@ def read(evidence: Evidence) -> Topology | None:
     snapshot_info = _snapshot_info(tree)
     if snapshot_info.unread:
         evidence.note_gap(f"{snapshot_info.unread:,} of ZooKeeper's {snapshot_info.nodes:,} nodes were not read")
-    if tree.part:
+    if tree.partial_scope:
         evidence.note_gap("only the part that one question needs was read")
-    if snapshot_info.unread or tree.part:
+    if snapshot_info.unread or tree.partial_scope:
         evidence.incomplete_commands.add(COMMAND)
     return _build_topology(tree, evidence.stdout(COMMAND))
 
@@ -77,7 +77,7 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
         text: The output from which `tree` was parsed. It is needed only if the tree has a history.
     """
     snapshot_info = _snapshot_info(tree)
-    topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing), is_partial_read=bool(tree.part))
+    topology = Topology(Origin("nsdb", snapshot_info), changing=frozenset(tree.changing_ids), is_partial_read=bool(tree.partial_scope))
     topology.overlaps_writes = tree.overlaps_writes
     for change, written_s in _changes(tree):
         topology.write_times_s.setdefault(change.id, written_s)
@@ -85,7 +85,7 @@ def _build_topology(tree: nsdb_nodes.Tree, text: str = "") -> Topology:
             topology.neutron_copy_ages_s[change.id] = change.age_s
         else:
             topology.changes.append(change)
-    topology.searched_names = tree.part.names if tree.part else ()
+    topology.searched_names = tree.partial_scope.searched_names if tree.partial_scope else ()
     topology.broken += _undecodable(tree)
     topology.origin.is_legacy_nsdb = tree.generation == "legacy"
     source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
@@ -130,8 +130,8 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
 
 def _snapshot_info(tree: nsdb_nodes.Tree) -> SnapshotInfo:
     """Summarise a snapshot: its ZooKeeper server, how many nodes its header announces, and how many of those are missing."""
-    unread = sum(max(0, count - len(tree.nodes.get(kind, ()))) for kind, count in tree.listed.items())
-    return SnapshotInfo(tree.server, tree.mode, sum(tree.listed.values()), unread)
+    unread = sum(max(0, count - len(tree.nodes.get(kind, ()))) for kind, count in tree.node_counts.items())
+    return SnapshotInfo(tree.server, tree.mode, sum(tree.node_counts.values()), unread)
 
 
 def _undecodable(tree: nsdb_nodes.Tree) -> list[BrokenObject]:

@@ -156,11 +156,11 @@ class V5Source(NodeSource):
         """Mark the port lists that are complete even though the snapshot is partial.
 
         A partial snapshot lacks most ports, so Topology.link() has marked every list as incomplete. However, it has all ports of the
-        devices in `part.opened`, and the router ports of each of its bridges.
+        devices in `tree.partial_scope.devices_with_all_ports`, and the router ports of each of its bridges.
         """
-        if self.tree.part is None or not self.topology.ports.was_read:
+        if self.tree.partial_scope is None or not self.topology.ports.was_read:
             return
-        for device in map(self.topology.device, self.tree.part.opened):
+        for device in map(self.topology.device, self.tree.partial_scope.devices_with_all_ports):
             device.ports.fill(device.ports.known, is_whole=True)
         for bridge in self.topology.bridges.values():
             bridge.router_ports.fill(bridge.router_ports.known, is_whole=True)

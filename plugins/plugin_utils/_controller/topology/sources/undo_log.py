@@ -95,8 +95,8 @@ class _WorkingCopy:
         changed = {}
         for kind, by_identity in self._by_kind.items():
             changed[kind] = [node for identity in sorted(by_identity) for node in by_identity[identity]]
-        listed = self._tree.listed | {kind: len(nodes) for kind, nodes in changed.items()}
-        return self._tree._replace(nodes=self._tree.nodes | changed | {"changes": []}, listed=listed, history=None)
+        listed = self._tree.node_counts | {kind: len(nodes) for kind, nodes in changed.items()}
+        return self._tree._replace(nodes=self._tree.nodes | changed | {"changes": []}, node_counts=listed, history=None)
 
 
 def transactions(tree: Tree) -> tuple[Span, list[Transaction]] | None:
