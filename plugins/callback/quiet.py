@@ -253,7 +253,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._print(_progress_line(t("progress.collecting"), len(self._pending_hosts), deadline))
         if playbook.diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._handle_sigint)
-        self._progress = Progress(len(self._pending_hosts), round_info["watch_s"] or round_info["deadline_s"], watches=bool(round_info["watch_s"]))
+        self._progress = Progress(
+            len(self._pending_hosts), round_info["watch_s"] or round_info["deadline_s"], watches=bool(round_info["watch_s"])
+        )
 
     def _release_sigint(self) -> None:
         """Restore Ansible's own Ctrl-C handler, if ours is installed."""

@@ -124,7 +124,7 @@ datapath:
         lost: {description: Number of packets lost before they reached the agent in that time., type: int}
         misses: {description: Number of packets that matched no flow in that time., type: int}
         lost_ratio: {description: Lost upcalls as a share of flow misses (0 to 1); 0 without misses., type: float}
-        flows: {description: Number of change in the number of installed flows., type: int}
+        flows: {description: The change in the number of installed flows., type: int}
         sent_packets: {description: Number of packets that all ports sent in that time; null if ports came or went., type: int}
     samples:
       description: When the counters and flows were read.
@@ -214,7 +214,7 @@ tunnels:
       contains:
         address: {description: Tunnel address of the peer., type: str}
         key: {description: 'The tunnel key, which identifies a virtual port.', type: int}
-        packets: {description: 'Number of packets, at least.', type: int}
+        packets: {description: Number of dropped packets; a lower bound., type: int}
   sample:
     flows: 0
     seconds: null

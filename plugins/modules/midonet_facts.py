@@ -342,8 +342,7 @@ ansible_facts:
             active: {description: 'The active member, in modes that have one.', type: str}
             aggregator: {description: '802.3ad: the aggregator in use.', type: int}
             partner_mac: {description: '802.3ad: the switch''s MAC address; zeros if there is no partner.', type: str}
-            min_links: {description: 'Number of 802.3ad: the bond is down while fewer members than this have a link.',
-              type: int}
+            min_links: {description: Number of members that must have a link for an 802.3ad bond to be up., type: int}
             members:
               description: Its members.
               type: list
@@ -486,7 +485,7 @@ ansible_facts:
               elements: dict
               contains:
                 counter: {description: 'The kernel''s name of the counter, as nstat prints it.', type: str}
-                dropped: {description: Number of its increase between the samples., type: int}
+                dropped: {description: The counter's increase between the samples., type: int}
                 passed: {description: Number of packets of the same protocol and direction that were not discarded in
                     that time., type: int}
             carrier_changes:
@@ -849,7 +848,7 @@ ansible_facts:
           description: A sample of the flows that enter at local ports.
           type: dict
           contains:
-            installed: {description: Number of all flows of the datapath., type: int}
+            installed: {description: Total number of flows in the datapath., type: int}
             flows:
               description: One flow for each sampled conversation.
               type: list
@@ -1081,8 +1080,8 @@ ansible_facts:
                 answered: {description: 'The connections that were answered, by source port or ping identifier.', type: list,
                   elements: int}
                 lost: {description: The connections that were not answered., type: list, elements: int}
-                is_erratic: {description: 'Whether when the connections were repeated after a loss, many of them had the
-                    opposite result.', type: bool}
+                is_erratic: {description: Whether many connections had the opposite result when they were repeated after
+                    a loss., type: bool}
             uplinks:
               description: The connections of the gateway test that were seen on the host's uplinks.
               type: list

@@ -106,7 +106,7 @@ probes:
       contains:
         link: {description: The interface., type: str}
         sent: {description: Number of requests sent., type: int}
-        received: {description: Number of answers., type: int}
+        received: {description: Number of ARP replies., type: int}
         macs: {description: MAC addresses that replied. More than one indicates a duplicate address., type: list, elements: str}
         peer: {description: The peer's address., type: str}
     paths:

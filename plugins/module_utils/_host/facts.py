@@ -216,7 +216,9 @@ def _may_have_subsystem(subsystem: Subsystem, outputs: Outputs, host: Mapping[st
 
 def _collection_status(evidence: Evidence, state: State, reason: str, crash: str | None = None) -> CollectionStatus:
     """Return a subsystem's collection status, including which commands its builder read and which of them were incomplete."""
-    return _cached_status(state, reason, frozenset(evidence.command_ids), frozenset(evidence.incomplete_commands), evidence.unparsed_line_count, crash)
+    return _cached_status(
+        state, reason, frozenset(evidence.command_ids), frozenset(evidence.incomplete_commands), evidence.unparsed_line_count, crash
+    )
 
 
 @lru_cache(maxsize=512)
@@ -227,7 +229,9 @@ def _cached_status(
 
     The status is the same on most hosts, so they share one object.
     """
-    return CollectionStatus(state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(incomplete_commands), unread=unparsed_line_count, crash=crash)
+    return CollectionStatus(
+        state=state, reason=reason, evidence=sorted(command_ids), cut=sorted(incomplete_commands), unread=unparsed_line_count, crash=crash
+    )
 
 
 def _collection_failure(host: Mapping[str, Any]) -> str:

@@ -290,7 +290,9 @@ def _read_probe(evidence: Evidence, server: _Server, config: Config | None) -> _
     (`responds` is None) if the output is unusable, or if a refused connection may only mean that the API listens elsewhere.
     """
     no_response_reason = daemons.no_response_reason(evidence, _ANONYMOUS_REQUEST)
-    all_requests_timed_out = evidence.timed_out(_ANONYMOUS_REQUEST) and evidence.timed_out(LISTS) and not evidence.stdout(_ANONYMOUS_REQUEST).strip()
+    all_requests_timed_out = (
+        evidence.timed_out(_ANONYMOUS_REQUEST) and evidence.timed_out(LISTS) and not evidence.stdout(_ANONYMOUS_REQUEST).strip()
+    )
     if server.running and all_requests_timed_out:
         no_response_reason = "timeout"
     if no_response_reason is None:

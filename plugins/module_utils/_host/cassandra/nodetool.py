@@ -262,7 +262,13 @@ class Pools(TypedDict):
 
 _POOL_HEADING = re.compile(r"Pool Name +(.*Active.*Pending.*)")
 _COLUMN_TITLE = re.compile(r"All time blocked|\S+")
-_POOL_COLUMN_BY_FIELD = {"active": "Active", "pending": "Pending", "completed": "Completed", "blocked": "Blocked", "blocked_ever": "All time blocked"}
+_POOL_COLUMN_BY_FIELD = {
+    "active": "Active",
+    "pending": "Pending",
+    "completed": "Completed",
+    "blocked": "Blocked",
+    "blocked_ever": "All time blocked",
+}
 _DROP_HEADING = re.compile(r"Message type +Dropped(?: .*)?")
 _DROPPED_ROW = re.compile(r"(\S{1,100}) +([0-9]{1,18})(?:(?: +(?:-?[0-9.]{1,20}|N/A|NaN)){1,8})?")
 

@@ -10,7 +10,7 @@ from __future__ import absolute_import, division, print_function
 
 import re
 
-from .layouts import LAYOUT_2015, LAYOUT_5X, LAYOUT_2014
+from .layouts import LAYOUT_5X, LAYOUT_2014, LAYOUT_2015
 from .totals import Row
 
 __metaclass__ = type

@@ -14,7 +14,7 @@ from collections import defaultdict
 from . import chunks, flow_parser, layouts
 from .flow_fields import FlowEndpoints, flow_to_row
 from .line_reader import Reader, UnknownLines
-from .totals import Tally, LargestFlows
+from .totals import LargestFlows, Tally
 
 __metaclass__ = type
 

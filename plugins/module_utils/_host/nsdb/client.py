@@ -76,7 +76,9 @@ _ZOOKEEPER_PORT = 2181
 _EVENTS: dict[str, SessionEvent] = {"CONNECT": "connected", "DISCONNECT": "disconnected", "CONN_EXPIRE": "expired"}
 
 
-@subsystem("nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOG_COMMANDS], groups=["compute", "gateway", "api"])
+@subsystem(
+    "nsdb", [_SESSIONS, _ZOOKEEPER_CONNECT, _CASSANDRA_CONNECT, _REMOTE_PROBES, *_LOG_COMMANDS], groups=["compute", "gateway", "api"]
+)
 def build(evidence: Evidence) -> Nsdb:
     """Build the host's NSDB facts: open ZooKeeper sessions, results of connection tests, and logged session events.
 

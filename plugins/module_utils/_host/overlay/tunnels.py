@@ -215,7 +215,9 @@ def _totals_delta(before: Totals, after: Totals, first_sample_ms: int) -> Delta:
     idle_before_s = _idle_s(before, first_sample_ms)
     if not _was_used(before, after):
         active = False if no_total_fell else None
-        return Delta(active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=no_total_fell, idle_before_s=idle_before_s)
+        return Delta(
+            active=active, packets=0, bytes=0, large_packets=0, dropped_packets=0, intact=no_total_fell, idle_before_s=idle_before_s
+        )
     new_bytes = max(0, after["bytes"] - before["bytes"])
     more_large_packets = max(0, after["large_packets"] - before["large_packets"])
     return Delta(

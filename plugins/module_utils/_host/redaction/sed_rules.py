@@ -43,7 +43,9 @@ def _assignment_rules() -> str:
 
     If the key contains a keyword such as "passw", the whole rest of the line is the secret.
     """
-    rules = [rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_MARK_GROUP_2}/{_STOP_IF_MATCHED}" for name in _SECRET_NAMES]
+    rules = [
+        rf"s/^\([[:blank:]#;\"']*{_NAME}{name}{_EQUALS}\)\([^[:blank:]].*\)$/\1{_MARK_GROUP_2}/{_STOP_IF_MATCHED}" for name in _SECRET_NAMES
+    ]
     return "\n".join([*rules, _URL_PASSWORD_RULE])
 
 

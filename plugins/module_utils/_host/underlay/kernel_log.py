@@ -148,7 +148,12 @@ def parse(text: str) -> Parsed[Log]:
         if not reader.read(line, stripped):
             scan.reject(line)
     now_s = float(reader.host_clock.epoch_s) if reader.host_clock else None
-    log = Log(now_s=now_s, lines=reader.message_count, events=reader.known_messages[-_MAX_EVENTS:], unlisted=reader.unknown_messages[-_MAX_EVENTS:])
+    log = Log(
+        now_s=now_s,
+        lines=reader.message_count,
+        events=reader.known_messages[-_MAX_EVENTS:],
+        unlisted=reader.unknown_messages[-_MAX_EVENTS:],
+    )
     return scan.result(log, understood=bool(reader.message_count or reader.host_clock or reader.has_journal_notice))
 
 

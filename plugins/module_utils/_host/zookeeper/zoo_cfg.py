@@ -62,7 +62,8 @@ def parse_config(text: str, my_id: int | None = None) -> Parsed[Config]:
         servers=_parse_servers(settings),
         my_id=my_id,
         client_port=maybe_integer(settings.get("clientPort", "")) or _client_port_from_server_lines(settings, _PLAIN_PORT_FIELD, my_id),
-        secure_client_port=maybe_integer(settings.get("secureClientPort", "")) or _client_port_from_server_lines(settings, _TLS_PORT_FIELD, my_id),
+        secure_client_port=maybe_integer(settings.get("secureClientPort", ""))
+        or _client_port_from_server_lines(settings, _TLS_PORT_FIELD, my_id),
         requires_authentication=any(settings.get(name, "").lower() == "true" for name in AUTHENTICATION_SWITCHES),
         data_dir=settings.get("dataDir"),
         data_log_dir=settings.get("dataLogDir"),

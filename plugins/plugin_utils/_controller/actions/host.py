@@ -30,7 +30,7 @@ from ..run.options import HostOptions
 from ..texts import t
 from . import auth_failures, display, neutron, nsdb_call
 from .base import BaseAction
-from .transport import NoUsableOutput, NotReached, Transport
+from .transport import NotReached, NoUsableOutput, Transport
 
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
 _RUN_KEY = secrets.token_bytes(32)

@@ -150,7 +150,9 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
     def read(only_for: Sequence[UserQuery]) -> QueryFacts | str:
         """Read the part of the topology that these queries need, or all of it if there are none."""
         query = InfoQuery(
-            ("topology",), excluded_commands=_UNNEEDED_COMMANDS, user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for)
+            ("topology",),
+            excluded_commands=_UNNEEDED_COMMANDS,
+            user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for),
         )
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:

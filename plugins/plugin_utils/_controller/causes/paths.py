@@ -67,7 +67,9 @@ def _server_group(server: str, failures: Sequence[Finding], reached_by: set[str]
         clients = hosts_of(failures)
         label_value = distinguishing_label(clients, clients | reached_by, labels)
         if label_value:
-            return FindingGroup(tuple(failures), grouped_by="path", in_common=t("title.between", one=label_value, other=server), hosts=(server,))
+            return FindingGroup(
+                tuple(failures), grouped_by="path", in_common=t("title.between", one=label_value, other=server), hosts=(server,)
+            )
     return FindingGroup(tuple(failures), grouped_by="server", in_common=server, hosts=(server,))
 
 
@@ -170,7 +172,9 @@ def _group_by_boundary(roots: list[Finding], failed_by_pair: Mapping[Pair, bool]
                 continue  # one host is in every failed pair, so suspect that host rather than its kernel or version
             far_side = other_side(value, members)
             where = t("title.between", one=value, other=far_side)
-            groups.append(FindingGroup(tuple(crossing), grouped_by="path", in_common=where, hosts=tuple(sorted(inside)), sides=(value, far_side)))
+            groups.append(
+                FindingGroup(tuple(crossing), grouped_by="path", in_common=where, hosts=tuple(sorted(inside)), sides=(value, far_side))
+            )
             remaining = without(remaining, crossing)
     return groups, remaining
 

@@ -27,7 +27,7 @@ from . import titles
 from .conditions import confirm_host_down, find_witnesses
 from .edges import Edges
 from .finding_index import FAILED, FindingIndex, UnreportedLookup, is_historic
-from .graph import Graph, sorted_failures, finding_sort_key
+from .graph import Graph, finding_sort_key, sorted_failures
 from .grouping import group_by_suspects, group_roots, is_widespread
 from .groups import FindingGroup, findings_of, merge, without
 from .joins import ports_of
@@ -350,7 +350,9 @@ class _Analysis:
         nodes = tuple(self.node_by_root_id[id(root)] for root in group.findings)
         if nodes not in self._symptom_cache:
             effects = self.graph.symptoms_of(nodes)
-            self._symptom_cache[nodes] = tuple(Symptom(self.nodes[effect.node], effect.edge.cause, effect.edge.because) for effect in effects)
+            self._symptom_cache[nodes] = tuple(
+                Symptom(self.nodes[effect.node], effect.edge.cause, effect.edge.because) for effect in effects
+            )
         return self._symptom_cache[nodes]
 
     def _suspects_of(self, group: FindingGroup) -> list[PossibleCause]:

@@ -63,7 +63,9 @@ def _links_from_unevaluated(
     if not unrefuted:
         return
     effects = (root for root in roots if all_hold(edge.on_effect, root, index))
-    yield from _pairs_sharing_join_key(edge, unrefuted, effects, index, ruled_out=passing.keys_where_effect_passed(edge) if edge.always else ())
+    yield from _pairs_sharing_join_key(
+        edge, unrefuted, effects, index, ruled_out=passing.keys_where_effect_passed(edge) if edge.always else ()
+    )
 
 
 def _links_to_incomplete_roots(

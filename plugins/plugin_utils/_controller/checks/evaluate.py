@@ -341,7 +341,9 @@ def _escalate(findings: Sequence[Finding], unreported: Iterable[Verdict]) -> Non
 
 def crash_finding(check: Check, host: str, error: Exception) -> Finding:
     """Return a finding with status error for a check that raised an exception. `host` is empty for the whole fleet."""
-    return Finding(check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.assertion, reason=_crash_reason(error))
+    return Finding(
+        check.id, Subject(check.definition.subject.kind, host), "error", check.layer, check.assertion, reason=_crash_reason(error)
+    )
 
 
 def _build_finding(verdict: Verdict) -> Finding:

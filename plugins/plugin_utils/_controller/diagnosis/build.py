@@ -100,7 +100,9 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "causes": failed_causes,
         "unconfirmed": list(map(finding_dict, _sorted_findings(inputs.unconfirmed))),
         "warnings": _warning_groups(index, inputs),
-        "unexplained": [{**_message_entry(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained_messages],
+        "unexplained": [
+            {**_message_entry(message), "waiver": waiver_for(message[0], inputs.today)} for message in inputs.unexplained_messages
+        ],
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived_causes],
         "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
@@ -740,7 +742,9 @@ def _next_steps(
             break
     has_idle_tunnels = any(function["name"] == "tunnels" and function["state"] == "configured" for function in functions)
     if not causes and has_idle_tunnels:
-        steps.append({"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"})
+        steps.append(
+            {"why": t("next.connectivity"), "do": f"ansible-playbook midonet.diagnostics.connectivity {inputs.connection_options}"}
+        )
     if not causes and {"api", "compute"} <= inputs.groups:
         steps.append({"why": t("next.trace"), "do": trace(inputs.connection_options)})
     return steps

@@ -151,8 +151,12 @@ class Functions:
         Findings are ignored if they involve an unresponsive host that a cause already reports and that nothing depends on.
         """
         undecided = (*self._findings_by_status.get("unknown", ()), *self._findings_by_status.get("error", ()))
-        relevant = (finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._is_on_relevant_host(function, finding))
-        return [finding for finding in relevant if self._dispensable_unresponsive_hosts.isdisjoint((finding.subject.host, finding.subject.peer))]
+        relevant = (
+            finding for finding in undecided if self._leaves_in_doubt(function, finding) and self._is_on_relevant_host(function, finding)
+        )
+        return [
+            finding for finding in relevant if self._dispensable_unresponsive_hosts.isdisjoint((finding.subject.host, finding.subject.peer))
+        ]
 
     def _assess_unaccounted_vms(self) -> _Assessment | None:
         """Return "unknown" for new connections if a VM may be running but is not shown to be plugged in or broken.
@@ -185,7 +189,11 @@ class Functions:
 
         One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway.
         """
-        evidence_by_check = {check: means for check, means in self._checks_observing_traffic(function).items() if self._inputs.passing_hosts_by_check.get(check)}
+        evidence_by_check = {
+            check: means
+            for check, means in self._checks_observing_traffic(function).items()
+            if self._inputs.passing_hosts_by_check.get(check)
+        }
         seen_on = self._hosts_providing[function].intersection(host for check in evidence_by_check for host in self._hosts_passing(check))
         seen_on -= self._impact.failing_hosts[function]
         is_seen = self._shows_every_gateway(evidence_by_check) if function == "outside" else bool(seen_on)
@@ -253,7 +261,9 @@ class Functions:
         if not missing_groups:
             return None
         state: FunctionState = "left_out" if inputs.run.is_limited else "unknown"
-        return _Assessment(state, t("function_detail.no_servers", group=missing_groups[0]), fix=t("function_fix.no_servers", group=missing_groups[0]))
+        return _Assessment(
+            state, t("function_detail.no_servers", group=missing_groups[0]), fix=t("function_fix.no_servers", group=missing_groups[0])
+        )
 
     def _assess_configured(self, function: Function) -> _Assessment:
         """Return "configured": the cloud function's prerequisites were checked, but no traffic showed it working.

@@ -240,7 +240,9 @@ class Impact(Struct, frozen=True, dict=True):
         """
         functions = self.functions_broken_by(failure)
         subject = failure.subject
-        may_lead_to_gateway = not _is_pair(subject) or any(self.redundancy_groups_of(end, "gateway") for end in (subject.host, subject.peer))
+        may_lead_to_gateway = not _is_pair(subject) or any(
+            self.redundancy_groups_of(end, "gateway") for end in (subject.host, subject.peer)
+        )
         return [*functions, "outside"] if "tunnels" in functions and may_lead_to_gateway else functions
 
     def _breaks_anything(self, finding: Finding) -> bool:

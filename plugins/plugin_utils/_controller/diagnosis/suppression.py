@@ -87,7 +87,9 @@ class Suppression(Struct, frozen=True, dict=True):
         unsuppressed = (finding for finding in findings if id(finding) not in suppressed_ids)
         return marked + self._ignored_waiver_notes(unsuppressed, rejections)
 
-    def _decide_acceptance(self, findings: Sequence[Finding], symptoms_of: SymptomLookup) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
+    def _decide_acceptance(
+        self, findings: Sequence[Finding], symptoms_of: SymptomLookup
+    ) -> tuple[dict[int, _SuppressionScope], dict[int, str]]:
         """Decide for each finding that a waiver or maintenance matches whether it can be suppressed along with its symptoms.
 
         Returns:
@@ -277,7 +279,9 @@ class Suppression(Struct, frozen=True, dict=True):
             is_accepted = involves_accepted_host and all(group.works_without(host) for group in groups)
             if not is_accepted:
                 return "service"
-        misleads_clients = self.impact.functions_broken_by(failure) and any(host in group.serving for group in groups if group.kind != "gateway")
+        misleads_clients = self.impact.functions_broken_by(failure) and any(
+            host in group.serving for group in groups if group.kind != "gateway"
+        )
         return "clients" if misleads_clients else ""
 
     # Reporting
@@ -319,7 +323,9 @@ class Suppression(Struct, frozen=True, dict=True):
 
         The text includes the remaining redundancy, and names the hosts on which the cloud may still depend.
         """
-        at_risk = (group for group in self.impact.redundancy_groups if not group.works_without(*self.hosts_in_maintenance, *self._waived_hosts))
+        at_risk = (
+            group for group in self.impact.redundancy_groups if not group.works_without(*self.hosts_in_maintenance, *self._waived_hosts)
+        )
         members_still_needed = {member for group in at_risk for member in group.members}
         for kind, hosts in (("planned", self.hosts_in_maintenance - self._waived_hosts), ("waived", self._waived_hosts)):
             if not hosts:

@@ -88,7 +88,9 @@ class Fleet(Struct, dict=True):
     @cached_property
     def test_hosts(self) -> dict[str, str]:
         """The names of the hosts in the connectivity test, by their first endpoint's address; empty without a test."""
-        tests = ((host.name, host.facts["connectivity"]) for host in self.agents if host.collection_state("connectivity") in ("known", "partial"))
+        tests = (
+            (host.name, host.facts["connectivity"]) for host in self.agents if host.collection_state("connectivity") in ("known", "partial")
+        )
         return {test["endpoints"][0]["address"]: name for name, test in tests if test}
 
     @property

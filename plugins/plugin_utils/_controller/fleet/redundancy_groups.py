@@ -99,7 +99,11 @@ def _attracts_traffic(fleet: Fleet, gateway: str, exit_ports: Sequence[Port]) ->
     Args:
         exit_ports: The gateway's virtual ports through which traffic leaves the cloud.
     """
-    usable = [port for port in exit_ports if port.active is not False and port.admin_up is not False and not fleet.is_agent_dead(port.host_id or "")]
+    usable = [
+        port
+        for port in exit_ports
+        if port.active is not False and port.admin_up is not False and not fleet.is_agent_dead(port.host_id or "")
+    ]
     if not usable:
         return False
     daemons = daemons_of(fleet.by_name[gateway])

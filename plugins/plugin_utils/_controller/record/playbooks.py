@@ -93,7 +93,12 @@ PLAYBOOKS = (
     Playbook("role", is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
     Playbook(
-        "gather", options=("handover", "slice", "dry_run"), collects=True, diagnoses=False, shows_progress=True, handover_file_pattern=r"plan\.tar\.gz"
+        "gather",
+        options=("handover", "slice", "dry_run"),
+        collects=True,
+        diagnoses=False,
+        shows_progress=True,
+        handover_file_pattern=r"plan\.tar\.gz",
     ),
     Playbook("merge", options=("handover",), collects=True, merges=True, handover_file_pattern=r"(plan|slice-[0-9a-f]+)\.tar\.gz"),
     Playbook("locate", options=("probe", "debug_minutes", "since"), vm_options=("vm",), skipped_commands=("underlay.names",)),

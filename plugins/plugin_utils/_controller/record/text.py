@@ -114,7 +114,11 @@ def _load_as_written(text: str) -> EvidenceText | None:
         command_id, round_number, state_word, exit_code, duration_ms, started, reason = header.groups("")
         if command_id:
             state: State = "ok" if state_word == "ok" else "failed"
-            outputs.append(Output(command_id, int(round_number), state, int(exit_code), int(duration_ms), stdout=content, reason=reason, started=started))
+            outputs.append(
+                Output(
+                    command_id, int(round_number), state, int(exit_code), int(duration_ms), stdout=content, reason=reason, started=started
+                )
+            )
         elif content and outputs and not outputs[-1].stderr:  # the stderr section of the previous command
             outputs[-1].stderr = content
         else:

@@ -151,7 +151,9 @@ def _caveats(diagnosis: Diagnosis) -> dict[FindingKey, str]:
     return caveats
 
 
-def _outcome_and_description(finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats: Mapping[FindingKey, str]) -> tuple[str, str]:
+def _outcome_and_description(
+    finding: Finding, symptom_titles: Mapping[FindingKey, str], caveats: Mapping[FindingKey, str]
+) -> tuple[str, str]:
     """Return a finding's test outcome (a key of _ELEMENT_BY_OUTCOME) and a one-line description.
 
     Args:

@@ -149,7 +149,9 @@ class CheckConfig(Struct, frozen=True, dict=True):
 
     def without_slow_checks(self) -> CheckConfig:
         """Return a copy without the checks that simulate the whole cloud or decode every rule of MidoNet's chains."""
-        quick_checks = [check for check in without_cloud_simulation(self.checks) if ".".join(check.subjects_path) not in _FACTS_DECODING_ALL_CHAIN_RULES]
+        quick_checks = [
+            check for check in without_cloud_simulation(self.checks) if ".".join(check.subjects_path) not in _FACTS_DECODING_ALL_CHAIN_RULES
+        ]
         return replace(self, checks=quick_checks)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:

@@ -21,7 +21,7 @@ from ..record.cache import Cache
 from ..record.findings import CheckResults, UnreportedSubject
 from ..record.record import Record
 from ..report.pictures import checks_drawn
-from .check_config import CheckConfig, without_cloud_simulation, roles_of
+from .check_config import CheckConfig, roles_of, without_cloud_simulation
 from .confirmation.rounds import Confirmation, ConfirmationRound
 from .diagnosis_input import checks_needing_unreported_subjects, command_line, with_suppression
 from .facts import HostOverview, LoadedFacts
@@ -30,7 +30,9 @@ from .history import checks_to_follow_up
 from .host_facts import topology_of
 
 
-def results_by_role(record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False) -> dict[str, CheckResults]:
+def results_by_role(
+    record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False
+) -> dict[str, CheckResults]:
     """Return the check results of these roles, from the record's cache if it is up to date.
 
     Otherwise all the record's roles are evaluated and cached together, so that the facts are built only once.
@@ -49,7 +51,9 @@ def results_by_role(record: Record, roles: Sequence[str], check_config: CheckCon
     return {role: results[role] for role in roles}
 
 
-def begin_confirmation(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False) -> Confirmation:
+def begin_confirmation(
+    facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool = False
+) -> Confirmation:
     """Evaluate these roles on the initially collected facts, and identify the findings that a further round must confirm.
 
     Args:
@@ -155,7 +159,9 @@ def _final_results(confirmation: Confirmation, record: Record, check_config: Che
     return by_role
 
 
-def _cached_results(record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool) -> dict[str, CheckResults] | None:
+def _cached_results(
+    record: Record, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool
+) -> dict[str, CheckResults] | None:
     """Return the cached results by role, or None if any are missing or outdated.
 
     With `keep_all_subjects`, results are also rejected unless they list each passed or skipped subject.
@@ -170,7 +176,9 @@ def _cached_results(record: Record, roles: Sequence[str], check_config: CheckCon
 
 
 @without_garbage_collection()
-def _evaluate_roles(facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool) -> dict[str, CheckResults]:
+def _evaluate_roles(
+    facts: LoadedFacts, roles: Sequence[str], check_config: CheckConfig, keep_all_subjects: bool
+) -> dict[str, CheckResults]:
     """Evaluate the checks of these roles and return the results by role, saving the host overview on the way.
 
     Earlier evaluations on the same facts are reused. A check that crashes produces an error finding. Checks behind an earlier run's causes

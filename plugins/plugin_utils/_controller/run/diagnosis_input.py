@@ -131,7 +131,9 @@ def with_suppression(by_role: dict[str, CheckResults], record: Record, check_con
     results = _AllResults(by_role.values(), check_config)
     overview = HostOverview.of(record, check_config)
     suppression = _build_suppression(record, check_config, overview, results)
-    symptoms_of = causes.symptom_lookup(results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effect_only_checks)
+    symptoms_of = causes.symptom_lookup(
+        results.findings, check_config.edges, overview.labels, results.unreported_of, suppression.effect_only_checks
+    )
     by_check = group_by(suppression.apply(results.findings, symptoms_of), lambda finding: finding.check)
     for role_results in by_role.values():
         role_results.findings = {check: by_check.pop(check, []) for check in role_results.findings}
@@ -258,7 +260,9 @@ def checks_needing_unreported_subjects(statuses_by_check: Mapping[str, Collectio
     # If one check suggests a network partition, the passes of all such checks matter: one probe that gets through disproves it.
     partition_checks = edges.traits.having("shows_partition")
     to_disprove_partition = partition_checks if with_problems.intersection(partition_checks) else ()
-    return with_problems.union(check_config.details.having("probes_peer"), to_disprove_partition, causes.required_passing_checks(edges, undecided))
+    return with_problems.union(
+        check_config.details.having("probes_peer"), to_disprove_partition, causes.required_passing_checks(edges, undecided)
+    )
 
 
 def _collection_errors(record: Record) -> list[str]:

@@ -19,7 +19,7 @@ from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
 from .cache_keys import findings_key
-from .check_config import CheckConfig, without_cloud_simulation, roles_of
+from .check_config import CheckConfig, roles_of, without_cloud_simulation
 from .check_results import findings_of
 from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
@@ -71,7 +71,9 @@ class EarlyCauses:
         While the results are preliminary, the slow checks are still pending, so their possible symptoms are held back. The checks that
         decode every chain rule count as pending only if malformed NSDB nodes have already been seen.
         """
-        checks_not_awaited = check_config.without_slow_checks().checks if confirmation.has_broken_nodes else without_cloud_simulation(check_config.checks)
+        checks_not_awaited = (
+            check_config.without_slow_checks().checks if confirmation.has_broken_nodes else without_cloud_simulation(check_config.checks)
+        )
         pending = {check.id for check in check_config.checks} - {check.id for check in checks_not_awaited}
         may_be_symptoms = set()
         if confirmation.is_preliminary:

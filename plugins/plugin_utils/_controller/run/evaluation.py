@@ -89,5 +89,7 @@ def _is_urgent(confirmation: Confirmation, plan: RoundPlan) -> bool:
     Verifying the intents (simulating all configured connectivity) is slow, so a failure that awaits its first confirmation round goes
     ahead of it. That round must also read the topology, because it will later be used to confirm intent violations too.
     """
-    has_unconfirmed_failure = any(finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings)
+    has_unconfirmed_failure = any(
+        finding.status == "fail" for problem in confirmation.open_problems.values() for finding in problem.findings
+    )
     return has_unconfirmed_failure and not confirmation.rounds_done and plan.reads_topology

@@ -63,7 +63,9 @@ def runs_on(command: Command, groups: Iterable[str]) -> bool:
     return not set(command.groups).isdisjoint(groups)
 
 
-_TOPOLOGY_LISTING_COMMANDS = tuple(f"topology.{name}" for name in ("nsdb", "nsdb_files", "rest", "subnets", "neutron", "neutron_copy", "rules"))
+_TOPOLOGY_LISTING_COMMANDS = tuple(
+    f"topology.{name}" for name in ("nsdb", "nsdb_files", "rest", "subnets", "neutron", "neutron_copy", "rules")
+)
 
 
 def with_limits(command: Command, options: CommandOptions) -> Command:

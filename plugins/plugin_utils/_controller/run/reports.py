@@ -53,7 +53,9 @@ def write_reports(record: Record, diagnosis: Diagnosis, width: int) -> list[str]
     to_draw = _findings_to_draw(results, check_config.details)
 
     def render_html() -> str:
-        return html(diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record))
+        return html(
+            diagnosis, quote, overview.labels, to_draw, field_labels(check_config.checks), _draw_affected_projects(diagnosis, record)
+        )
 
     renderers: dict[str, Callable[[], str]] = {
         "screen.txt": lambda: screen(diagnosis, width, report="report.html"),

@@ -26,7 +26,9 @@ _MAX_MARKS = 3  # combining marks that may follow each other
 # A command in backticks counts as a single word.
 _WORD = re.compile(r"\(?`[^`\n]+`\S*|\S+")
 # A `command`, or a UUID or a project's ID that is not part of an option or a path.
-_COMMAND_OR_ID = re.compile(r"`[^`]*`|(?<![0-9a-z/=@])(?P<short_id>[0-9a-f]{8})(?:(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24})(?![0-9a-z])")
+_COMMAND_OR_ID = re.compile(
+    r"`[^`]*`|(?<![0-9a-z/=@])(?P<short_id>[0-9a-f]{8})(?:(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24})(?![0-9a-z])"
+)
 _GLUE = "\ue000"  # placeholder for a non-breaking space; plain() escapes this character, so no text contains it
 _WIDEST_CHARACTER = 2  # columns
 _CONSOLE = Console(file=io.StringIO())  # rich needs a console to wrap text, although Ansible does the printing

@@ -48,7 +48,9 @@ def describe_vm_history(window: HistoryWindow, ports: Sequence[ResolvedEndpoint]
     Returns:
         Clauses for the screen.
     """
-    old_ports = [_resolve_in_earlier_topology(window, port) for port in ports if port["kind"] == "vm" and port["port"] in window.at_start.ports]
+    old_ports = [
+        _resolve_in_earlier_topology(window, port) for port in ports if port["kind"] == "vm" and port["port"] in window.at_start.ports
+    ]
     explainer = DropExplainer(window.at_start)
     answers = [answer for port in old_ports for answer in simulate_prerequisites(window.at_start, port, service, explainer).answers]
     passed = [answer for answer in answers if answer.verdict is Reachability.REACHES]
@@ -102,7 +104,9 @@ def _describe_breaking_change(window: HistoryWindow, earlier: Answer, later: Ans
             return window.last_event(port_id).text
     if later.verdict is Reachability.UNKNOWN:
         return later.summary
-    found = find_edit(TopologyVersions(window.at_start, window.now, examined_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes)
+    found = find_edit(
+        TopologyVersions(window.at_start, window.now, examined_is_later=False), earlier.round_trip.outcomes, later.round_trip.outcomes
+    )
     unidentified_edit = Edit("", "")
     events = window.events_behind(found.edit if found else unidentified_edit, earlier.question)
     return "; ".join(event.text for event in events) or later.summary

@@ -16,8 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ac
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.transport import (
     HostFailed,
-    NoUsableOutput,
     NotReached,
+    NoUsableOutput,
     Transport,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.host_access import access_problem

@@ -172,10 +172,12 @@ def test_values() -> None:
 
 def test_hosts_checks_and_thresholds() -> None:
     before = side(
-        DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), assertion_by_check={"a.b": ""}), thresholds={"x": 1, "y": 2}
+        DiagnosisInput(hosts=[HostSummary("c1"), HostSummary("c2")], findings=(), assertion_by_check={"a.b": ""}),
+        thresholds={"x": 1, "y": 2},
     )
     after = side(
-        DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), assertion_by_check={"a.c": ""}), thresholds={"x": 1, "y": 3, "z": 4}
+        DiagnosisInput(hosts=[HostSummary("c2"), HostSummary("c3")], findings=(), assertion_by_check={"a.c": ""}),
+        thresholds={"x": 1, "y": 3, "z": 4},
     )
     result = compared(before, after)
     assert result["hosts"] == {"added": ["c3"], "removed": ["c1"], "changed": []}

@@ -391,7 +391,9 @@ def test_what_neutron_lists() -> None:
     assert "rules" not in found["about"]["topology"]["reason"]
     rules = '### security_group_rules\n[{"id": "a", "port_range": "22:22", "security_group_id": "g"}]\n### floating_ips\n'
     later = built("api", topology__neutron=NEUTRON + rules)
-    assert [(one["group"], one["ports"]) for one in as_data(later["topology"].neutron_api_objects)["security_group_rules"]] == [("g", "22:22")]
+    assert [(one["group"], one["ports"]) for one in as_data(later["topology"].neutron_api_objects)["security_group_rules"]] == [
+        ("g", "22:22")
+    ]
     assert as_data(later["topology"].neutron_api_objects)["floating_ips"] is None
 
 

@@ -153,7 +153,12 @@ def test_sums_are_exact_however_large(name):
 def test_layouts_are_told_apart():
     old = (ROOT / "tests/golden/data/2015.06/dump-05.txt").read_bytes()
     new = (ROOT / "tests/golden/data/v5/dump-05.txt").read_bytes()
-    for data, layout in ((old, layouts.LAYOUT_2015), (without_masks(old), layouts.LAYOUT_2014), (new, layouts.LAYOUT_5X), (b"0 flows\n", None)):
+    for data, layout in (
+        (old, layouts.LAYOUT_2015),
+        (without_masks(old), layouts.LAYOUT_2014),
+        (new, layouts.LAYOUT_5X),
+        (b"0 flows\n", None),
+    ):
         assert summary.reduce(io.BytesIO(data))["layout"] == layout
         assert summary.reduce(io.BytesIO(data.replace(b"\n", b"\r\n")))["layout"] == layout
         assert summary.reduce(Trickle(data))["layout"] == layout

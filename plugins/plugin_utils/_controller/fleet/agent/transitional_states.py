@@ -87,7 +87,9 @@ def _states_from_nova(fleet: Fleet) -> Iterator[TransitionalState]:
         activity = activity_of(nova_state.task) if nova_state else None
         if nova_state is None or activity is None:
             continue
-        is_bound_elsewhere = bool(port.host_id and nova_state.host) and short_name(names.host(topology, port.host_id)) != short_name(nova_state.host)
+        is_bound_elsewhere = bool(port.host_id and nova_state.host) and short_name(names.host(topology, port.host_id)) != short_name(
+            nova_state.host
+        )
         if activity != "migrating":
             yield _transitional_state(fleet, port, activity, nova_state.unchanged_s)
         elif is_bound_elsewhere:

@@ -61,11 +61,16 @@ _KNOWN_REASONS = (
         "the peer exceeded the local prefix limit",
         "Correct what the peer announces or raise the limit here (neighbor … maximum-prefix), then clear the session",
     ),
-    DownReason(_EITHER_DIRECTION, BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"),
+    DownReason(
+        _EITHER_DIRECTION, BAD_AS, "one end expects a different AS number", "Compare the AS numbers that both ends are configured with"
+    ),
     DownReason(_EITHER_DIRECTION, "Bad BGP Identifier", "the router ID is invalid or used by both ends", "Give each end its own router ID"),
     DownReason(_EITHER_DIRECTION, "Authentication Failure|MD5 Hash", "the passwords differ", "Set the same password at both ends"),
     DownReason(
-        _EITHER_DIRECTION, "Unsupported Capability|Role Mismatch", "the ends do not agree on capabilities", "Compare the neighbor's settings at both ends"
+        _EITHER_DIRECTION,
+        "Unsupported Capability|Role Mismatch",
+        "the ends do not agree on capabilities",
+        "Compare the neighbor's settings at both ends",
     ),
     DownReason(
         _EITHER_DIRECTION,

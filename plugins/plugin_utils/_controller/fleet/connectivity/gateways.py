@@ -119,7 +119,9 @@ def _sent_only_through(uplink: tuple[str, str], connections: Connections) -> set
 
     A retransmitted request can take another route, and then the result cannot be attributed to either uplink.
     """
-    return connections.requests_by_uplink[uplink].difference(*(ports for other, ports in connections.requests_by_uplink.items() if other != uplink))
+    return connections.requests_by_uplink[uplink].difference(
+        *(ports for other, ports in connections.requests_by_uplink.items() if other != uplink)
+    )
 
 
 @fleet_fact("gateway_pairs")

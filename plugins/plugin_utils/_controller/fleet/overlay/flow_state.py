@@ -64,7 +64,10 @@ def build_flow_state(
         remote_requests = [request for request in host_requests if request.egress_host != host]
         gets_no_replies = _gets_no_replies(remote_requests)
         sender_ports = [binding.port for binding in bindings[host]]
-        entries += [_delivery_entry(fleet, fleet.by_name[peer], requests_by_peer[peer], gets_no_replies, sender_ports) for peer in sorted(requests_by_peer)]
+        entries += [
+            _delivery_entry(fleet, fleet.by_name[peer], requests_by_peer[peer], gets_no_replies, sender_ports)
+            for peer in sorted(requests_by_peer)
+        ]
     _mark_working_tunnels(entries, tunnel_traffic or ())
     return with_sample_provenance(fleet, entries)
 

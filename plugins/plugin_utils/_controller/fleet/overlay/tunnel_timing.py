@@ -173,6 +173,7 @@ class Timing(Struct, frozen=True):
         later.
         """
         lags_s = (
-            abs(sender_s - receiver_s) for sender_s, receiver_s in zip(self.sender_period.durations_s, self.receiver_period.durations_s, strict=True)
+            abs(sender_s - receiver_s)
+            for sender_s, receiver_s in zip(self.sender_period.durations_s, self.receiver_period.durations_s, strict=True)
         )
         return self.sender_period.error_s + self.receiver_period.error_s + max(lags_s)

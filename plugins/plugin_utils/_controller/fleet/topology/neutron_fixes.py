@@ -49,7 +49,9 @@ class Fixes:
         self._ids_in_midonet = {*copy.networks, *copy.security_groups}
         self._midonet_gateway_by_router = {router.id: router.gateway_port_id for router in copy.routers.values()}
         # If MidoNet's copy lists no routers at all, none is taken to be missing.
-        self._routers_missing_in_midonet = {router.id for router in neutron.routers.values() if copy.routers} - self._midonet_gateway_by_router.keys()
+        self._routers_missing_in_midonet = {
+            router.id for router in neutron.routers.values() if copy.routers
+        } - self._midonet_gateway_by_router.keys()
 
     def for_drifts(self, drifts: Sequence[Drift]) -> str:
         """Return the fix for one differing object, or for several rules of one security group that the same side lacks."""
@@ -118,7 +120,9 @@ class Fixes:
         """
         creation = api_repairs.create(api_repairs.PORTS, port.id)
         if port.kind == kinds.GATEWAY:
-            removal = [api_repairs.update(api_repairs.ROUTERS, port.device_id)] if self._midonet_gateway_by_router.get(port.device_id) else []
+            removal = (
+                [api_repairs.update(api_repairs.ROUTERS, port.device_id)] if self._midonet_gateway_by_router.get(port.device_id) else []
+            )
             return [creation, *removal, api_repairs.set_gateway(port.device_id, port.id)]
         return [creation, api_repairs.add_interface(port.device_id, port.id, self._subnet_of(port))]
 

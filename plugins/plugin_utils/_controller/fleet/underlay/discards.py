@@ -154,7 +154,14 @@ def _queue_discards(host: Host, link_uses: LinkUses) -> Iterator[_CounterIncreas
         waits_for_vm = queue["link"] in host.taps and queue["kind"] in _QDISCS_WITHOUT_LIMIT
         is_blocked = queue["passed"] == 0 and not waits_for_vm
         victims: Victims = "vms" if is_used or is_blocked else "maybe_vms"
-        yield _CounterIncrease(f"{queue['kind']} on {queue['link']}", place="queue", victims=victims, dropped=queue["dropped"], passed=queue["passed"], link=queue["link"])
+        yield _CounterIncrease(
+            f"{queue['kind']} on {queue['link']}",
+            place="queue",
+            victims=victims,
+            dropped=queue["dropped"],
+            passed=queue["passed"],
+            link=queue["link"],
+        )
 
 
 def _leads_to_vm(host: Host, link: Link, link_uses: LinkUses) -> bool:
@@ -195,7 +202,9 @@ def _vm_interface_discards(host: Host, link_uses: LinkUses) -> Iterator[_Counter
         dropped = (delta["rx_dropped"] or 0) + (delta["tx_dropped"] or 0)
         passed = (delta["rx_packets"] or 0) + (delta["tx_packets"] or 0)
         victims = _victims_at_vm(host, link, delta)
-        yield _CounterIncrease(counter=name, place="vm", victims=victims, dropped=dropped, passed=passed, link=name, seconds=delta["seconds"])
+        yield _CounterIncrease(
+            counter=name, place="vm", victims=victims, dropped=dropped, passed=passed, link=name, seconds=delta["seconds"]
+        )
 
 
 def _agent_discards(host: Host) -> Iterator[_CounterIncrease]:

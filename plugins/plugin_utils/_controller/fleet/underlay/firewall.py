@@ -23,7 +23,7 @@ from .observed_traffic import Traffic
 from .packet_filter import FilterResult, is_aimed_at, is_unfiltered, source_classes, source_networks, verdict_of
 from .packet_matches import FirstPacket
 from .peers import PeerLists
-from .required_traffic import RequiredTraffic, required_client_traffic, networks_of, required_server_traffic, required_tunnel_traffic
+from .required_traffic import RequiredTraffic, networks_of, required_client_traffic, required_server_traffic, required_tunnel_traffic
 
 
 class FirewallPort(HostEntry, kw_only=True):
@@ -96,7 +96,9 @@ def build_firewall_ports(
     for host in fleet.hosts:
         firewall = _HostFirewall(host, traffic)
         if host.is_agent:
-            ports += map(firewall.evaluate, required_tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists))
+            ports += map(
+                firewall.evaluate, required_tunnel_traffic(fleet, host, endpoint_by_host, probed_peers.get(host.name, ()), peer_lists)
+            )
         ports += map(firewall.evaluate, required_server_traffic(fleet, host, traffic, peer_lists))
         if host.is_agent:
             # Keep only the worst result among the servers on a port. The quoted rule shows which of them it blocks.

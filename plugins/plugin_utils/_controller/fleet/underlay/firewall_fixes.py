@@ -161,7 +161,9 @@ def _write_fix(service: RequiredTraffic, addresses_by_point: dict[_InsertionPoin
         gap = f"its {len(service.peers.addresses)} peers are too many to list"
     needs_sources = not packet.outgoing and packet.link != metadata.INTERFACE
     has_placeholder = needs_sources and (is_too_long or not service.peers.addresses)
-    commands = [_COMMAND_WRITERS[point.tool](point, packet, [_PLACEHOLDER] if has_placeholder else sources[point]) for point in addresses_by_point]
+    commands = [
+        _COMMAND_WRITERS[point.tool](point, packet, [_PLACEHOLDER] if has_placeholder else sources[point]) for point in addresses_by_point
+    ]
     is_permanent = all(point.tool in ("firewalld", "ufw") for point in addresses_by_point)
     return Fix(" && ".join(commands), is_permanent, has_placeholder, gap)
 

@@ -46,7 +46,11 @@ def _policies_entry(fleet: Fleet, host: Host, peer_names: list[str], endpoints: 
         host_actions = _tunnel_actions(host, peer, endpoints)
         if "block" in host_actions:
             blocked.append(peer.name)
-        elif "protect" in host_actions and peer.collection_state("ipsec") == "known" and "protect" not in _tunnel_actions(peer, host, endpoints):
+        elif (
+            "protect" in host_actions
+            and peer.collection_state("ipsec") == "known"
+            and "protect" not in _tunnel_actions(peer, host, endpoints)
+        ):
             one_sided.append(peer.name)
     return TunnelPolicies(host=host.name, blocked=blocked, one_sided=one_sided)
 

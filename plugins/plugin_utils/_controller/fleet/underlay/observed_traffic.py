@@ -89,7 +89,9 @@ class Traffic:
         for flows in tunnel_traffic:
             self._add_tunnel_traffic(flows)
         # Hosts that ignored the pings of a sender whose tunnel packets they received.
-        self._hosts_filtering_pings = {peer for host, peer in self.unanswered_pings if self._tunnel_results_by_sender(peer).get(host) == "open"}
+        self._hosts_filtering_pings = {
+            peer for host, peer in self.unanswered_pings if self._tunnel_results_by_sender(peer).get(host) == "open"
+        }
 
         self._incoming_results: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)  # results by host and key, then by client
         self._outgoing_results: dict[str, dict[str, str]] = defaultdict(dict)  # results by client, then by server ("address:port")

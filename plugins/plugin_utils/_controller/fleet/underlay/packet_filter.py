@@ -126,7 +126,9 @@ def _undecidable_verdict(blocking_decisions: list[_ChainResult], visited: frozen
     """
     for decision in blocking_decisions:
         if decision.packets != 0:
-            return FilterResult("undecidable", decision.rule, decision.packets, blocking_action=decision.outcome, chain=decision.chain, visited=visited)
+            return FilterResult(
+                "undecidable", decision.rule, decision.packets, blocking_action=decision.outcome, chain=decision.chain, visited=visited
+            )
     return None
 
 
@@ -415,7 +417,10 @@ class _Traversal:
         """
         if jumps_left == 0:
             text = f"chains are nested too deeply at {chain}"
-            branches.decisions += [_ChainResult("drop", text, packets=None, packet=packet), _ChainResult("accept", text, packets=None, packet=packet)]
+            branches.decisions += [
+                _ChainResult("drop", text, packets=None, packet=packet),
+                _ChainResult("accept", text, packets=None, packet=packet),
+            ]
             return
         called = self._run_chain(chain, packet, jumps_left - 1)
         branches.decisions += called.decisions

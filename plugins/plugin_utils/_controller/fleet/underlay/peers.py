@@ -69,7 +69,9 @@ class PeerLists:
         The result's `gap` names the members, other than the host itself, that have no known address.
         """
         by_server = {server: self.resolve(server) for server in servers}
-        unknown = [server for server, addresses in by_server.items() if not addresses and self._fleet.resolve_host(server, host.name) != host.name]
+        unknown = [
+            server for server, addresses in by_server.items() if not addresses and self._fleet.resolve_host(server, host.name) != host.name
+        ]
         members = [address for addresses in by_server.values() for address in addresses]
         return Peers(_sorted_addresses(members), _describe_unresolved(unknown))
 

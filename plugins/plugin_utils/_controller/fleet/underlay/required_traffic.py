@@ -130,7 +130,10 @@ def _guessed_tunnels(fleet: Fleet, host: Host) -> list[RequiredTraffic]:
     senders = _candidate_senders(fleet, host, _AGENT_GROUPS)
     packets = [tunnel_packet(host, zone_type) for zone_type in sorted(zone_types or tunnels.PORT_OF_TYPE)]
     peers = Peers(gap="no tunnel zone is known to have this host")
-    return [RequiredTraffic("tunnel", packet, senders, senders_guessed=True, peers=peers, why_maybe_unneeded=why_maybe_unneeded) for packet in packets]
+    return [
+        RequiredTraffic("tunnel", packet, senders, senders_guessed=True, peers=peers, why_maybe_unneeded=why_maybe_unneeded)
+        for packet in packets
+    ]
 
 
 def _why_zones_are_incomplete(fleet: Fleet) -> str:
@@ -213,7 +216,9 @@ def _gossip_traffic(fleet: Fleet, host: Host, peer_lists: PeerLists) -> Iterator
     """
     nodes = [node for node in fleet.hosts if node.is_in("cassandra")]
     members = [member for node in nodes for member in node.cassandra["ring"] or ()]  # every node's view of the ring
-    down_addresses = {member["address"] for member in members if member["up"] is False and fleet.name_by_address(member["address"]) == host.name}
+    down_addresses = {
+        member["address"] for member in members if member["up"] is False and fleet.name_by_address(member["address"]) == host.name
+    }
     has_only_own_view = len(members) == len(host.cassandra["ring"] or ())  # as under --limit
     if has_only_own_view:
         down_addresses |= _address_if_isolated(host)

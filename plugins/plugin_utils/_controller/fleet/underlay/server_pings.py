@@ -134,14 +134,20 @@ def build_server_paths(fleet: Fleet, round_two: Mapping[str, RoundTwo]) -> Built
         paths += [_server_path(fleet, host, ping) for ping in host.facts["server_pings"] or ()]
         if host.collection_state("server_pings") == "unknown":
             for address in round_two.get(host.name, {}).get("server_addresses", ()):
-                paths.append(ServerPath(host=host.name, peer=fleet.name_by_address(address), address=address, reason=host.why_missing("server_pings")))
+                paths.append(
+                    ServerPath(
+                        host=host.name, peer=fleet.name_by_address(address), address=address, reason=host.why_missing("server_pings")
+                    )
+                )
     return paths, about(evidence=[_COMMAND_ID])
 
 
 def _server_path(fleet: Fleet, host: Host, ping: ServerPing) -> ServerPath:
     """Build the entry for a host's pings to one server, with the packet loss and whether the server's firewall explains it."""
     address = ping["peer"] or ""
-    path = ServerPath(host=host.name, peer=fleet.name_by_address(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"])
+    path = ServerPath(
+        host=host.name, peer=fleet.name_by_address(address), address=address, ping=ping, full_size_bytes=ping["full_size_bytes"]
+    )
     sent = ping["sent"]
     if sent is not None and ping["received"] is not None:
         path.lost = max(0, sent - ping["received"])

@@ -359,7 +359,11 @@ def _attempts_by_voter(fleet: Fleet, prober: Host) -> dict[str, str]:
     keyed by its address and port.
     """
     by_server = {attempt["server"]: attempt["result"] for attempt in prober.zookeeper["peers"] or ()}
-    return {fleet.name_by_address(ip.host_of(server)) or server: str(result) for server, result in by_server.items() if result not in _NOT_ATTEMPTED}
+    return {
+        fleet.name_by_address(ip.host_of(server)) or server: str(result)
+        for server, result in by_server.items()
+        if result not in _NOT_ATTEMPTED
+    }
 
 
 def _is_voter(fleet: Fleet, host: Host) -> bool:

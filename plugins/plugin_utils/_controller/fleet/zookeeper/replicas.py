@@ -165,7 +165,10 @@ def _find_disagreement(member: _Member, peer: _Member) -> _Disagreement | None:
     same_version = member_facts["version"] == peer_facts["version"]
     # Versions can differ by one node: 3.8.0 has /zookeeper/config, which 3.4.8 lacks.
     tolerance = 0 if same_version else 1
-    node_differences = (member.first_sample["nodes"] - peer.first_sample["nodes"], member.second_sample["nodes"] - peer.second_sample["nodes"])
+    node_differences = (
+        member.first_sample["nodes"] - peer.first_sample["nodes"],
+        member.second_sample["nodes"] - peer.second_sample["nodes"],
+    )
     if all(abs(difference) > tolerance for difference in node_differences):
         return _Disagreement("nodes", member.second_sample["nodes"], peer.second_sample["nodes"])
 

@@ -49,4 +49,8 @@ class Resampling(Struct):
         """
         if self.inconclusive:
             self.rounds_done += 1
-        return [finding for key, finding in self.inconclusive.items() if key in passed and resampled_hosts.issuperset(finding.values[SAMPLE_HOSTS])]
+        return [
+            finding
+            for key, finding in self.inconclusive.items()
+            if key in passed and resampled_hosts.issuperset(finding.values[SAMPLE_HOSTS])
+        ]

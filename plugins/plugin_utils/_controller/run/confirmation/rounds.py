@@ -150,7 +150,9 @@ class ConfirmationRound:
     def now_agrees_with_flow(self, flow: Finding) -> bool:
         """Return whether a flow that seemed wrong agrees with this round's snapshot, and so was merely newer than the previous one."""
         traffic = flow.values.get("traffic", "")
-        matching_replays = (replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.matches_traffic_key(traffic))
+        matching_replays = (
+            replay for replay in self._earlier_replays if replay.host.name == flow.subject.host and replay.matches_traffic_key(traffic)
+        )
         return {replay.verdict for replay in matching_replays} == {"agrees"}
 
     @cached_property
@@ -298,7 +300,10 @@ class Confirmation(Struct):
         """
         results = self.results_so_far()
         findings = (
-            finding for role_results in results.values() for finding in role_results.reported() if not self._is_subject_to_confirmation(finding)
+            finding
+            for role_results in results.values()
+            for finding in role_results.reported()
+            if not self._is_subject_to_confirmation(finding)
         )
         self.resampling.inconclusive = {}
         for finding in without_symptoms([finding for finding in findings if finding.is_inconclusive], results, check_config):
@@ -331,7 +336,13 @@ class Confirmation(Struct):
         vm_ids = [self.vms[key].server for key in subject_keys if key in self.vms]
         if self.is_sliced_run:  # the servers' output comes from an earlier job, and may be hours old
             hosts |= server_hosts(record).intersection(available) - self.unresponsive
-        return self._build_plan(chosen, sorted(hosts.union(addresses_by_host)), vm_ids, addresses_by_host, self._ids_for_partial_read(record, subject_keys, hosts))
+        return self._build_plan(
+            chosen,
+            sorted(hosts.union(addresses_by_host)),
+            vm_ids,
+            addresses_by_host,
+            self._ids_for_partial_read(record, subject_keys, hosts),
+        )
 
     def _build_plan(
         self,
@@ -494,8 +505,12 @@ class Confirmation(Struct):
             is_known = any(is_relevant(finding) or TRANSITIONAL_STATE in finding.values for finding in known.get(problem_key, ()))
             if is_known or not any(map(is_relevant, findings)):
                 continue
-            is_due_to_change = this_round.is_explained_by_change(problem, self.port_states) and not may_be_old and not is_last_round_of_stable_run
-            self.open_problems[problem_key] = replace(problem, persistent_claims=set(), why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "new")
+            is_due_to_change = (
+                this_round.is_explained_by_change(problem, self.port_states) and not may_be_old and not is_last_round_of_stable_run
+            )
+            self.open_problems[problem_key] = replace(
+                problem, persistent_claims=set(), why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "new"
+            )
             self.vms = this_round.vms
 
     def _update_vms(self, this_round: ConfirmationRound) -> None:
@@ -529,7 +544,9 @@ class Confirmation(Struct):
         """
         new_failures = self._new_failures(this_round)
         if this_round.has_partial_snapshot:
-            self.revised_findings |= {key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.refreshed_hosts}
+            self.revised_findings |= {
+                key: failure for key, failure in new_failures.items() if failure.subject.host in this_round.facts.refreshed_hosts
+            }
         elif new_failures:
             self.revised_findings |= new_failures
             self.latest_state.groups = list(redundancy_groups(this_round.fleet))
@@ -569,9 +586,13 @@ class Confirmation(Struct):
         if confirmed:
             self._settle(problem_key, confirmed)
         elif still_exists:
-            is_due_to_change = was_due_to_change and now.claims != before.claims and this_round.is_explained_by_change(now, self.port_states)
+            is_due_to_change = (
+                was_due_to_change and now.claims != before.claims and this_round.is_explained_by_change(now, self.port_states)
+            )
             self.open_problems[problem_key] = replace(
-                now, persistent_claims=before.persistent_claims & now.persistent_claims, why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "changing"
+                now,
+                persistent_claims=before.persistent_claims & now.persistent_claims,
+                why_open=_EXPLAINED_BY_CHANGE if is_due_to_change else "changing",
             )
         else:
             self._clear(problem_key, before, now, this_round)

@@ -21,7 +21,7 @@ from ..errors import one_line
 from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
-from .collect import round_1_jobs, non_empty_params, snapshot_jobs
+from .collect import non_empty_params, round_1_jobs, snapshot_jobs
 
 # A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
 _MIN_COLLECTION_INTERVAL_S = 3
@@ -68,7 +68,9 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     """
     record = run.record
     partial_read_ids = plan.partial_read_ids if nsdb_partial_read.can_search(plan.partial_read_ids) else []
-    topology_attempts = topology_readers.confirmation_attempts(record, available, reads_part=bool(partial_read_ids)) if plan.reads_topology else []
+    topology_attempts = (
+        topology_readers.confirmation_attempts(record, available, reads_part=bool(partial_read_ids)) if plan.reads_topology else []
+    )
     hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in topology_attempts))}
     number = len(record.confirmation_rounds()) + 1
     round_record = Record.create(
@@ -76,7 +78,9 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     )
     # Reuse what the run knows about the ZooKeeper ensemble, but forget any earlier failure.
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
-    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=partial_read_ids, ensemble=ensemble).save(round_record)
+    topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=partial_read_ids, ensemble=ensemble).save(
+        round_record
+    )
     nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
     round_2_params = pipeline.plan(record).params if record.run.slices else {}
 
@@ -84,7 +88,9 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     jobs = round_1_jobs(run, plan.hosts, plan.addresses)
     if 2 in plan.collection_rounds:  # counters must be read twice, so the hosts that respond get a second job
         yield Step(title, jobs, confirmation=number)
-        params_by_responsive_host = {host: non_empty_params(round_2_params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds}
+        params_by_responsive_host = {
+            host: non_empty_params(round_2_params.get(host, {})) for host in plan.hosts if round_record.host(host).rounds
+        }
         jobs = {
             host: WatchAgent(host_params) if host in plan.watched_hosts else Round(2, host_params)
             for host, host_params in params_by_responsive_host.items()

@@ -39,7 +39,7 @@ from .. import options as run_options
 from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
 from ..options import Options
-from ..record_dir import reserve_record_path, has_free_space, last_healthy, short_path, reserve_subdirectory
+from ..record_dir import has_free_space, last_healthy, reserve_record_path, reserve_subdirectory, short_path
 from ..state import Invocation, RunState
 from . import slices, watch
 

@@ -257,7 +257,11 @@ def show_trace(run: RunState) -> None:
     if trace_result["fix"] and len(trace_result["hosts"]) == 1:
         trace_result["fix"] = pipeline.adapt_fix_to_host(record, trace_result["hosts"][0], trace_result["fix"])
     traffic = verdict.expected.traffic if verdict.expected else Traffic(service)
-    history_notes = _history_notes(history_window, topology_history.describe_connection_history(history_window, endpoints, traffic)) if history_window else []
+    history_notes = (
+        _history_notes(history_window, topology_history.describe_connection_history(history_window, endpoints, traffic))
+        if history_window
+        else []
+    )
     notes = _notes(tool_results, diagnosis) + history_notes
 
     run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes))

@@ -197,7 +197,9 @@ def _missing_leases(cloud: Cloud, subject: NamedObject, subnet: Subnet, vms: lis
         listed = names.listing(names.port(cloud.topology, port.id) for port in affected_ports)
         text = f"MidoNet's DHCP entries of {subject} do not give {listed} the address that Neutron assigned"
         fix = restore_leases(cloud.topology, _port_ids(affected_ports))
-        yield Problem(Kind.NOT_MADE, subject, text, fix, _port_ids(affected_ports), place=subnet.bridge_id, prefixes=_DHCP_CLIENTS, nodes=[subject.id])
+        yield Problem(
+            Kind.NOT_MADE, subject, text, fix, _port_ids(affected_ports), place=subnet.bridge_id, prefixes=_DHCP_CLIENTS, nodes=[subject.id]
+        )
 
 
 def dhcp_dead_ends(cloud: Cloud, bridge: str) -> Iterator[Problem]:

@@ -208,7 +208,9 @@ def default_next_hop(cloud: Cloud, neutron_router: NeutronRouter) -> Iterator[Pr
             text = f"{router_name} routes {names.route(route)} instead of the external subnet's gateway {upstream}"
             fix = replace_route(route, port, upstream)
             vms = cloud.vms_behind(neutron_router.id)
-            yield Problem(Kind.NOT_MADE, names.of_route(route), text, fix, vms, place=neutron_router.id, prefixes=[_ANYWHERE], nodes=[route.id])
+            yield Problem(
+                Kind.NOT_MADE, names.of_route(route), text, fix, vms, place=neutron_router.id, prefixes=[_ANYWHERE], nodes=[route.id]
+            )
 
 
 def _disabled_snat(cloud: Cloud, router: str, port: Port, neutron_port: NeutronPort | None) -> Problem:
@@ -461,7 +463,9 @@ def dead_ends(cloud: Cloud, router: str) -> Iterator[Problem]:
             fix = _dead_route_fix(cloud, route)
         else:
             continue
-        yield Problem(kind, names.of_route(route), text, fix, cloud.vms_behind(router), place=router, prefixes=[route.destination], nodes=[route.id])
+        yield Problem(
+            kind, names.of_route(route), text, fix, cloud.vms_behind(router), place=router, prefixes=[route.destination], nodes=[route.id]
+        )
 
 
 def _dead_route_fix(cloud: Cloud, route: Route) -> str:

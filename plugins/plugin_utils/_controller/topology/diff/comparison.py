@@ -98,7 +98,9 @@ class _Differences:
             if port.address and port.id in new_or_gone:
                 self._to_absent_receivers |= receiver.equal_to(port.device_id) & self._space.server.equal_to(port.address)
         # A new VM that the outside can reach does count.
-        self._ignored_from_outside = self._to_absent_receivers - receiver.within(frozenset(vms)) if kind == "gained" else self._to_absent_receivers
+        self._ignored_from_outside = (
+            self._to_absent_receivers - receiver.within(frozenset(vms)) if kind == "gained" else self._to_absent_receivers
+        )
         moved = _moved_floating_ips(passing.topology, failing.topology) if kind == "lost" else frozenset()
         self._to_moved_floating_ips = self._space.server.within(moved)
         # Senders are grouped by their failing connections, so that equal sets are explained together.

@@ -55,7 +55,9 @@ class HistoryWindow:
         if not history.since_ms <= self.time_ms <= history.until_ms:
             key = "past.beyond_files" if history.since_ms == history.reach_ms else "past.beyond_snapshot"
             oldest = history.format_time(history.since_ms + 999)  # rounded up to a whole second
-            raise HistoryUnavailable(t(key, when=self.start_text, oldest=oldest, newest=history.format_time(history.until_ms), reach=self.coverage_note))
+            raise HistoryUnavailable(
+                t(key, when=self.start_text, oldest=oldest, newest=history.format_time(history.until_ms), reach=self.coverage_note)
+            )
         self._first_zxid = next((transaction.zxid for transaction in history.transactions if transaction.time_ms > self.time_ms), math.inf)
         self.transactions = [transaction for transaction in history.transactions if transaction.zxid >= self._first_zxid]
         self._topology_before = lru_cache(2)(history.topology_before)

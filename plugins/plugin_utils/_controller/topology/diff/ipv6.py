@@ -135,10 +135,14 @@ class _FilterComparison:
         services = self._formatter.plain_services(space.remote_ipv6.forget(connections))
         local = [self._endpoint(vm_filter.port_id, vm_filter.address) for vm_filter in filters]
         ranges_by_services = space.remote_ipv6.partition(connections)
-        networks = (addresses for ranges in ranges_by_services.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges))
+        networks = (
+            addresses for ranges in ranges_by_services.values() for addresses in each_address(self._formatter, space.remote_ipv6, ranges)
+        )
         neighbours = self._neighbours(filters, connections)
         vm_addresses = {endpoint.addresses for endpoint in (*neighbours, *local)}
-        non_vm_endpoints = [NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in vm_addresses]
+        non_vm_endpoints = [
+            NamedEndpoint.of_addresses(addresses, everywhere="any IPv6 address") for addresses in networks if addresses not in vm_addresses
+        ]
         remote = [*non_vm_endpoints, *neighbours] or local
         sources, destinations = (local, remote) if filters[0].is_inbound else (remote, local)
         destinations = [replace(endpoint, services=services) for endpoint in destinations]

@@ -145,10 +145,14 @@ class WitnessSimulator:
             return None
         # A reply that lacks flow state because a port group changed has no edit on its path, so do not search there.
         # But if both snapshots lack the same state, an edit on the path must have made the reply depend on that state.
-        state_sharing_differs = self.passing.null_explainer.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
+        state_sharing_differs = (
+            self.passing.null_explainer.flow_state.gateways_lacking_state != self._explainer.flow_state.gateways_lacking_state
+        )
         failed_on_path = [trip for trip in failed if not (trip.lacks_state and state_sharing_differs)]
         located = self._receiver_edit(witness) or self._path_edit(passed, failed_on_path)
-        return located or LocatedEdit(self._describe_blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example)))
+        return located or LocatedEdit(
+            self._describe_blocker(_question(self.failing, sender.failing, witness), _assumptions(witness.example))
+        )
 
     def _uplink_edit(self, trip: RoundTrip) -> LocatedEdit | None:
         """Return an edit if the uplink by which a request entered the cloud exists or is active in only one snapshot, otherwise None."""

@@ -138,7 +138,9 @@ def resend(kind: str, ids: Sequence[str]) -> str:
 
 def create(resource: Resource, uuid: str) -> Request:
     """Build the request that creates an object in MidoNet from Neutron's current version of it."""
-    return Request("POST", f"neutron/{resource.path}", media_type=f"neutron.{resource.media_type}-v1", source=f"{resource.neutron_path}/{uuid}")
+    return Request(
+        "POST", f"neutron/{resource.path}", media_type=f"neutron.{resource.media_type}-v1", source=f"{resource.neutron_path}/{uuid}"
+    )
 
 
 def update(resource: Resource, uuid: str) -> Request:
@@ -166,7 +168,10 @@ def recreate(resource: Resource, uuid: str) -> list[Request]:
 
 def create_network(network: str) -> list[Request]:
     """Build the requests that copy a network and all its subnets from Neutron to MidoNet."""
-    return [create(NETWORKS, network), Request("POST", "neutron/subnets", media_type="neutron.Subnets-v1", source=f"subnets?network_id={network}")]
+    return [
+        create(NETWORKS, network),
+        Request("POST", "neutron/subnets", media_type="neutron.Subnets-v1", source=f"subnets?network_id={network}"),
+    ]
 
 
 def recreate_port(port: str, floating_ips: Iterable[str]) -> list[Request]:

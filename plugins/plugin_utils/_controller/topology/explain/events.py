@@ -121,7 +121,9 @@ def may_matter(transaction: Transaction) -> bool:
 
 def _is_agent_state_change(transaction: Transaction) -> bool:
     """Return whether a transaction only ends a ZooKeeper session or updates the runtime state that agents report."""
-    return bool(transaction.session_end) or all(write.kind in (*_STATE_WORDINGS, "LearnedRoute", "MemberStatus") for write in transaction.writes)
+    return bool(transaction.session_end) or all(
+        write.kind in (*_STATE_WORDINGS, "LearnedRoute", "MemberStatus") for write in transaction.writes
+    )
 
 
 def _is_cosmetic(write: Write) -> bool:

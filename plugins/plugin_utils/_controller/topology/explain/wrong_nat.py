@@ -132,7 +132,9 @@ class _RouterNat:
             return
         was_routed = any(step.route for step in reply.steps)
         # A filter that drops the reply before an existing inverse rule can run is not a NAT fault.
-        was_stopped_early = not was_routed and reply.last_matched_rule("drop", "reject") and self._has_inverse_for(request.packet_out.source)
+        was_stopped_early = (
+            not was_routed and reply.last_matched_rule("drop", "reject") and self._has_inverse_for(request.packet_out.source)
+        )
         if snat and reply.packet_out.destination != request.packet_in.source and not was_stopped_early:
             yield self._explain_not_undone(snat, request.packet_in.source, request.packet_out.source, reply)
         has_left = any(step.kind is StepKind.OUT_OF_PORT for step in reply.steps)
@@ -186,7 +188,9 @@ class _RouterNat:
         topology, source = self._topology, self._request.packet_in.source
         is_edge_or_neutron = self._router_id in topology.uplinks or self._router_id in topology.neutron.routers
         is_sender_on_link = contains(topology.port(self._request.in_port).network or "0.0.0.0/0", source)
-        return is_private(source) and not is_private(self._request.packet_in.destination) and not is_edge_or_neutron and not is_sender_on_link
+        return (
+            is_private(source) and not is_private(self._request.packet_in.destination) and not is_edge_or_neutron and not is_sender_on_link
+        )
 
     def _translates_address(self, rule: Rule, address: str) -> bool:
         """Return whether `address` is among the addresses that a NAT rule rewrites."""

@@ -155,7 +155,9 @@ class BlockedRoundTrip:
         if subnet is None:
             return False
         destination = (
-            self._failed_leg.steps[0].packet.destination if self.round_trip.reply else str(self._intended_receiver.target_address or self._intended_receiver.address)
+            self._failed_leg.steps[0].packet.destination
+            if self.round_trip.reply
+            else str(self._intended_receiver.target_address or self._intended_receiver.address)
         )
         return next_hop(self._topology, sender, destination) not in (destination, subnet.gateway)
 

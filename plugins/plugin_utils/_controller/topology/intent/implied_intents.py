@@ -132,7 +132,9 @@ class ImpliedIntents:
             services = self._listeners(router).get(str(floating.fixed_address))
             port = neutron.ports.get(str(floating.port_id))
             if services and port and port.network_id in networks and self._neutron_intents.is_public(floating):
-                yield self._intent_from_internet(services & self._allowed_into_balancer(router), floating.address, address(floating.address), router.id)
+                yield self._intent_from_internet(
+                    services & self._allowed_into_balancer(router), floating.address, address(floating.address), router.id
+                )
 
     # NAT rules
 

@@ -105,7 +105,9 @@ class NeutronIntents:
         self.to_internet = ~within_any(space, space.server, internal_prefixes)
         self.from_internet = ~within_any(space, space.client, internal_prefixes)
         self._unfragmented_or_udp = space.unfragmented | space.protocol.equal_to(UDP)  # intents cover fragments only for UDP
-        self._port_by_network_and_address = {(port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()}
+        self._port_by_network_and_address = {
+            (port.network_id, address): port for port in neutron.ports.values() for address in port.addresses or ()
+        }
         self._edge_devices = {port.device_id for port in neutron.ports.values() if self._is_uplink(port)}
         self._subnet_by_vm = {vm: subnet for vm in vms.running if (subnet := self._subnet_of_vm(vm))}
         # Subnet or router UUID -> (address, VM) for the VMs behind it, with their fixed and their public addresses respectively.
@@ -244,7 +246,9 @@ class NeutronIntents:
                 allowed = self._policy.of_port(vm.port_id, "ingress").required & self._unfragmented_or_udp
                 from_internet = (allowed & self.from_internet) - self._diverted_by_host_routes(subnet.routes, self._space.client)
                 connections = from_internet & self._space.server.equal_to(address)
-                yield Intent(source=None, connections=connections, destinations={address: vm.endpoint(address)}, device=external_subnet.network_id)
+                yield Intent(
+                    source=None, connections=connections, destinations={address: vm.endpoint(address)}, device=external_subnet.network_id
+                )
 
     def of_vm(self, vm: RunningVm) -> Iterator[Intent]:
         """Yield the intents for the connections that a VM should be able to open, within the limits of the security groups.

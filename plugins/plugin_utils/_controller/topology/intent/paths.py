@@ -258,7 +258,11 @@ class Paths:
             endpoint = loss.question.destination
             return self._space.server.equal_to(endpoint.target_address or endpoint.address)
         external_address = self._space.server if intent.source else self._space.client
-        return external_address.within(Prefix(loss.specific_egress_route.destination)) if loss.specific_egress_route else self._space.everything
+        return (
+            external_address.within(Prefix(loss.specific_egress_route.destination))
+            if loss.specific_egress_route
+            else self._space.everything
+        )
 
     def _pick_example(self, intent: Intent, connections: Connections) -> tuple[Question, Assumptions]:
         """Pick one of an intent's connections, and return the question and assumptions with which the simulator reproduces it."""
@@ -294,7 +298,9 @@ class Paths:
         # The audit reports only one end of a disabled link, so its problem with the peer port also explains this violation.
         port = self._topology.ports.get(problem.subject.id)
         example = trace_command(loss.question, assumptions.snat_port)
-        return Violation(replace(problem, kind=kind, text=text, function=function, example=example), suspects=[port.peer_id] if port else [])
+        return Violation(
+            replace(problem, kind=kind, text=text, function=function, example=example), suspects=[port.peer_id] if port else []
+        )
 
     def _affected_vms(self, intent: Intent, destination: Endpoint | None = None) -> list[str]:
         """Return the port UUIDs of the VMs that a violation affects: the receiver, or else the sender, or else a load balancer's VMs.

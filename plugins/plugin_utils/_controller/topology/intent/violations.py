@@ -43,7 +43,9 @@ def not_computed(why: str, fix: str = "") -> Violation:
 def not_simulated(why: str | NotSimulated | MalformedAddress, vms: Sequence[str]) -> Violation:
     """Build a note that some paths of the VMs with these port UUIDs were not simulated. All such notes are later merged into one."""
     reason = f"{str(why)[:60]!r} is not an address" if isinstance(why, MalformedAddress) else why
-    return Violation(Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", fix="", vms=vms))
+    return Violation(
+        Problem(Kind.NOT_SIMULATED, _SIMULATION, f"some paths were not simulated, for example because {reason}", fix="", vms=vms)
+    )
 
 
 class SimulatorMismatch(Exception):

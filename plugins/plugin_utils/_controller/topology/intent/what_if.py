@@ -60,7 +60,9 @@ class Experiments:
         """
         route_ids = (step.route.id for outcome in loss.round_trip.outcomes for step in outcome.steps if step.route)
         # One wrong route loses packets in many places, so first check whether this packet took a route that was already blamed.
-        earlier_explanations = (self._explanation_by_blamed_route[route_id] for route_id in route_ids if route_id in self._explanation_by_blamed_route)
+        earlier_explanations = (
+            self._explanation_by_blamed_route[route_id] for route_id in route_ids if route_id in self._explanation_by_blamed_route
+        )
         explanation = next(earlier_explanations, None) or self._search(loss, assumptions)
         if explanation.subject.kind == "route":
             self._explanation_by_blamed_route[explanation.subject.id] = explanation

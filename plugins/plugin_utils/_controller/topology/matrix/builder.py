@@ -95,7 +95,10 @@ class _MatrixBuilder:
             transits=fan_outs,
             not_outside=sorted(set(self._cloud.engine.never_outside)),
             private_networks={router: sorted(networks) for router, networks in self._cloud.private_networks.items()},
-            not_simulated=[self._not_simulated_entry(reason, connections, senders) for (reason, connections), senders in self._senders_by_unsimulated.items()],
+            not_simulated=[
+                self._not_simulated_entry(reason, connections, senders)
+                for (reason, connections), senders in self._senders_by_unsimulated.items()
+            ],
             unaddressed=sorted(names.port(self._topology, port).name for port in self._cloud.vms.unaddressed),
             left_out=_left_out(self._topology),
             assumed_up=assumed_up,
@@ -169,7 +172,9 @@ class _MatrixBuilder:
             entries.append((receiver, "without_reply", unanswered & (space.valid - space.one_way)))
         entries += self._results_by_receiver(Disposition.ARRIVED, arrived)
         for receiver, result, connections in tracked(entries, "listing what the outside reaches"):
-            for destination, traffic in self._traffic_by_client(receiver, result, connections, self._cloud.outside_addresses_for(receiver, space.client)):
+            for destination, traffic in self._traffic_by_client(
+                receiver, result, connections, self._cloud.outside_addresses_for(receiver, space.client)
+            ):
                 destination["from_outside"].append(traffic)
 
     # From VMs
@@ -244,7 +249,9 @@ class _MatrixBuilder:
             vms = [member.vm for member in members]
             seen_as = [str(member.branch.source_after_nat) for member in members]
             for result, part in self._split_by_result(disposition, connections, to_any_receiver=connections):
-                for block in self._formatter.blocks(self._pad_address_ranges(part, destination_addresses), all_servers=destination_addresses):
+                for block in self._formatter.blocks(
+                    self._pad_address_ranges(part, destination_addresses), all_servers=destination_addresses
+                ):
                     yield {"vms": vms, "seen_as": seen_as, **_traffic_entry(block.servers, result, block.services)}
 
     def _pad_address_ranges(self, connections: Connections, destination_addresses: Connections) -> Connections:

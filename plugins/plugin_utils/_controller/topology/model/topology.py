@@ -277,7 +277,9 @@ class Topology(Struct, eq=False, dict=True):
     def bgp_peers(self) -> PartialListing[BgpPeer]:
         """All BGP peers. They belong to routers in 5.x and to ports in 2015.06, so one complete list of the two is enough."""
         router_peers = self.routers.concatenate("the BGP peers", lambda router: router.bgp_peers)
-        return concatenate(router_peers.label, [router_peers, self.port_bgp_peers], is_whole=router_peers.is_whole or self.port_bgp_peers.is_whole)
+        return concatenate(
+            router_peers.label, [router_peers, self.port_bgp_peers], is_whole=router_peers.is_whole or self.port_bgp_peers.is_whole
+        )
 
     @cached_property
     def subnets(self) -> PartialListing[Subnet]:

@@ -154,7 +154,12 @@ def compile_rule(rule: Rule, condition: Condition) -> Match:
     match = compile_condition(condition)
     if match.fragment_policy not in FRAGMENT_POLICIES:
         # Match every packet, so that any packet that reaches this rule is reported as not simulated.
-        return Match(fragment_policy="any", tests=(), is_inverted=False, unmodelled=f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled")
+        return Match(
+            fragment_policy="any",
+            tests=(),
+            is_inverted=False,
+            unmodelled=f"rule {rule.id} has the fragment policy {match.fragment_policy}, which is not modelled",
+        )
     if rule.condition.unknown_fields:
         return replace(match, unmodelled=f"rule {rule.id} uses {', '.join(rule.condition.unknown_fields)}, which is not modelled")
     return match

@@ -208,10 +208,14 @@ class PacketContext(Struct):
             Stop: A chain or group is missing, and this run assumes that the agent started after the deletion.
         """
         missing = self.topology.missing_chains(device)
-        if missing and self.branch_on("the agent started after the chain was deleted", "the agent has run since before the chain was deleted"):
+        if missing and self.branch_on(
+            "the agent started after the chain was deleted", "the agent has run since before the chain was deleted"
+        ):
             raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_CHAIN, detail=missing[0]))
         missing = self.topology.missing_groups(device)
-        if missing and self.branch_on("the agent started after the group was deleted", "the agent has run since before the group was deleted"):
+        if missing and self.branch_on(
+            "the agent started after the group was deleted", "the agent has run since before the group was deleted"
+        ):
             raise Stop(Termination(Disposition.DROPPED, self.packet, device, reason=DropReason.MISSING_GROUP, detail=missing[0]))
 
 

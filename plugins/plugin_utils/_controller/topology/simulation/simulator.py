@@ -120,7 +120,13 @@ def _simulate_generated(origin: PacketContext, answer: GeneratedPacket) -> Outco
     """
     topology = origin.topology
     context = PacketContext(
-        topology, origin.assumptions, origin.choices, origin.state, answer.packet, device=origin.device, assumed_clauses=origin.assumed_clauses
+        topology,
+        origin.assumptions,
+        origin.choices,
+        origin.state,
+        answer.packet,
+        device=origin.device,
+        assumed_clauses=origin.assumed_clauses,
     )
     context.is_return = answer.packet.is_trackable
 
@@ -135,4 +141,6 @@ def _build_outcome(context: PacketContext, terminations: list[Termination]) -> O
     """Build the outcome of a finished simulation run, after simulating any reply or ICMP error that MidoNet generated."""
     # The recursion is finite: only requests are answered, and an ICMP error never triggers another error.
     answer = _simulate_generated(context, context.answer) if context.answer else None
-    return Outcome(tuple(context.steps), tuple(terminations), answer, tuple(context.assumed_clauses), context.state, frozenset(context.chains))
+    return Outcome(
+        tuple(context.steps), tuple(terminations), answer, tuple(context.assumed_clauses), context.state, frozenset(context.chains)
+    )

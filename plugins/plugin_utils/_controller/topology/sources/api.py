@@ -49,7 +49,7 @@ from ..model import (
     ZoneMember,
 )
 from ..model.partial_collections import OwnerCatalog, concatenate
-from .decoding import Malformed, Raw, require_type, decode, is_test_object
+from .decoding import Malformed, Raw, decode, is_test_object, require_type
 from .rules import RuleDecoder
 
 T = TypeVar("T")

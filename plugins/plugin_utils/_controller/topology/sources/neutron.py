@@ -167,12 +167,20 @@ def _parse_response(host: str, output: _Output, topology: Topology) -> NeutronRe
     """
     section_texts = {} if output.is_cut else output.sections
     response = NeutronResponse(
-        host, objects=NeutronObjects(), copy=topology.neutron, changing=_changed_during_read(section_texts, topology), error=output.error or None
+        host,
+        objects=NeutronObjects(),
+        copy=topology.neutron,
+        changing=_changed_during_read(section_texts, topology),
+        error=output.error or None,
     )
     response.is_outage = bool(_OUTAGE.search(output.error))
     for name, objects in response.objects.catalogs.items():
-        _fill_if_valid(objects, _parse_complete_list(section_texts.get(name, "")), partial(decode_neutron_object, _MODEL_CLASSES[name], "api"))
-    _fill_if_valid(response.agents, _parse_complete_list(section_texts.get("agents", "")), partial(decode_neutron_object, NeutronAgent, "api"))
+        _fill_if_valid(
+            objects, _parse_complete_list(section_texts.get(name, "")), partial(decode_neutron_object, _MODEL_CLASSES[name], "api")
+        )
+    _fill_if_valid(
+        response.agents, _parse_complete_list(section_texts.get("agents", "")), partial(decode_neutron_object, NeutronAgent, "api")
+    )
     if _credentials_see_one_project(response.objects, response.copy):
         return replace(response, objects=NeutronObjects(), error="the credentials for Neutron see only one project, and MidoNet has others")
     return response

@@ -28,7 +28,7 @@ from ..model import (
     group_by,
 )
 from ..model.fields import Dialect
-from .decoding import Malformed, require_type, decode, is_test_object, list_in
+from .decoding import Malformed, decode, is_test_object, list_in, require_type
 from .neutron import decode_neutron_copy
 from .rules import RuleDecoder
 

@@ -125,7 +125,15 @@ def _build_history(tree: nsdb_nodes.Tree, text: str, topology: Topology) -> Hist
         except Malformed:
             return None
 
-    return History(since_ms=span.since, until_ms=span.until, reach_ms=span.reach, is_reach_exact=span.searched, transactions=transactions, topology_before=topology_before, decode_rule=decode_rule)
+    return History(
+        since_ms=span.since,
+        until_ms=span.until,
+        reach_ms=span.reach,
+        is_reach_exact=span.searched,
+        transactions=transactions,
+        topology_before=topology_before,
+        decode_rule=decode_rule,
+    )
 
 
 def _snapshot_info(tree: nsdb_nodes.Tree) -> SnapshotInfo:

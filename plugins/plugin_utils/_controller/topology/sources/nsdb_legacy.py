@@ -36,7 +36,7 @@ from ..model import (
     ZoneMember,
     group_by,
 )
-from .decoding import require_type, decode, list_in
+from .decoding import decode, list_in, require_type
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
@@ -147,7 +147,9 @@ class LegacySource(NodeSource):
             Malformed: A required field is missing, or a value is invalid.
         """
         condition_fields = raw_condition_fields(node, _RULE_KEYS)
-        return self.rule_decoder.decode_rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
+        return self.rule_decoder.decode_rule(
+            node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position
+        )
 
     def _fill_groups(self) -> None:
         """Fill in address groups and port groups. Each member is the name of a child node of its group."""
@@ -176,8 +178,12 @@ class LegacySource(NodeSource):
         self.fill_catalog(copy.routers, "NeutronRouter", partial(self.decode_neutron_node, NeutronRouter))
         self.fill_catalog(copy.ports, "NeutronPort", partial(self.decode_neutron_node, NeutronPort))
         self.fill_catalog(copy.floating_ips, "FloatingIp", partial(self.decode_neutron_node, FloatingAddress))
-        self.fill_catalog(copy.security_groups, "SecurityGroup", partial(self.decode_neutron_node, SecurityGroup), also_needs=["SecurityGroupRule"])
-        self.fill_catalog(copy.security_group_rules, "SecurityGroupRule", partial(self.decode_neutron_node, GroupRule), also_needs=["SecurityGroup"])
+        self.fill_catalog(
+            copy.security_groups, "SecurityGroup", partial(self.decode_neutron_node, SecurityGroup), also_needs=["SecurityGroupRule"]
+        )
+        self.fill_catalog(
+            copy.security_group_rules, "SecurityGroupRule", partial(self.decode_neutron_node, GroupRule), also_needs=["SecurityGroup"]
+        )
 
 
 def _decode_zone_member(node: Node) -> ZoneMember:

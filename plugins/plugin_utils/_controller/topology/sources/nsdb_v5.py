@@ -46,7 +46,7 @@ from ..model import (
     group_by,
 )
 from . import neutron
-from .decoding import Malformed, require_type, decode, list_in
+from .decoding import Malformed, decode, list_in, require_type
 from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
@@ -150,7 +150,9 @@ class V5Source(NodeSource):
         self._route_ids[uuid] = list_in(node, "route_ids", str)
         is_active = bool(self._state_node("PortActive", host_id, uuid))
         bgp_status = get_str(self._state_node("BgpStatus", host_id, uuid), "bgpStatus")
-        return self.decode_node(Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node))
+        return self.decode_node(
+            Port, {**node, "bgpStatus": bgp_status}, kind=_port_kind(node), active=is_active, network=_port_network(node)
+        )
 
     def _mark_complete_port_lists(self) -> None:
         """Mark the port lists that are complete even though the snapshot is partial.
@@ -232,7 +234,9 @@ class V5Source(NodeSource):
             """Return the UUID of the bridge that a DHCP node names, or else of the bridge that lists the node."""
             return get_str(node, "network_id") or self._find_owner("Network", "dhcp_ids", uuid_of(node))
 
-        self.fill_children({bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, owner_of=bridge_of)
+        self.fill_children(
+            {bridge.id: bridge.subnets for bridge in self.topology.bridges.values()}, "Dhcp", _decode_subnet, owner_of=bridge_of
+        )
 
     # Chains
 
@@ -257,7 +261,9 @@ class V5Source(NodeSource):
         condition_fields = raw_condition_fields(node, _RULE_KEYS)
         for key, value in require_type(dict, node.get("transform_rule_data", {})).items():
             condition_fields[_TRANSFORM_KEYS.get(key) or key] = value
-        return self.rule_decoder.decode_rule(node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position)
+        return self.rule_decoder.decode_rule(
+            node, _rule_type(node), condition_fields, id=uuid_of(node), chain_id=chain_id, position=position
+        )
 
     # Services
 
@@ -313,7 +319,9 @@ class V5Source(NodeSource):
     def _fill_neutron_copy(self) -> None:
         """Fill in MidoNet's copy of Neutron's objects. Protobuf omits a network's admin_state_up if it is false."""
         copy = self.topology.neutron
-        self.fill_catalog(copy.networks, "NeutronNetwork", lambda node: self.decode_neutron_node(NeutronNetwork, {"admin_state_up": False, **node}))
+        self.fill_catalog(
+            copy.networks, "NeutronNetwork", lambda node: self.decode_neutron_node(NeutronNetwork, {"admin_state_up": False, **node})
+        )
         self.fill_catalog(copy.subnets, "NeutronSubnet", partial(self.decode_neutron_node, NeutronSubnet))
         self.fill_catalog(copy.routers, "NeutronRouter", partial(self.decode_neutron_node, NeutronRouter))
         self.fill_catalog(copy.ports, "NeutronPort", self._decode_neutron_port)

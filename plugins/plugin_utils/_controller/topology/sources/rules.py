@@ -12,7 +12,7 @@ from typing import Any
 from ..model import Condition, Rule
 from ..model.chains import INVERTS_ALL, MAC_MASKS
 from ..model.fields import Dialect, InvertedBy, declared_fields
-from .decoding import Malformed, Raw, require_type, decode, readers_by_key
+from .decoding import Malformed, Raw, decode, readers_by_key, require_type
 
 _ALL_MAC_BITS = 2**48 - 1
 _NO_MASK = (None, "", -1)
@@ -69,7 +69,11 @@ class RuleDecoder:
     def _decode_condition(self, condition_fields: Raw) -> Condition:
         """Decode a rule's condition, recording which fields are inverted and which are unknown, and appending masks to MAC addresses."""
         set_keys = [key for key, value in condition_fields.items() if value]
-        inverted = sorted(self._fields_by_inversion_flag[key] for key in set_keys if key in self._fields_by_inversion_flag and require_type(bool, condition_fields[key]))
+        inverted = sorted(
+            self._fields_by_inversion_flag[key]
+            for key in set_keys
+            if key in self._fields_by_inversion_flag and require_type(bool, condition_fields[key])
+        )
         unknown = tuple(sorted(key for key in set_keys if key not in self._known_keys))
         condition = decode(Condition, self._dialect, condition_fields, inverted=inverted, unknown_fields=unknown)
         condition.source_mac = _with_mask(condition.source_mac, condition_fields.get(self._mask_keys["source_mac"]))

@@ -180,7 +180,12 @@ class _Requests(RequestLeg):
         return SenderReachability(self.space, (Branch(connections, *key) for key, connections in self._branches.items()))
 
     def record(
-        self, disposition: Disposition, connections: Connections, location: str, fan_out: FanOut | None = None, source_after_nat: str | None = None
+        self,
+        disposition: Disposition,
+        connections: Connections,
+        location: str,
+        fan_out: FanOut | None = None,
+        source_after_nat: str | None = None,
     ) -> None:
         """Record how and where some connections end, merging them with earlier connections that ended in the same way.
 

@@ -201,7 +201,9 @@ class SenderReachability:
         for branch in self._branches(disposition):
             fan_out = branch.fan_out
             if location in (None, branch.location):
-                yield (branch.connections, fan_out.at_any_location.for_client(branch.source_after_nat)) if fan_out else (branch.connections,)
+                yield (
+                    (branch.connections, fan_out.at_any_location.for_client(branch.source_after_nat)) if fan_out else (branch.connections,)
+                )
             elif fan_out and not branch.location:
                 for part in fan_out.parts.get(str(location), ()):
                     yield branch.connections, part.servers, evaluate_for_client(self._space, branch.source_after_nat, part.constraints)
@@ -238,7 +240,11 @@ class SenderReachability:
 
         If they were followed only as far as a device, keep those that are also in the shared results beyond that device (`fan_out`).
         """
-        return branch.connections & branch.fan_out.at_any_location.for_client(branch.source_after_nat) if branch.fan_out else branch.connections
+        return (
+            branch.connections & branch.fan_out.at_any_location.for_client(branch.source_after_nat)
+            if branch.fan_out
+            else branch.connections
+        )
 
     def _labelled(self, branch: Branch) -> Connections:
         """Return a branch's connections, with the location at which each one ends stored in Space.receiver."""

@@ -82,7 +82,9 @@ def compile_chain(topology: Topology, space: Space, matcher_of: Callable[[Sequen
         distinct_matches = tuple({effective.match: None for effective in mergeable})
         matcher = matcher_of(distinct_matches)
         table = _nat_table(space, mergeable) if first.static_nat_address else None
-        compiled_rules.append(CompiledRule(first.rule, [effective.rule for effective in mergeable], matcher, _tests_flow_direction(first.rule), table))
+        compiled_rules.append(
+            CompiledRule(first.rule, [effective.rule for effective in mergeable], matcher, _tests_flow_direction(first.rule), table)
+        )
     return compiled_rules
 
 

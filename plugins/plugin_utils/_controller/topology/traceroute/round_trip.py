@@ -27,7 +27,7 @@ from ..flow_state import ReturnPath
 from ..model import NotSimulated, Port, Topology
 from ..relations import device_of, nearest_uplinks, subnet_of
 from ..simulation import Assumptions, Disposition, DropReason, Outcome, State, StepKind, Termination, dhcp, simulate
-from ..simulation.bridge import claimed_addresses, fixed_addresses, accepts_frame
+from ..simulation.bridge import accepts_frame, claimed_addresses, fixed_addresses
 from ..simulation.router import UNKNOWN_MAC, is_plugged, own_addresses
 from .drop_explainer import DropExplainer, NullExplainer
 from .next_hop import next_hop

@@ -23,8 +23,8 @@ from ..observe.flows import (
     SMALL_BYTES,
     Flows,
     count_bytes,
-    count_packets_at_least_one_per_flow,
     count_packets,
+    count_packets_at_least_one_per_flow,
     flows_of_protocol,
     flows_with_specific_source,
     narrow_service,
@@ -303,7 +303,12 @@ def _was_counted_for_whole_interval(measured: Measurements) -> bool:
 def _arriving_share(trace: Trace) -> float:
     """Return the packet rate on the receiver's host divided by the rate on the sender's host; 1 means no loss."""
     measured = trace.measured
-    return measured.arrived_packets / count_packets(_flows_to_receiver(measured)) * measured.sender.flow_interval_s / measured.receiver.flow_interval_s
+    return (
+        measured.arrived_packets
+        / count_packets(_flows_to_receiver(measured))
+        * measured.sender.flow_interval_s
+        / measured.receiver.flow_interval_s
+    )
 
 
 def _mark_tunnel_exit_missed(observations: Observations, lossy_trace: Trace) -> Observations:

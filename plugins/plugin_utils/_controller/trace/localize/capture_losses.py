@@ -183,7 +183,9 @@ def summarize_packet_traces(
             # Packets were captured on the tap, so it works: keep only the checks of its state that passed.
             observations += seen_observations(taps.check_tap(measured, attachment).observations)
         packets = sum(traced.last_seen >= point for traced in traces_via(packet_traces, measured))
-        observation = Observation(measured.direction, attachment.host_label, _describe_point(point, measured), seen=True, evidence=TOOL_OUTPUT, packets=packets)
+        observation = Observation(
+            measured.direction, attachment.host_label, _describe_point(point, measured), seen=True, evidence=TOOL_OUTPUT, packets=packets
+        )
         if point == missed_at:
             return Trace(measured, (*observations, replace(observation, seen=False)))
         if point > last_seen:

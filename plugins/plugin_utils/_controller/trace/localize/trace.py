@@ -50,7 +50,9 @@ def missed(
         evidence: The ID of the command whose output shows this.
         packets: The number of packets that did get through, or None if that is unknown.
     """
-    return HopResult((Observation(measured.direction, attachment.host_label, component, seen=False, evidence=evidence, packets=packets),), loss)
+    return HopResult(
+        (Observation(measured.direction, attachment.host_label, component, seen=False, evidence=evidence, packets=packets),), loss
+    )
 
 
 def unchecked(measured: Measurements, attachment: Attachment, component: Text, evidence: str, why: Text) -> HopResult:

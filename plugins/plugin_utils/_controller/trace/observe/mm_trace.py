@@ -138,7 +138,9 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
             repeats_rule = log_pattern.text_key == "refused" and rule_is_known
             if match and not repeats_rule:
                 subject = "".join(match.groups())
-                yield _LogStep(log_pattern.stage, t(f"agent_trace.{log_pattern.text_key}", what=names.get(subject, subject)), log_pattern.drops)
+                yield _LogStep(
+                    log_pattern.stage, t(f"agent_trace.{log_pattern.text_key}", what=names.get(subject, subject)), log_pattern.drops
+                )
 
 
 def _describe_rule(chain_id: str, chain_name: str, rule: str, names: Mapping[str, str]) -> _LogStep:

@@ -18,8 +18,8 @@ from ...topology.explain.remedies import remedy
 from ...topology.model import Topology
 from ...topology.vm_state import VmState, uncollected_hosts
 from ..endpoints.resolve import ResolvedEndpoint
-from .faults import Faults
 from .drop_owners import drop_owner
+from .faults import Faults
 from .stage import Stage, Status
 
 # The Nova statuses of a VM that its tenant has stopped, each with the `openstack server` subcommand that brings the VM back.
@@ -234,4 +234,6 @@ def _transitional_stage(state: NovaState, text: str) -> Stage:
     seconds = state.unchanged_s or 0
     if seconds <= PLUG_LIMIT_S:
         return Stage("server", Status.PROVISIONAL, text, fix=t("confirmation.again"))
-    return Stage("server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), owner="operator", fix=t("stage_fix.stuck"))
+    return Stage(
+        "server", Status.BROKEN, t("stage_text.stuck", state=text, time=duration(seconds)), owner="operator", fix=t("stage_fix.stuck")
+    )

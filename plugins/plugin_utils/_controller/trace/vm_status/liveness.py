@@ -104,7 +104,9 @@ def _stage_from_traffic(hosted_port: HostedPort, tap: Link) -> Stage:
         return Stage("address", Status.UNCONFIRMED, t("stage_text.not_sampled"), fix=fix)
     frames = max(samples, key=lambda sample: sample.seconds)
     if frames.to_vm >= _MIN_FRAMES and not frames.from_vm:
-        return Stage("address", Status.SUSPECT, t("stage_text.silent", n=frames.to_vm, seconds=round(frames.seconds)), owner="guest", fix=fix)
+        return Stage(
+            "address", Status.SUSPECT, t("stage_text.silent", n=frames.to_vm, seconds=round(frames.seconds)), owner="guest", fix=fix
+        )
     if tap["rx_packets"] == 0 and not frames.from_vm:
         return Stage("address", Status.SUSPECT, t("stage_text.never_sent"), owner="guest", fix=fix)
     return Stage("address", Status.UNCONFIRMED, t("stage_text.idle", n=frames.from_vm, seconds=round(frames.seconds)), fix=fix)

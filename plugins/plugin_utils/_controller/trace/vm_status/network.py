@@ -22,8 +22,8 @@ from ...topology.traceroute import Answer, Reachability
 from ...topology.vm_state import ActionOwner
 from ..endpoints.resolve import ResolvedEndpoint
 from ..vm_prerequisites import VmPrerequisites, group_rules
-from .faults import Faults
 from .drop_owners import drop_owner, is_disabled
+from .faults import Faults
 from .stage import Stage, Status
 
 
@@ -151,7 +151,9 @@ class Network(Struct, frozen=True):
         worst = min(failures, key=lambda stage: list(Status).index(stage.status))  # Status is ordered from worst to best
         if worst.owner == "tenant" and all(map(self._is_denied_by_groups, answers.values())):
             service = "" if self.service == ANY else self.service
-            return replace(worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction=name))
+            return replace(
+                worst, text=t(f"stage_text.{name}_closed", address=address, service=service), fix=self._fix_to_allow(direction=name)
+            )
         return worst
 
     def _is_denied_by_groups(self, answer: Answer) -> bool:
@@ -205,7 +207,9 @@ class Network(Struct, frozen=True):
         if self.vm["port"] not in self.topology.neutron.ports:
             return Stage("ingress", Status.SKIPPED, t("stage_text.no_elastic_address"))
         command = remedy("`openstack floating ip create --port {} {}`", self.vm["port"], external_network(self.topology))
-        return Stage("ingress", Status.LIMITED, t("stage_text.no_floating_ip"), owner="tenant", fix=t("stage_fix.no_floating_ip", command=command))
+        return Stage(
+            "ingress", Status.LIMITED, t("stage_text.no_floating_ip"), owner="tenant", fix=t("stage_fix.no_floating_ip", command=command)
+        )
 
     def _fix_to_allow(self, direction: str) -> str:
         """Return advice on allowing "ingress" or "egress" traffic: add a security group rule, or a group if the port has none."""

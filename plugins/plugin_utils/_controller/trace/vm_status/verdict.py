@@ -151,7 +151,14 @@ def _port_stages(hosted_port: HostedPort, network: Network, probes: Sequence[VmP
     dhcp = network.dhcp_stages()
     address = [_attribute_to_dhcp(with_late_binding_hint(hosted_port, stage), dhcp) for stage in address_stages(hosted_port, probes)]
     gateway = network.gateway_stages()
-    paths = [*gateway, *hosted_port.tunnel_stages(), *network.egress_stages(), *network.ingress_stages(), *network.security_group_stages(), *network.metadata_stages()]
+    paths = [
+        *gateway,
+        *hosted_port.tunnel_stages(),
+        *network.egress_stages(),
+        *network.ingress_stages(),
+        *network.security_group_stages(),
+        *network.metadata_stages(),
+    ]
     # Do not report a virtual object again if a broken stage already blames it.
     blamed_ids = {stage.subject for stage in (*dhcp, *paths) if stage.status is Status.BROKEN and stage.subject}
     object_stages = [stage for stage in network.faults.port_problem_stages("topology") if stage.subject not in blamed_ids]

@@ -147,7 +147,13 @@ def test_the_outside_is_attached_at_each_uplink_of_a_known_host():
 
 def test_a_host_without_facts_raises_nothing():
     for one in (tap(facts=None), tap(routes=None, neighbours=None, datapath=None, path_flows=None)):
-        assert (one.datapath_port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (None, None, None, "", [])
+        assert (one.datapath_port, one.flows, one.route_to(PEER), one.permanent_arp_entry_for(PEER), one.bgp_routers) == (
+            None,
+            None,
+            None,
+            "",
+            [],
+        )
         assert (one.drops_by_reverse_path, one.sent_full_size_pings, one.estimate_flowless_packets()) == (False, False, 0)
     assert phrase_keys(tap(facts=None).why_no_flows()) == ["silent"]
     assert (tap(counters=[]).received_on_other_taps(), tap(routes=[route()], routing_rules=None).route_to(PEER)) == (0, route())

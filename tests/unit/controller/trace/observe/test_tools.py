@@ -215,7 +215,10 @@ def test_a_tool_that_failed_says_why():
         t("tool.sent"),
         t("tool.failed", why="down"),
     ]
-    assert [(read(tool, "").capture_requested, read(tool, "").probes_requested) for tool in ("capture", "probe")] == [(True, False), (False, True)]
+    assert [(read(tool, "").capture_requested, read(tool, "").probes_requested) for tool in ("capture", "probe")] == [
+        (True, False),
+        (False, True),
+    ]
     assert read_tool_results({("vm.probe", 1): Output("vm.probe")}, [], {}) == ToolResults()
 
 

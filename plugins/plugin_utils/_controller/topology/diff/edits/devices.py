@@ -79,7 +79,12 @@ def route_edits(versions: TopologyVersions, route: Route) -> Iterator[Edit]:
     noun = "route" if route.type == "normal" else f"{route.type} route"
     name = f"the {noun} to {names.route(route)} of {names.device(versions.examined, route.router_id)}"
     text = f"{name} {'was altered' if is_altered else versions.new_or_gone_phrase}"
-    yield Edit(route.id or route.router_id, text, by_neutron=neutron.accounts_for_route(versions, route), prefixes=(route.destination, route.source))
+    yield Edit(
+        route.id or route.router_id,
+        text,
+        by_neutron=neutron.accounts_for_route(versions, route),
+        prefixes=(route.destination, route.source),
+    )
 
 
 def table_edits(versions: TopologyVersions, bridge_id: str, packet: Packet, next_hop: str) -> Iterator[Edit]:
@@ -97,8 +102,15 @@ def table_edits(versions: TopologyVersions, bridge_id: str, packet: Packet, next
     if old_mac != new_mac:
         yield from neutron.floating_ip_updates(versions, next_hop)
         by_neutron = macs == versions.earlier_and_later(lambda topology: _mac_in_neutron(topology, bridge_id, next_hop))
-        yield Edit(bridge_id, f"the ARP entry for {next_hop} of {network} {_describe_entry_change(old_mac, new_mac)}", by_neutron, prefixes=(next_hop,))
-    old_port_id, new_port_id = versions.earlier_and_later(lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac))
+        yield Edit(
+            bridge_id,
+            f"the ARP entry for {next_hop} of {network} {_describe_entry_change(old_mac, new_mac)}",
+            by_neutron,
+            prefixes=(next_hop,),
+        )
+    old_port_id, new_port_id = versions.earlier_and_later(
+        lambda topology: topology.bridges.resolve(bridge_id).port_of_mac(packet.destination_mac)
+    )
     router_port = versions.examined.bridges.resolve(bridge_id).router_port_with(packet.destination_mac)  # router ports need no MAC entry
     if old_port_id != new_port_id and not router_port:
         # If the MAC address is the next hop's, only traffic to that hop is affected.

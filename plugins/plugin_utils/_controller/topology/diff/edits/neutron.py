@@ -112,7 +112,9 @@ def _port_updates(versions: TopologyVersions, port_id: str, rule: Rule) -> Itera
     _role, group = versions.examined.chain_owner(rule.jump_chain)
     if group in set(port.security_groups or ()).difference(other_port.security_groups or ()):
         yield Edit(
-            port_id, f"{port_name} {'joined' if versions.examined_is_later else 'left'} {names.group(versions.examined, group)}", by_neutron=True
+            port_id,
+            f"{port_name} {'joined' if versions.examined_is_later else 'left'} {names.group(versions.examined, group)}",
+            by_neutron=True,
         )
     address = _without_length(rule.condition.source or "")
     if address in _allowed_addresses(port) - _allowed_addresses(other_port):
