@@ -21,7 +21,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.bgp impo
     zebra,
 )
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.cassandra import cassandra_yaml, nodetool
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb import client
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.nsdb import connections
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.overlay import mm_dpctl, switches
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import Parsed
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import logback_xml, logs, programs
@@ -124,7 +124,7 @@ KINDS = tuple(
         (r"mm-dpctl .*(?:--list|--list-dps|-l)\b", r"Found |Could not", None),
         (r"ss -s", r"Total:", None),
         (r"ss -\S*l\S*n", r"(?:Netid|State|udp|tcp) ", listening.parse),
-        (r"ss -\S*t", r".*State +Recv-Q|[A-Z-]+ +[0-9]+ ", client.parse_sockets),
+        (r"ss -\S*t", r".*State +Recv-Q|[A-Z-]+ +[0-9]+ ", connections.parse_sockets),
         (r"nstat\b", r"#kernel", None),
         (r"cat /proc/net/dev", r"Inter-\|", None),
         (r"cat /proc/meminfo", r"MemTotal:", memory.parse_meminfo),

@@ -28,7 +28,7 @@ from .bgp.routers import Bgp
 from .cassandra.facts import Cassandra
 from .connectivity.results import Connectivity
 from .evidence import DECLARED_SUBSYSTEMS, Evidence, Missing, NotApplicable, Outputs, Subsystem, with_detail
-from .nsdb.client import Nsdb
+from .nsdb.connections import Nsdb
 from .overlay.datapath import Datapath, Upcalls
 from .overlay.flow_sample import FlowSample
 from .overlay.path_flows import PathFlows

@@ -84,7 +84,14 @@ _KEYS = {
     "Ethernet": ("Ethernet", (("src", values.mac), ("dst", values.mac))),
     "KeyIPv4": (
         "IPv4",
-        (("src", values.ipv4), ("dst", values.ipv4), ("proto", values.unsigned8), ("tos", values.unsigned8), ("ttl", values.unsigned8), ("frag", values.unsigned8)),
+        (
+            ("src", values.ipv4),
+            ("dst", values.ipv4),
+            ("proto", values.unsigned8),
+            ("tos", values.unsigned8),
+            ("ttl", values.unsigned8),
+            ("frag", values.unsigned8),
+        ),
     ),
     "IPv6": (
         "IPv6",

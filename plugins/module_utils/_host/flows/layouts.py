@@ -21,7 +21,11 @@ OVS = "ovs"  # the format of Open vSwitch, which is only recognised so that it c
 # The line that starts each flow. A dump can safely be split before it.
 FLOW_LINES = {LAYOUT_2014: b"\n  Flow:\n", LAYOUT_2015: b"\n  Flow:\n", LAYOUT_5X: b"\n  Flow\n"}
 # That line and the start of the next. Flows are counted by this text, because a longer string is faster to search for.
-FLOW_HEADS = {LAYOUT_2014: b"\n  Flow:\n    match keys:", LAYOUT_2015: b"\n  Flow:\n    match keys:", LAYOUT_5X: b"\n  Flow\n    Match: FlowMatch["}
+FLOW_HEADS = {
+    LAYOUT_2014: b"\n  Flow:\n    match keys:",
+    LAYOUT_2015: b"\n  Flow:\n    match keys:",
+    LAYOUT_5X: b"\n  Flow\n    Match: FlowMatch[",
+}
 # Only the 2015 releases print a mask under each key.
 MASK_LINE = b"\n        mask: "
 # 2014.11 prints the last-used time for some flows only.

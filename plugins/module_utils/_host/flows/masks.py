@@ -74,7 +74,9 @@ class Mask:
         protocol = self._flow_value(layer, "proto", match_field="NetworkProto")
         if protocol is None or self._mask_bits(layer, "proto") == _NO_BIT:
             return True
-        return protocol in _TRANSPORTS and self._matches_under_mask(_TRANSPORTS[protocol], side, match_field=side.title() + "Port", wanted=port)
+        if protocol not in _TRANSPORTS:
+            return False
+        return self._matches_under_mask(_TRANSPORTS[protocol], side, match_field=side.title() + "Port", wanted=port)
 
     def _network_layer(self):
         """Return "IPv4", "IPv6" or "ARP" according to the flow's EtherType, or None for any other EtherType."""

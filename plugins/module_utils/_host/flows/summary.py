@@ -76,7 +76,7 @@ def reduce(stream, top=10, match=None, keep=500, size=None):
 class _Sums:
     """The fast path's running totals for one group of flows. Packets and bytes (`size`) are floats, which parse faster."""
 
-    __slots__ = ("flows", "packets", "size", "never_used")
+    __slots__ = ("flows", "never_used", "packets", "size")
 
     def __init__(self):
         self.flows = self.never_used = 0

@@ -64,12 +64,17 @@ Checks = Mapping[str, DeclaredCheck]
 
 
 def read_edges(checks: Sequence[DeclaredCheck]) -> Edges:
-    """Build the cause graph's edges from the checks' `explains` and `explained_by`, and gather their traits (`causes`).
+    """Collect which checks explain which others, from the `explains` and `explained_by` keys of their definitions.
 
-    The edges of one cause keep their order, because it decides which reason the report shows.
+    A check that is `explained_like` another also gets the edges that lead to that one. The edges of one cause keep their order, because it
+    decides which reason the report shows.
+
+    Returns:
+        The edges, and each check's traits: the settings for root cause analysis under its key `causes`.
 
     Raises:
-        EdgeError: For an unknown check or mechanism, a value that the findings never have, or a cycle.
+        EdgeError: An edge names an unknown check or shared list of effects, tests a field that the check's findings lack, or closes a
+            cycle.
     """
     by_id = {check.id: check for check in checks}
     traits = ByCheck({check.id: check.definition.causes for check in checks}, Traits())

@@ -16,7 +16,7 @@ from ....module_utils._host.api.server import Api
 from ....module_utils._host.cassandra.cassandra_yaml import Config as CassandraConfig
 from ....module_utils._host.cassandra.facts import Cassandra
 from ....module_utils._host.facts import HostFacts
-from ....module_utils._host.nsdb.client import Nsdb
+from ....module_utils._host.nsdb.connections import Nsdb
 from ....module_utils._host.overlay.datapath import Datapath
 from ....module_utils._host.overlay.mm_dpctl import Port
 from ....module_utils._host.overlay.tunnels import Peer, Tunnels

@@ -75,13 +75,13 @@ _NO_LOG_FILE = ".log: no log:"  # appears in the reason when a service has no lo
 
 @fleet_fact("log_messages")
 def build_log_messages(fleet: Fleet) -> Built[Iterable[LogMessage]]:
-    """List the past hour's warnings and errors by message, with an entry for the rest of each log."""
+    """List the past hour's warnings and errors by message. An extra entry may say that a log has nothing else, or is incomplete."""
     entries = list(_all_entries(fleet))
-    _mark_lost_metadata(fleet, entries)
+    _escalate_metadata_service_failures(fleet, entries)
     return entries, about(evidence=_EVIDENCE)
 
 
-def _mark_lost_metadata(fleet: Fleet, entries: list[LogMessage]) -> None:
+def _escalate_metadata_service_failures(fleet: Fleet, entries: list[LogMessage]) -> None:
     """Rate recent metadata failures as an outage ("lost"), unless another host handled metadata requests without one.
 
     VMs request metadata only occasionally, so these failures count even if they do not repeat. The entries are changed in place.

@@ -310,7 +310,7 @@ def _unanswered_attempts(conversations: Iterable[Conversation]) -> dict[tuple[st
             return bool(conversation.completed or conversation.failed)
         return conversation.is_request
 
-    by_tunnel = group_by(filter(is_attempt, conversations), attrgetter("host", "egress"))
+    by_tunnel = group_by(filter(is_attempt, conversations), lambda attempt: (attempt.host, attempt.egress_host))
     return {tunnel: attempts for tunnel, attempts in by_tunnel.items() if not any(attempt.completed for attempt in attempts)}
 
 

@@ -152,11 +152,12 @@ def _owner_and_name(topology: Topology, change: Change) -> tuple[NamedObject, st
     """
     uuid, kind = change.id, change.kind
     if kind in ("Chain", "RuleList"):
-        return names.describe_chain(topology, uuid)
+        chain = names.describe_chain(topology, uuid)
+        return chain.owner, chain.phrase
     if kind == "Rule" and uuid in topology.rules_by_id:
         rule = topology.rules_by_id[uuid]
-        owner, chain = names.describe_chain(topology, rule.chain_id)
-        return owner, f"rule {rule.position} of {chain}"
+        chain = names.describe_chain(topology, rule.chain_id)
+        return chain.owner, f"rule {rule.position} of {chain.phrase}"
     if uuid in topology.routes_by_id:
         route = topology.routes_by_id[uuid]
         router = names.device(topology, route.router_id)

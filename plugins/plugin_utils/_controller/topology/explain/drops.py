@@ -343,7 +343,11 @@ def is_default_deny(topology: Topology, rule: Rule) -> bool:
 
 
 def _explain_anti_spoofing_drop(topology: Topology, termination: Termination, port_id: str) -> DropExplanation:
-    """Explain a drop by a port's anti-spoofing chain. It is a fault if Neutron allows the port to use the packet's source."""
+    """Explain a drop by a port's anti-spoofing chain.
+
+    It is a fault if the packet has the port's own IP and MAC address, or if it is an ARP packet from any address that Neutron allows the
+    port.
+    """
     port = names.port(topology, port_id)
     packet = termination.packet
     text = f"anti-spoofing of {port} does not allow the source {packet.source} with {packet.source_mac}"

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -176,7 +176,7 @@ def chain(topology: Topology, chain_id: str | None) -> NamedObject:
     return from_list("chain", str(chain_id), topology.chains)
 
 
-class ChainDescription(NamedTuple):
+class ChainDescription(Struct, frozen=True):
     """The object that a rule chain was created for, and a phrase that names the chain."""
 
     owner: NamedObject
