@@ -325,7 +325,7 @@ def test_say(only_tool):
     )
     out = run.outputs
     assert out["ruok"].stdout == "imok" and ruok.heard == b"ruok" and out["ruok"].duration_ms < 2500
-    assert out["cql"].stdout.encode("utf-8", "surrogateescape") == cql.collected and cql.heard == b"\x04\0\0"
+    assert out["cql"].stdout.encode("utf-8", "surrogateescape") == cql.response and cql.heard == b"\x04\0\0"
     assert out["cql"].state == "ok"
     assert out["silent"].stdout == ""
     assert out["refused"].state == "failed" and out["refused"].stdout == ""

@@ -57,32 +57,32 @@ _VRRP_MAC_PREFIX = "00:00:5e:00:01:"
 
 
 @fleet_fact("addresses")
-def build_addresses(fleet: Fleet, machines: dict[str, str], link_uses: Mapping[str, LinkUses]) -> Built[Iterable[HeldAddress]]:
+def build_addresses(fleet: Fleet, physical_host_by_name: dict[str, str], link_uses: Mapping[str, LinkUses]) -> Built[Iterable[HeldAddress]]:
     """List every IP address that should be unique to its host, and the MAC addresses that several hosts use in one network."""
-    addresses = list(_held_addresses(fleet, machines))
+    addresses = list(_held_addresses(fleet, physical_host_by_name))
     for address in addresses:
         address.used_for = link_uses.get(address.host, {}).get(address.link or "")
     return addresses, about(evidence=["underlay.ip_addr", "underlay.ip_neigh"])
 
 
 @fleet_fact("identities")
-def build_identities(fleet: Fleet, machines: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
+def build_identities(fleet: Fleet, physical_host_by_name: dict[str, str], addresses: Iterable[HeldAddress]) -> Built[Iterable[Identity]]:
     """List the names, IDs and addresses that should be unique but are shared, with an empty entry for each host that shares none."""
     unique_values = [unique for host in fleet.hosts for unique in _unique_values(host)]
     unique_values += [_UniqueValue(held.host, "address", held.key) for held in addresses if held.others]
-    identities = list(_shared_identities(unique_values, machines))
+    identities = list(_shared_identities(unique_values, physical_host_by_name))
     sharing_hosts = {identity.host for identity in identities}
     identities += [_nothing_shared(host) for host in fleet.hosts if host.name not in sharing_hosts]
     return identities, about(evidence=["underlay.system"])
 
 
-@intermediate("machines")
+@intermediate("physical_host_by_name")
 def _machines(fleet: Fleet) -> dict[str, str]:
     """Map each host to the first inventory name of the same machine, so that aliases don't cause address conflicts.
 
     Aliases share a host name, NICs and boot time. A clone has a different boot time.
     """
-    machines = {host.name: host.name for host in fleet.hosts}
+    physical_host_by_name = {host.name: host.name for host in fleet.hosts}
     hostname_counts = Counter(host.hostname for host in fleet.hosts)
     boots_by_hardware: dict[tuple[str, frozenset[str]], list[tuple[float, str]]] = {}
     for host in fleet.hosts:
@@ -94,9 +94,9 @@ def _machines(fleet: Fleet) -> dict[str, str]:
             continue
         boots = boots_by_hardware.setdefault((host.hostname, macs), [])
         same_boot = (machine for other_time, machine in boots if abs(other_time - boot_time) <= _SAME_BOOT_S)
-        machines[host.name] = next(same_boot, host.name)
-        boots.append((boot_time, machines[host.name]))
-    return machines
+        physical_host_by_name[host.name] = next(same_boot, host.name)
+        boots.append((boot_time, physical_host_by_name[host.name]))
+    return physical_host_by_name
 
 
 def _boot_time(host: Host) -> float | None:
@@ -108,19 +108,19 @@ def _boot_time(host: Host) -> float | None:
     return now - uptime_s
 
 
-def _on_other_machines(host_name: str, holders: Iterable[str], machines: Mapping[str, str]) -> list[str]:
+def _on_other_machines(host_name: str, holders: Iterable[str], physical_host_by_name: Mapping[str, str]) -> list[str]:
     """Return the inventory names in `holders` that are neither this host nor an alias of it.
 
     Args:
         machines: The physical machine of each inventory name.
     """
-    return [holder for holder in holders if machines[holder] != machines[host_name]]
+    return [holder for holder in holders if physical_host_by_name[holder] != physical_host_by_name[host_name]]
 
 
 # --- addresses
 
 
-def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldAddress]:
+def _held_addresses(fleet: Fleet, physical_host_by_name: Mapping[str, str]) -> Iterator[HeldAddress]:
     """Yield an entry for each IP address that should be unique, and for each duplicate MAC address, with its other holders.
 
     Other holders include devices outside the fleet that answer ARP for the address. A host whose address list is missing or truncated also
@@ -147,11 +147,11 @@ def _held_addresses(fleet: Fleet, machines: Mapping[str, str]) -> Iterator[HeldA
             assigned.host,
             assigned.link,
             assigned.address,
-            _on_other_machines(assigned.host, holders[assigned.address], machines),
+            _on_other_machines(assigned.host, holders[assigned.address], physical_host_by_name),
             foreign_mac,
         )
     for mac, users in _users_of_repeated_macs(fleet):
-        yield from _duplicate_macs(mac, users, machines, holders)
+        yield from _duplicate_macs(mac, users, physical_host_by_name, holders)
 
 
 def _distinct_addresses(host: Host) -> Iterable[OwnAddress]:
@@ -218,7 +218,7 @@ def _ipv4_subnet(assigned: OwnAddress) -> str:
 
 
 def _duplicate_macs(
-    mac: str, users: list[OwnAddress], machines: Mapping[str, str], holders: Mapping[str, list[str]]
+    mac: str, users: list[OwnAddress], physical_host_by_name: Mapping[str, str], holders: Mapping[str, list[str]]
 ) -> Iterator[HeldAddress]:
     """Yield an entry for each host that shares a MAC address with another machine in one subnet.
 
@@ -238,7 +238,7 @@ def _duplicate_macs(
         if user.host in reported:
             continue
         conflicting_hosts = dict.fromkeys(other.host for other in users if not share_ip_address(user, other))
-        others = _on_other_machines(user.host, conflicting_hosts, machines)
+        others = _on_other_machines(user.host, conflicting_hosts, physical_host_by_name)
         if others:
             reported.add(user.host)
             yield _held_address(user.host, user.link, mac, others)
@@ -261,7 +261,7 @@ def _unique_values(host: Host) -> Iterator[_UniqueValue]:
         yield _UniqueValue(host.name, "ZooKeeper myid", str(config["my_id"]))
 
 
-def _shared_identities(unique_values: list[_UniqueValue], machines: Mapping[str, str]) -> Iterator[Identity]:
+def _shared_identities(unique_values: list[_UniqueValue], physical_host_by_name: Mapping[str, str]) -> Iterator[Identity]:
     """Yield an entry for each supposedly unique value, such as a host ID, that a host on another machine also has.
 
     Args:
@@ -271,7 +271,7 @@ def _shared_identities(unique_values: list[_UniqueValue], machines: Mapping[str,
     for unique in unique_values:
         holders.setdefault((unique.kind, unique.value), []).append(unique.host)
     for unique in unique_values:
-        others = _on_other_machines(unique.host, holders[unique.kind, unique.value][:_MAX_LISTED_HOLDERS], machines)
+        others = _on_other_machines(unique.host, holders[unique.kind, unique.value][:_MAX_LISTED_HOLDERS], physical_host_by_name)
         if others:
             yield Identity(host=unique.host, what=unique.kind, value=unique.value, others=others)
 
