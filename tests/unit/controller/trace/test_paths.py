@@ -560,7 +560,8 @@ def test_packets_that_outgrow_the_hosts_interface_in_the_tunnel(size: int, kind:
     flows_of(facts, "c2").pop()
     flows_of(facts, "c1")[0]["mean_bytes"] = size
     facts["c1"]["links"].append({"name": "eth1", "mtu": 1500})
-    facts["c1"]["routes"] = [{"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0}]
+    route = {"destination": "default", "type": "unicast", "gateway": "172.16.0.9", "link": "eth1", "metric": 0, "linkdown": False}
+    facts["c1"]["routes"] = [route]
     assert traced(facts)["kind"] == kind
 
 
