@@ -60,7 +60,7 @@ def confirm(record: Record, later: simulate.FleetState, reads_parts: bool) -> tu
     confirmation, reads = confirmation_of(record), []
     while plan := confirmation.plan_next_round(record, record.hosts()):
         reads.append("part" if plan.partial_read_ids else "whole")
-        run_round(record, confirmation, later, plan if reads_parts else replace(plan, part=[]))
+        run_round(record, confirmation, later, plan if reads_parts else replace(plan, partial_read_ids=[]))
     assert not confirmation.tool_errors
     results = confirmation.concluded(record, CheckConfig.of(record)).results_so_far().values()
     findings = {(finding.check, finding.subject, finding.status) for of_role in results for finding in of_role.reported()}

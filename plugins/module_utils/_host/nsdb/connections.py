@@ -288,8 +288,8 @@ def _parse_connection(line: str) -> Connection | None:
         process, pid = owner.groups() if owner else (None, None)
     else:
         return None
-    local = listening.parse_endpoint(local_column)
-    peer = listening.parse_endpoint(peer_column)
+    local = listening.split_endpoint(local_column)
+    peer = listening.split_endpoint(peer_column)
     if local is None or peer is None:
         return None
     return Connection(

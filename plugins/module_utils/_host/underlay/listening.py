@@ -13,7 +13,7 @@ from ..parsing.lines import Line, Scan, nonblank
 from ..parsing.numbers import maybe_integer
 from ..parsing.parsed import Parsed
 
-# The public patterns and parse_endpoint() are also used to parse lists of established connections.
+# The public patterns and split_endpoint() are also used to parse lists of established connections.
 # netstat's title in any language.
 NETSTAT_TITLE = r"[^0-9:]{0,40}(?:[Ii]nternet|\u30a4\u30f3\u30bf\u30fc\u30cd\u30c3\u30c8)[^0-9:]{0,60}"
 # The name and PID of each process in users:(("java",pid=1801,fd=5)).
@@ -31,7 +31,7 @@ class Endpoint(NamedTuple):
     port: int | None  # None: any
 
 
-def parse_endpoint(text: str) -> Endpoint | None:
+def split_endpoint(text: str) -> Endpoint | None:
     """Parse a socket address as ss or netstat prints it, or return None if it has no valid port.
 
     Examples are "0.0.0.0:2181", "*:*", ":::6688", "[::ffff:10.0.0.1]:22" and "127.0.0.53%lo:53".
@@ -167,7 +167,7 @@ def _parse_netstat_row(line: str) -> _Row | None:
 
 def _add_socket(sockets: list[Socket], row: _Row) -> bool:
     """Append a row's socket to `sockets` if it is listening, and return whether the row has a local address and port."""
-    local = parse_endpoint(row.local)
+    local = split_endpoint(row.local)
     printed_address = row.local.rpartition(":")[0]
     if local is None or local.port is None or not printed_address:
         return False

@@ -484,4 +484,4 @@ def test_peers(layout: str, many: list[Model]) -> None:
 
 @pytest.mark.parametrize("text", ["[fe80::1]%eth0:123", "[fe80::1%eth0]:123", "fe80::1%eth0:123"])
 def test_an_ipv6_socket_address_may_name_an_interface(text: str) -> None:
-    assert listening.parse_endpoint(text) == ("fe80::1", "eth0", 123)
+    assert listening.split_endpoint(text) == ("fe80::1", "eth0", 123)
