@@ -56,14 +56,18 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
     start_s = min(row["start_s"] for row in shown)
     length_s = max(1, *(row["start_s"] + row["watched_s"] - start_s for row in shown))
 
-    def bar(from_s: float, to_s: float) -> tuple[float, float, str]:
+    def outage_bar(from_s: float, to_s: float) -> tuple[float, float, str]:
         """Return (x, width, time range as text) for a period, with x and width in percent of the time axis."""
         width = max(_MIN_BAR_PERCENT, 100 * (to_s - from_s) / length_s)
         return round(100 * (from_s - start_s) / length_s, 2), round(width, 2), f"{_time_of_day(from_s)} to {_time_of_day(to_s)} UTC"
 
     return {
         "rows": [
-            {**row, "watch": bar(row["start_s"], row["start_s"] + row["watched_s"]), "bars": [bar(*span) for span in row["bad"]]}
+            {
+                **row,
+                "watch": outage_bar(row["start_s"], row["start_s"] + row["watched_s"]),
+                "bars": [outage_bar(*span) for span in row["bad"]],
+            }
             for row in shown
         ],
         "more": len(timeline) - len(shown),
