@@ -9,9 +9,12 @@ the interrupted functions. They are searched by type and content, because their 
 from __future__ import annotations
 
 import contextlib
+import os
 import subprocess
 import traceback
 from collections.abc import Iterator
+
+_EXIT_WAIT_S = 2
 
 
 def received_text(error: BaseException, marker: str) -> str:
@@ -33,6 +36,20 @@ def standard_error(error: BaseException) -> str:
         match value:
             case (int(), bytes(), bytes() as stderr):
                 return stderr.decode("utf-8", "replace")
+    return ""
+
+
+def unread_standard_error(error: BaseException) -> str:
+    """Wait for the subprocess that a connection plugin abandoned with `error`, and return its stderr; empty if there is none.
+
+    Ansible gives an ssh that has closed its input one millisecond to exit. After that, it reports a broken pipe and never reads why.
+    """
+    for value in _local_values(error):
+        if isinstance(value, subprocess.Popen) and value.stderr and not value.stderr.closed:
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                value.wait(_EXIT_WAIT_S)
+            os.set_blocking(value.stderr.fileno(), False)  # a control master or proxy command can keep the pipe open
+            return _as_bytes(value.stderr.read()).decode("utf-8", "replace")
     return ""
 
 

@@ -214,6 +214,8 @@ class Transport:
             text = "ssh: the password is wrong"  # never retried, because that could lock the account
         elif "censored" in text:  # no_log has hidden ssh's message
             text = interrupted_call.standard_error(error) or "ssh could not connect"
+        elif isinstance(error.__context__, BrokenPipeError):
+            text = _last_line(interrupted_call.unread_standard_error(error)) or text
         return NotReached(_last_line(_ANSIBLE_PREAMBLE.sub("", text)))
 
     def _become_name(self) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import signal
 import subprocess
 import time
@@ -87,6 +88,21 @@ def test_one_call_with_the_script_on_standard_input():
     assert command.startswith("FLAVOUR=vanilla MIDONET_COLLECTOR=") and command.endswith("/ /bin/sh -s") and len(data) > 40000
     assert no_log and pipelining, "hidden from -vvv, and the connection keeps its input for us"
     assert action.context.no_log is False and action.options["pipelining"] is False, "and afterwards as before"
+
+
+def test_a_refused_login_is_named_even_if_ssh_is_slow_to_exit():
+    def send_to_exiting_ssh(_command, _data):
+        script = "echo 'root@x: Permission denied (publickey).' >&2; exec <&- >&-; sleep 0.3; exit 255"
+        process = subprocess.Popen(["sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0)
+        for pipe in (process.stdin, process.stdout, process.stderr):
+            pipes.enter_context(pipe)
+        process.stdout.read()
+        still_running = SimpleNamespace(poll=lambda: None, returncode=None)
+        ssh.Connection._send_initial_data(SimpleNamespace(host="x"), process.stdin, b"x" * 200_000, still_running)
+
+    with contextlib.ExitStack() as pipes, pytest.raises(NotReached) as raised:
+        collect(Action(send_to_exiting_ssh))
+    assert access_problem("not_reached", str(raised.value)) == "login"
 
 
 def test_a_step_of_the_controllers_clock_does_not_shrink_the_margin_of_error(monkeypatch):
