@@ -73,7 +73,7 @@ def test_the_compute_hosts_resolve_a_name_and_the_one_that_has_the_vm_is_kept(cl
     cloud.ansible = ansible
     shutil.copy(cloud.record.path / "hosts/compute01/vm.evidence", cloud.record.path / "hosts/compute02")
     screen, record = cloud.locate("t0/web1")
-    assert f'VM "web1" ({cloud.vm["server"]}) of project "t0"' in screen, screen
+    assert f"t0/web1 (VM {cloud.vm['server']} in project " in screen, screen
     assert [host for host in record.hosts() if record.has_output(host, "vm.libvirt")] == ["compute01", "compute02"]
     assert topology_of(record).is_partial_read
     assert "Callback dispatch" not in screen

@@ -12,7 +12,6 @@ from ..texts import t
 from ..texts.plain import moment, plain
 from ..topology.explain import names
 from ..topology.explain.events import Event
-from ..topology.model import Owner
 from ..topology.model.history import as_datetime
 from .types import (
     CauseEntry,
@@ -25,7 +24,7 @@ from .types import (
     RecentChange,
 )
 
-_MAX_PROJECTS = 3
+_MAX_NAMED = 3  # VMs or projects
 
 FindingKey = tuple[str, Subject]
 
@@ -157,19 +156,17 @@ def impact_of(cause: NumberedCause) -> str:
         return "; ".join([t("cause.no_impact"), *remaining_redundancy])
     if not impact["vm_count"]:
         return t("cause.impact_unknown" if impact["functions"] else "cause.no_known_impact")
-    counts = t("cause.impact", vms=impact["vm_count"], networks=impact["network_count"], floating=impact["floating_ip_count"])
-    return t("cause.impact_whose", impact=counts, whose=plain(_name_affected(impact)))
+    return t("cause.impact", vms=impact["vm_count"], which=plain(_name_affected(impact)))
 
 
 def _name_affected(impact: ImpactEntry) -> str:
-    """Name the VM if only one is affected, otherwise the projects with the most affected VMs ("" if none is known)."""
-    projects = impact["projects"]
-    if impact["vm_count"] == 1:
-        vm = impact["vms"][0]
-        owner = names.owner(Owner(vm["server"], vm["server_name"], vm["project"], projects[0]["name"] if projects else None))
-        return owner or str(vm["name"])
+    """Name the affected VMs if they are few, otherwise the projects that have most of them ("" if none is known)."""
+    vms, projects = impact["vms"], impact["projects"]
+    are_few_and_named = len(vms) <= _MAX_NAMED and all(vm["server_name"] for vm in vms)
+    if impact["vm_count"] == 1 or are_few_and_named:
+        return names.listing((vm["name"] for vm in vms), _MAX_NAMED)
     listed = [
-        t("cause.impact_project", n=project["vm_count"], project=names.owner(Owner(project=project["id"], project_name=project["name"])))
-        for project in projects[:_MAX_PROJECTS]
+        t("cause.impact_project", n=project["vm_count"], project=names.project(project["id"], project["name"]))
+        for project in projects[:_MAX_NAMED]
     ]
     return t("cause.impact_projects", listed=", ".join(listed), more=len(projects) - len(listed))

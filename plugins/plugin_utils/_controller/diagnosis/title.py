@@ -11,13 +11,15 @@ from functools import partial
 from ..model import LAST_ERROR, UUID, Cause, Vm
 from ..texts.clauses import main_clauses, split_details, without_parentheses
 from ..texts.plain import with_short_ids
+from ..topology.explain import names
+from ..topology.model import Owner
 
 MAX_TITLE_LENGTH = 120  # characters
 
 _PORT = re.compile(rf"(?<![\w/=@])(?:the VM of port )?({UUID.pattern})")
-# A port as findings describe it before Nova has named its VM. Findings in older records say "server".
+# A port as findings describe it before Nova has named its VM.
 _UNNAMED_VM = re.compile(
-    rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) \((?:VM|server) (?P<vm_id>{UUID.pattern}) of project (?:"[^"]*"|\w+)\)'
+    rf'(?P<addresses>\b[\da-f.:]+(?:, [\da-f.:]+)*) of VM (?P<vm_id>{UUID.pattern}) in project (?:"(?:\\.|[^"\\])*"|[\w.-]*\w)'
 )
 # The values of a finding that its message may quote.
 _QUOTING_VALUES = (LAST_ERROR, "message", "changed")
@@ -57,10 +59,11 @@ def _with_vm_names(vms: Mapping[str, Vm], text: str) -> str:
         return vm.name if vm and vm.name not in (vm.port, vm.interface) else match[0]
 
     def name_for_vm_id(match: re.Match[str]) -> str:
-        """Rewrite "ADDRESSES (VM UUID of project P)" as "NAME (ADDRESSES)" if the VM's name is known by now."""
+        """Rewrite "ADDRESSES of VM UUID in project P" if the VM's name is known by now. An ambiguous name keeps the addresses."""
         for vm in vms.values():
             if vm.server == match["vm_id"] and vm.server_name:
-                return f"{vm.name} ({match['addresses']})"
+                name = names.vm(Owner(vm.server, vm.server_name, vm.project, vm.project_name))
+                return name if name == vm.name else names.at_address(name, match["addresses"])
         return match[0]
 
     return with_short_ids(_PORT.sub(name_for_port, _UNNAMED_VM.sub(name_for_vm_id, text)))

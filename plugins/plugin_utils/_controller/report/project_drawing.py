@@ -133,7 +133,7 @@ class Drawings:
 
     def _title(self, project: str) -> str:
         """Return the project's display name, or a placeholder for the objects without a project."""
-        return names.owner(self._topology.directory.owner(None, project)) or t("drawing.no_project")
+        return names.project(project, self._topology.directory.projects.get(project)) or t("drawing.no_project")
 
     def _is_partial(self) -> bool:
         """Return whether ports, devices or Neutron's objects may be missing because the topology was not read completely."""

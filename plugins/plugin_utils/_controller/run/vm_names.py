@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
@@ -90,13 +91,20 @@ def with_late_names(vms: Iterable[Vm], record: Record) -> list[Vm]:
     """Return the VMs, with missing VM and project names filled in from those fetched from Nova after the diagnosis."""
     directory = NameDirectory()
     directory.add(late_names(record).read() or ())
+    vms = list(vms)
+    late_owners = (directory.owner(vm.server, vm.project) for vm in vms if not vm.server_name)
+    port_counts = Counter(names.vm(owner) for owner in (*late_owners, *map(_known_owner, vms)) if owner.server_name)
 
     def with_names(vm: Vm) -> Vm:
         """Fill in the VM's name and display name if it has none and Nova has one; otherwise fill in only a missing project name."""
         owner = directory.owner(vm.server, vm.project)
         if vm.server_name or not owner.server_name:
             return replace(vm, project_name=vm.project_name or owner.project_name)
-        name_parts = [name for name in (owner.project_name, owner.server_name) if name]
-        return replace(vm, name=names.quoted(*name_parts), **asdict(owner))
+        name = names.vm(owner)
+        return replace(vm, name=name if port_counts[name] == 1 else names.on_port(name, vm.port), **asdict(owner))
 
     return list(map(with_names, vms))
+
+
+def _known_owner(vm: Vm) -> Owner:
+    return Owner(vm.server, vm.server_name, vm.project, vm.project_name)

@@ -148,15 +148,12 @@ early:
 
 cause:
   in_container: '{fix}. The files are in a container: while it runs, {host} has them under {root}.'
-  impact:
-    - "affects {vms:VM} on {networks:network}, with {floating:floating IP}"
-    - "affects {vms:VM} on {networks:network}"
+  impact: ["affects {vms:VM}: {which}", "affects {vms:VM}"]
   no_impact: no VM is affected
   no_known_impact: nothing shows that a VM has lost connectivity
   impact_unknown: which VMs it affects, if any, is not known
-  impact_whose: ["{impact}: {whose}", "{impact}"]
-  impact_project: "{n} of {project}"
-  impact_projects: ["{listed}, and those of {more:more project} (affected.csv)", "{listed}"]
+  impact_project: "{n} in {project}"
+  impact_projects: ["{listed}, and others in {more:more project} (affected.csv)", "{listed}"]
   look_for: "look for: {what}"
   explains: ["explains {n:failure} on {hosts:host}", "explains {n:failure}"]
   remark: "on {host}: {difference}"

@@ -14,6 +14,7 @@ from ..network.ip import is_ipv4
 from ..network.packet import ICMP, TCP, UDP
 from ..network.service import Service
 from ..topology import traceroute
+from ..topology.explain import names
 from ..topology.explain.drops import DropExplanation
 from ..topology.model import Topology
 from ..topology.traceroute import Answer, DropExplainer, Narration, Question, Reachability
@@ -168,6 +169,6 @@ def _to_vm(topology: Topology, endpoint: ResolvedEndpoint, chosen_address: str |
     fixed = chosen_address if chosen_address in endpoint["addresses"] else next(filter(is_ipv4, endpoint["addresses"]), None)
     vm = traceroute.vm(topology, endpoint["port"], chosen_address, endpoint["mac"], fixed)
     if endpoint["role"]:
-        vm = replace(vm, label=f"{vm.label} ({fixed})", address=fixed, mac=endpoint["mac"])
+        vm = replace(vm, label=names.port(topology, endpoint["port"], fixed or "").name, address=fixed, mac=endpoint["mac"])
     # Without Neutron, a port is known only by its tap.
-    return vm if endpoint["port"] in topology.neutron.ports else replace(vm, label=endpoint["asked"])
+    return vm if endpoint["port"] in topology.neutron.ports else replace(vm, label=endpoint["label"] or endpoint["asked"])

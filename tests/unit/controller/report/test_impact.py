@@ -65,7 +65,7 @@ def test_vms_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None
     vms = [*ports, replace(VMS[1], port="other", project="b")]
     found = finding(CUTS_OFF, "compute1", name="eth0", kind="link")
     made = diagnosis(DiagnosisInput(hosts=[], findings=[found], causes=[Cause("no link", (found,))], impact=Impact(vms)))
-    assert 'affects 601 VMs on 1 network: 600 of project "=[x](y)", 1 of project b' in screen(made, 100)
+    assert 'affects 601 VMs: 600 in project "=[x](y)", 1 in project b' in screen(made, 100)
     assert "[x](y)" not in markdown(made)
     rows = csv.DictReader(affected_csv(made["causes"], vms).splitlines())
     assert Counter(row["project"] for row in rows) == {"'=[x](y)": 1200, "": 1}
@@ -91,4 +91,4 @@ def test_the_cause_that_affects_most_vms_comes_first() -> None:
     causes = [Cause(f"{entry.subject.host} has no link", (entry,)) for entry in found]
     made = diagnosis(DiagnosisInput(hosts=[], findings=found, causes=causes, impact=Impact(VMS)))
     assert [cause["impact"]["vm_count"] for cause in made["causes"]] == [2, 1]
-    assert "affects 2 VMs on 1 network" in screen(made, 100)
+    assert "affects 2 VMs" in screen(made, 100)

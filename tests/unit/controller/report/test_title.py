@@ -65,7 +65,7 @@ def test_nova_names_the_affected_vms_that_no_host_has_named(tmp_path, monkeypatc
             monkeypatch.setenv(name, value)
         assert nova_lookup.fetch_vm_names(record, diagnosis, "", pytest.fail)
     [cause] = pipeline.diagnose(record)["causes"]
-    assert cause["title"] == '"acme/billing" runs on gw1, but its port is bound to compute1'
+    assert cause["title"] == "acme/billing runs on gw1, but its port is bound to compute1"
     assert cause["impact"]["projects"][0]["name"] == "acme"
 
 
@@ -75,9 +75,10 @@ def test_evidence_from_the_topology_is_a_few_fields_with_names(tmp_path):
     assert "<samp>Port: host_id compute1 · interface_name tap9a56d4f9-e1 · admin_state_up true" in record.read_text("report.html")
 
 
-@pytest.mark.parametrize("project", ['"acme"', "1e09f3b0604f428cbae09bacb2fc269c"])
-def test_a_port_gets_the_name_that_nova_returned_after_the_checks(project):
+@pytest.mark.parametrize("project", ["acme", r'"a \" b"', "1e09f3b0604f428cbae09bacb2fc269c"])
+@pytest.mark.parametrize(("name", "shown"), [("acme/db", "acme/db"), ("acme/db on port 9a56d4f9", "acme/db at 10.0.3.12, fd00::c")])
+def test_a_port_gets_the_name_that_nova_returned_after_the_checks(project, name, shown):
     vm_id = "9ea5663c-c713-45a6-a161-b3df9c79b19b"
-    vm = Vm(PORT, '"acme/db"', "", "", "", "", [], server=vm_id, server_name="db")
-    cause = Cause(f"port 10.0.3.12, fd00::c (VM {vm_id} of project {project}) is down", ())
-    assert title_and_details(cause, {PORT: vm}) == ['port "acme/db" (10.0.3.12, fd00::c) is down']
+    vm = Vm(PORT, name, "", "", "", "", [], server=vm_id, server_name="db", project_name="acme")
+    cause = Cause(f"port 10.0.3.12, fd00::c of VM {vm_id} in project {project} is down", ())
+    assert title_and_details(cause, {PORT: vm}) == [f"port {shown} is down"]

@@ -230,7 +230,7 @@ def _attachment(side: str, flows: list[dict[str, Any]], options: dict[str, Any])
     address, mac, number, usual_host = {"a": (A, MAC_A, TAP_A, "c1"), "b": (B, MAC_B, TAP_B, "c2")}[side]
     host, tap, outside = options.pop("on", usual_host), f"tap-{side}", options.pop("outside", False)
     endpoint = filled(asked=side, kind="outside" if outside else "vm", outside=outside, port=f"port-{side}", interface=tap, mac=mac)
-    endpoint |= filled(addresses=[address], floating=[], network="" if outside else "net", filtered=False)
+    endpoint |= filled(addresses=[address], floating=[], network="" if outside else "net", filtered=False, role="", label="")
     endpoint |= filled(host_id=f"id-{host}", host=None, alive=True, admin_up=True, active=True)
     from_vm = sum(one["more"] for one in flows if one["in_port"] == number)
     to_vm = sum(one["more"] for one in flows if number in one["out_ports"])

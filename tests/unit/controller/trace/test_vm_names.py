@@ -15,6 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
     resolve_vm,
     with_missing_ports,
 )
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.attachment import Attachment
 from msgspec.structs import replace
 
 ONE, TWO = "11111111-1111-4111-8111-111111111111", "22222222-2222-4222-8222-222222222222"
@@ -49,7 +50,7 @@ def test_a_port_that_only_neutron_has_is_not_passed_over():
 
 def test_an_ambiguous_name_lists_projects_and_uuids():
     topology = cloud(web1=SHOP, app1=Owner(TWO, "shop-1", "p2", "rival"))
-    with pytest.raises(EndpointNotFound, match=f'matches 2 VMs.*"acme" is {ONE}.*"rival" is {TWO}'):
+    with pytest.raises(EndpointNotFound, match=f"matches 2 VMs.*acme/Shop-1 is {ONE}.*rival/shop-1 is {TWO}"):
         ports(topology, "shop-1")
 
 
@@ -83,8 +84,54 @@ def test_a_trace_takes_the_nearest_port_and_names_the_other(other, chosen):
 def test_a_hostile_name_stays_in_its_quotes_and_out_of_subjects():
     topology = cloud(web1=replace(SHOP, server_name='a" `id`\n\x1b\u202e' + "x" * 200))
     port = names.port(topology, resolve_endpoint(topology, ONE)["port"])
-    assert port.name == r'"acme/a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + '…" (10.0.1.11)'
+    assert port.name == r'acme/"a\" \x60id\x60\n\x1b\u202e' + "x" * 53 + '…" at 10.0.1.11'
     assert names.with_stable_name(topology, port).name == "web1"
+
+
+def name_of(topology, asked: str, address: str = "") -> str:
+    return names.port(topology, resolve_endpoint(topology, asked)["port"], address).name
+
+
+@pytest.mark.parametrize(
+    ("other", "expected"),
+    [
+        pytest.param(Owner(TWO, "Shop-1", "p2", "rival"), "acme/Shop-1", id="namesake in another project"),
+        pytest.param(replace(SHOP, server=TWO), "acme/Shop-1 at 10.0.1.11", id="namesake"),
+        pytest.param(replace(SHOP, server=TWO, project="p2"), "acme/Shop-1 at 10.0.1.11", id="namesake in another domain"),
+        pytest.param(SHOP, "acme/Shop-1 at 10.0.1.11", id="second port"),
+    ],
+)
+def test_the_address_is_added_only_to_an_ambiguous_name(other, expected):
+    topology = cloud(web1=SHOP, db1=other)
+    assert name_of(topology, "web1") == resolve_endpoint(topology, "web1")["label"] == expected
+    assert name_of(topology, "web1", "203.0.113.21") == "acme/Shop-1 at 203.0.113.21"
+
+
+def test_namesakes_with_one_address_are_told_apart_by_their_ports():
+    topology = cloud(web1=SHOP)
+    topology.neutron.ports[TWO] = NeutronPort(id=TWO, device_id=TWO, addresses=["10.0.1.11"])
+    assert name_of(topology, "web1") == "acme/Shop-1"
+    topology.directory.add([replace(SHOP, server=TWO)])
+    assert names.port(topology, TWO).name == "acme/Shop-1 on port 22222222"
+
+
+def test_a_port_of_an_unknown_vm_keeps_its_address_and_cannot_pose_as_a_vm():
+    topology = cloud(web1=SHOP)
+    port = topology.neutron.ports[TWO] = NeutronPort(id=TWO, device_id=TWO, project="p1", addresses=["10.0.1.9"])
+    assert names.port(topology, TWO).name == f"10.0.1.9 of VM {TWO} in project acme"
+    port.name = "acme/Shop-1"
+    assert names.port(topology, TWO).name == '"acme/Shop-1"'
+    assert names.with_stable_name(topology, names.port(topology, TWO)).name == port.name
+
+
+@pytest.mark.parametrize("name", ["db at 10.0.0.1", "a/b", "a;", "a,b", "(a", "a.", "a\u3164b"])
+def test_a_name_that_could_be_misread_is_quoted(name):
+    assert names.vm(replace(SHOP, server_name=name)) == f'acme/"{name}"'
+
+
+@pytest.mark.parametrize(("asked", "name"), [(ONE, "acme/Shop-1"), ("203.0.113.21", "203.0.113.21"), ("db1", "db1")])
+def test_a_trace_names_the_vm_unless_it_is_about_one_of_its_addresses(asked, name):
+    assert Attachment(resolve_endpoint(cloud(web1=SHOP), asked), "", None, frozenset()).name == name
 
 
 def test_a_waiver_may_use_any_name_of_a_vm():

@@ -216,21 +216,23 @@ def _bound_vms(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transitio
             continue
         state = vm_lookup.vm_state(binding)
         if state is not None:
-            yield _bound_vm(binding, state)
+            yield _bound_vm(fleet, binding, state)
         elif binding.interface.startswith("tap") and not shows_all_vms(host):
             yield BoundVm(host=host.name, interface=binding.interface, key=binding.port, reason=host.why_missing("libvirt"))
 
 
-def _bound_vm(binding: NsdbBinding, state: VmState) -> BoundVm:
+def _bound_vm(fleet: Fleet, binding: NsdbBinding, state: VmState) -> BoundVm:
     """Build the entry for a binding from the state of its VM. An unknown outcome becomes None, with a reason."""
     domain = state.domain
     owner = Owner(domain["uuid"], domain["server_name"], domain["project_id"], domain["project_name"])
+    port_owner = fleet.topology.owner(binding.port)
+    is_port_named = port_owner.server == owner.server and port_owner.server_name
     is_unknown = state.outcome == "unknown"
     return BoundVm(
         host=binding.host,
         interface=binding.interface,
         key=binding.port,
-        server=names.owner(owner),
+        server=names.port(fleet.topology, binding.port).name if is_port_named else names.vm(owner),
         server_id=domain["uuid"],
         domain=domain["name"],
         condition=state.condition,

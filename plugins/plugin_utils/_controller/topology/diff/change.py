@@ -271,5 +271,5 @@ class Describer:
         fixed = tuple(vm.address for vm in self._cloud.vms.by_port.get(receiver, ()))
         for addresses in each_address(self._formatter, self._space.server, ranges):
             is_implied = addresses.prefixes == fixed or name.endswith(f" {addresses}")
-            label = name if is_implied else f"{name} at {names.listing(addresses.prefixes)}"
+            label = name if is_implied else receiver_name(self._cloud.topology, receiver, names.listing(addresses.prefixes))
             yield NamedEndpoint(name, receiver, addresses, label, services)

@@ -169,7 +169,7 @@ class _FilterComparison:
 
     def _endpoint(self, port_id: str, address: str) -> NamedEndpoint:
         name = names.port(self._after.topology, port_id).name
-        return NamedEndpoint(name, port_id, Addresses((address,)), f"{name} at {address}")
+        return NamedEndpoint(name, port_id, Addresses((address,)), names.port(self._after.topology, port_id, address).name)
 
 
 def _find_filter_edit(versions: TopologyVersions, vm_filter: _Filter, packet: Packet) -> LocatedEdit:

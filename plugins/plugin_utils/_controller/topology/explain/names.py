@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from ...network.ip import network_or_none
 from ...network.packet import ARP, ECHO_REPLY, ECHO_REQUEST, ICMP, IPV4, IPV6, TCP, UDP, Packet
-from ..model import NeutronPort, Owner, Route, Rule, Topology
+from ..model import Owner, Route, Rule, Topology
 from ..simulation.conditions import set_fields
 
 PROTOCOL_NUMBERS = {"icmp": ICMP, "tcp": TCP, "udp": UDP, "gre": 47, "esp": 50, "ah": 51, "icmpv6": 58, "vrrp": 112, "sctp": 132}
@@ -45,6 +45,8 @@ _CHAIN_NAMES_BY_ROLE = {
 }
 _SHORT_ID_LENGTH = 8
 _MAX_NAME_LENGTH = 64
+_ELLIPSIS = "…"
+_SINGLE_WORD = re.compile(r"\w([\w.-]*\w)?", re.ASCII)
 # Backticks are escaped too, because they mark commands in our messages.
 _ESCAPES = {'"': '\\"', "\\": "\\\\", "`": "\\x60"}
 
@@ -77,15 +79,31 @@ def device(topology: Topology, device_id: str) -> NamedObject:
     return NamedObject("router", device_id, router.name or device_id)
 
 
-def port(topology: Topology, port_id: str) -> NamedObject:
+def port(topology: Topology, port_id: str, address: str = "") -> NamedObject:
     """Name a port after its VM, its Neutron name, its address or its interface, falling back on its UUID.
 
-    An uplink is named after its binding, as in "eth1 on gw1".
+    Args:
+        address: The address that the sentence is about, if any. The name then ends with it: "acme/web1 at 203.0.113.21".
     """
+    named = _port_without_vm(topology, port_id)
+    owner = topology.owner(port_id)
+    if owner.server_name:
+        return replace(named, name=_vm_on_port(topology, owner, port_id, address))
+    name = named.name
+    neutron_port = topology.neutron.ports.get(port_id)
+    if neutron_port and neutron_port.name:
+        name = _quote_if_needed(neutron_port.name)
+    elif neutron_port and owner.server:  # Nova leaves ports unnamed, and many tenants use the same addresses
+        name = f"{name} of {vm(owner)}"
+    return replace(named, name=at_address(name, address))
+
+
+def _port_without_vm(topology: Topology, port_id: str) -> NamedObject:
+    """Name a port by its own properties. An uplink is named after its binding, as in "eth1 on gw1"."""
     neutron_port = topology.neutron.ports.get(port_id)
     if neutron_port:
         kind = "DHCP port" if neutron_port.kind == "network:dhcp" else "port"
-        return NamedObject(kind, port_id, _port_name(neutron_port, topology.owner(port_id)))
+        return NamedObject(kind, port_id, neutron_port.name or ", ".join(neutron_port.addresses or ()) or port_id)
     virtual_port = topology.ports.get(port_id)
     if virtual_port is None:
         return NamedObject("port", port_id, port_id)
@@ -94,18 +112,28 @@ def port(topology: Topology, port_id: str) -> NamedObject:
     return NamedObject("port", port_id, virtual_port.address or virtual_port.interface or port_id)
 
 
-def _port_name(neutron_port: NeutronPort, port_owner: Owner) -> str:
-    """Return the display name of a Neutron port, such as '"acme/web-1" (10.0.1.11)'.
+def _vm_on_port(topology: Topology, owner: Owner, port_id: str, address: str) -> str:
+    """Name a port after its VM. If that name fits other ports too, add the address, or the port's ID if they share that as well."""
+    name = vm(owner)
+    namesakes = topology.directory.namesakes(owner)
+    is_unique = len(namesakes) == 1 and topology.port_counts_by_vm[owner.server] <= 1 and _ELLIPSIS not in name
+    if is_unique:
+        return at_address(name, address)
+    shown_address = address or topology.first_address(port_id)
+    holders = [vm_id for vm_id in topology.vms_by_address.get(shown_address, ()) if vm_id in namesakes]
+    if shown_address and len(holders) <= 1:
+        return at_address(name, shown_address)
+    return at_address(on_port(name, port_id), address)
 
-    The project and VM are included when known, because Nova leaves ports unnamed and many tenants use the same addresses.
-    """
-    addresses = ", ".join(neutron_port.addresses or ()) or neutron_port.id
-    if port_owner.server_name:
-        project = port_owner.project_name or port_owner.project
-        return f"{quoted(*filter(None, (project, port_owner.server_name)))} ({addresses})"
-    if port_owner.server and not neutron_port.name:
-        return f"{addresses} ({owner(port_owner)})"
-    return neutron_port.name or addresses
+
+def at_address(name: str, address: str) -> str:
+    """Qualify a name with an address, if there is one: "acme/web1 at 10.0.1.11"."""
+    return f"{name} at {address}" if address else name
+
+
+def on_port(name: str, port_id: str) -> str:
+    """Qualify a VM's name with the start of a port's UUID: "acme/web1 on port 9a56d4f9"."""
+    return f"{name} on port {port_id[:_SHORT_ID_LENGTH]}"
 
 
 def with_stable_name(topology: Topology, named: NamedObject) -> NamedObject:
@@ -113,41 +141,50 @@ def with_stable_name(topology: Topology, named: NamedObject) -> NamedObject:
 
     Only ports are affected. Their VM's name is omitted, because it is unknown while the VM's host is down.
     """
-    neutron_port = topology.neutron.ports.get(named.id) if named.kind == "port" else None
-    return replace(named, name=_port_name(neutron_port, Owner())) if neutron_port else named
+    may_be_renamed = named.id in topology.neutron.ports or topology.owner(named.id).server_name
+    is_port = named.kind in ("port", "DHCP port")
+    return replace(named, name=_port_without_vm(topology, named.id).name) if is_port and may_be_renamed else named
 
 
 def spellings(topology: Topology, port_id: str) -> list[str]:
     """Return the names by which an operator may refer to the VM on a port: the port's name, and the VM's UUID, NAME and PROJECT/NAME."""
     port_owner = topology.owner(port_id)
-    return list(filter(None, (with_stable_name(topology, port(topology, port_id)).name, port_owner.server, *port_owner.vm_aliases)))
+    return list(filter(None, (_port_without_vm(topology, port_id).name, port_owner.server, *port_owner.vm_aliases)))
 
 
-def quoted(*parts: str) -> str:
-    """Join tenant-supplied names with slashes, and put the result in double quotes.
+def _quote_if_needed(name: str) -> str:
+    """Return a tenant-supplied name as it is if it is a single word, and otherwise in double quotes.
 
-    The names are untrusted. Each is truncated and escaped, so that it can neither close the quotes nor break the line.
+    The name is untrusted. It is truncated and escaped, so that it can neither close the quotes nor break the line.
     """
-    shown = "/".join(part if len(part) <= _MAX_NAME_LENGTH else part[: _MAX_NAME_LENGTH - 1] + "…" for part in parts)
+    shown = name if len(name) <= _MAX_NAME_LENGTH else name[: _MAX_NAME_LENGTH - 1] + _ELLIPSIS
+    if _SINGLE_WORD.fullmatch(shown):
+        return shown
     escaped = (_ESCAPES.get(char, char) if char.isprintable() else ascii(char)[1:-1] for char in shown)
     return '"' + "".join(escaped) + '"'
 
 
-def owner(port_owner: Owner, with_ids: bool = False) -> str:
-    """Describe a VM and its project, as in 'VM "web-1" of project "acme"', or return "" if neither ID is known.
+def vm(owner: Owner) -> str:
+    """Name a VM as PROJECT/NAME, such as acme/web1 or acme/"my shop". Prefer port(), which also tells VMs of one name apart.
 
-    An unknown name is replaced by the ID. With `with_ids`, each name is followed by its ID in brackets.
+    Without the VM's name, return as much of "VM UUID in project acme" as is known, which may be nothing.
     """
-    words = []
-    for noun, object_id, name in (
-        ("VM", port_owner.server, port_owner.server_name),
-        ("project", port_owner.project, port_owner.project_name),
-    ):
-        if object_id and name:
-            words.append(f"{noun} {quoted(name)} ({object_id})" if with_ids else f"{noun} {quoted(name)}")
-        elif object_id:
-            words.append(f"{noun} {object_id}")
-    return " of ".join(words)
+    if owner.server_name:
+        parts = (owner.project_name or owner.project, owner.server_name)
+        return "/".join(_quote_if_needed(part) for part in parts if part)
+    known = (owner.server and f"VM {owner.server}", project(owner.project, owner.project_name))
+    return " in ".join(filter(None, known))
+
+
+def vm_with_ids(owner: Owner) -> str:
+    """Name a VM, and add the IDs that the name stands for: "acme/web1 (VM UUID in project ID)"."""
+    ids = vm(Owner(server=owner.server_name and owner.server, project=owner.project_name and owner.project))
+    return f"{vm(owner)} ({ids})" if ids else vm(owner)
+
+
+def project(project_id: str | None, name: str | None) -> str:
+    """Name a project, as in "project acme", falling back on its ID. Return "" if the ID is unknown."""
+    return f"project {_quote_if_needed(name or project_id)}" if project_id else ""
 
 
 def host(topology: Topology, host_id: str | None) -> str:

@@ -32,14 +32,18 @@ def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
     return "service" if is_service else "vm"
 
 
-def receiver_name(topology: Topology, receiver: str) -> str:
-    """Return the display name of a receiver (a port UUID, a router UUID or OUTSIDE), such as "web1", "router r1" or "the outside"."""
+def receiver_name(topology: Topology, receiver: str, address: str = "") -> str:
+    """Return the display name of a receiver (a port UUID, a router UUID or OUTSIDE), such as "web1", "router r1" or "the outside".
+
+    Args:
+        address: An address of the port or router to add to its name.
+    """
     kind = receiver_kind(topology, receiver)
     if kind == "outside":
         return THE_OUTSIDE
     if kind == "router":
-        return str(names.device(topology, receiver))
-    port = names.port(topology, receiver)
+        return names.at_address(str(names.device(topology, receiver)), address)
+    port = names.port(topology, receiver, address)
     return port.name if kind == "vm" else str(port)
 
 

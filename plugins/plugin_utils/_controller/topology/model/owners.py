@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import cached_property
 
 from msgspec import Struct, field
 
@@ -33,7 +34,7 @@ class Owner(Struct, frozen=True, array_like=True):
         return qualified if "/" in name else [name, *qualified]
 
 
-class NameDirectory(Struct):
+class NameDirectory(Struct, dict=True):
     """A lookup table of VM and project names.
 
     Attributes:
@@ -54,6 +55,7 @@ class NameDirectory(Struct):
 
     def add(self, owners: Iterable[Owner]) -> None:
         """Register VM and project names. An ID keeps its first name, so add the most reliable source first."""
+        vars(self).pop("_vms_by_name", None)
         for owner in owners:
             if owner.server and owner.server_name:
                 self.vms.setdefault(owner.server, owner)
@@ -68,6 +70,19 @@ class NameDirectory(Struct):
         vm = self.vms.get(vm_id or "", Owner())
         project = vm.project or project
         return Owner(vm_id or None, vm.server_name, project or None, self.projects.get(project or ""))
+
+    def namesakes(self, owner: Owner) -> set[str]:
+        """Return the UUIDs of all VMs that have the same PROJECT/NAME as this one, including its own."""
+        return self._vms_by_name.get((owner.project_name or owner.project, owner.server_name), set())
+
+    @cached_property
+    def _vms_by_name(self) -> dict[tuple[str | None, str | None], set[str]]:
+        """The UUIDs of the VMs, by (project, name). Projects count by name, because two Keystone domains can use the same one."""
+        uuids: dict[tuple[str | None, str | None], set[str]] = {}
+        for uuid in self.vms:
+            owner = self.owner(uuid)
+            uuids.setdefault((owner.project_name or owner.project, owner.server_name), set()).add(uuid)
+        return uuids
 
     def vms_named(self, text: str) -> list[str]:
         """Return the UUIDs of the VMs that match `text`, a lower-case NAME or PROJECT/NAME.

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Iterable
 from functools import cached_property
 from typing import Annotated
@@ -176,6 +177,26 @@ class Topology(Struct, eq=False, dict=True):
         if neutron_port is None or is_neutron_service_port(neutron_port):
             return self.directory.owner(vm_id=None, project=project)
         return self.directory.owner(neutron_port.device_id, neutron_port.project or project)
+
+    def first_address(self, port_id: str) -> str:
+        """Return the first fixed IP that Neutron has assigned to a port, or "" if none is known."""
+        neutron_port = self._find_neutron_port(port_id)
+        return neutron_port.addresses[0] if neutron_port and neutron_port.addresses else ""
+
+    @cached_property
+    def port_counts_by_vm(self) -> Counter[str | None]:
+        """The number of Neutron ports of each VM, by the VM's UUID."""
+        return Counter(self._vms_by_port.values())
+
+    @cached_property
+    def vms_by_address(self) -> dict[str, list[str | None]]:
+        """The UUID of each Neutron port's VM, by the port's first fixed IP."""
+        ports_by_address = group_by(self._vms_by_port, self.first_address)
+        return {address: [self._vms_by_port[port] for port in ports] for address, ports in ports_by_address.items()}
+
+    @cached_property
+    def _vms_by_port(self) -> dict[str, str | None]:
+        return {port_id: self.owner(port_id).server for port_id in (*self.neutron.ports, *self.neutron_api_objects.ports)}
 
     def _find_neutron_port(self, neutron_id: str) -> NeutronPort | None:
         """Look up a port in the responses of Neutron's API, and then in MidoNet's copy of Neutron's objects."""

@@ -37,6 +37,7 @@ class ResolvedEndpoint(TypedDict):
     project: str | None
     project_name: str | None
     owner: str  # the VM and its project, formatted for the screen; empty if neither is known
+    label: str  # what sentences call the VM, such as "acme/web1"; empty if its name is unknown
     names: list[str]  # the port's name in Neutron, and the VM's name in DHCP
     mac: str | None
     addresses: list[str]  # the addresses on the VM's own interface
@@ -72,7 +73,7 @@ class PortlessVm(EndpointNotFound):
         super().__init__(_explain_portless(topology, vm_id))
         owner = topology.directory.owner(vm_id)
         self.endpoint = _endpoint_without_port(query, "vm", addresses=[])
-        self.endpoint.update({"server": vm_id, "owner": object_names.owner(owner, with_ids=True), "troubles": [str(self)]})
+        self.endpoint.update({"server": vm_id, "owner": object_names.vm_with_ids(owner), "troubles": [str(self)]})
 
 
 def resolve_vm(topology: Topology, query: str) -> list[ResolvedEndpoint]:
@@ -268,7 +269,7 @@ def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], 
     """
     candidates = {vm_id: _describe_portless(topology, vm_id) for vm_id in vm_ids}
     for vm in found:
-        owner = object_names.owner(topology.owner(vm["port"]))
+        owner = object_names.vm(topology.owner(vm["port"]))
         if vm["server"]:
             uuid_if_named = vm["server_name"] and vm["server"]  # for a VM without a name, `owner` already shows the UUID
             candidates[vm["server"]] = t("locate.candidate_vm", owner=owner, uuid=uuid_if_named)
@@ -278,7 +279,7 @@ def _describe_candidates(topology: Topology, found: Iterable[ResolvedEndpoint], 
 
 
 def _describe_portless(topology: Topology, vm_id: str) -> str:
-    return t("locate.portless", vm=object_names.owner(topology.directory.owner(vm_id), with_ids=True))
+    return t("locate.portless", vm=object_names.vm_with_ids(topology.directory.owner(vm_id)))
 
 
 def _explain_portless(topology: Topology, vm_id: str) -> str:
@@ -422,6 +423,7 @@ def _endpoint_without_port(query: str, kind: EndpointKind, addresses: list[str])
         project=None,
         project_name=None,
         owner="",
+        label="",
         names=[],
         mac=None,
         addresses=addresses,
@@ -559,9 +561,13 @@ class _VmIndex:
         return name.matches(self._topology.owner(port.id).server, identifiers, self._names(port))
 
     def label_of(self, port: Port) -> str | None:
-        """Return the screen label of a VM's port: its first fixed IP, or else its name, or else its tap."""
-        labels = self._fixed_addresses(port) or self._names(port)
-        return labels[0] if labels else port.interface
+        """Return the screen label of a VM's port: the VM's name, or else the port's first fixed IP, name or tap."""
+        labels = [self._vm_name(port), *self._fixed_addresses(port), *self._names(port)]
+        return next(filter(None, labels), port.interface)
+
+    def _vm_name(self, port: Port) -> str:
+        """Return the display name of a port's VM, or "" if the VM's name is unknown."""
+        return object_names.port(self._topology, port.id).name if self._topology.owner(port.id).server_name else ""
 
     def _fixed_addresses(self, port: Port) -> list[str]:
         return _distinct_values([*(self._neutron_port(port).addresses or ()), *(lease.address for lease in self._leases_of(port))])
@@ -609,7 +615,8 @@ class _VmIndex:
             server_name=owner.server_name,
             project=owner.project,
             project_name=owner.project_name,
-            owner=object_names.owner(owner, with_ids=True),
+            owner=object_names.vm_with_ids(owner),
+            label=self._vm_name(port),
             names=self._names(port),
             mac=mac,
             addresses=self._fixed_addresses(port),

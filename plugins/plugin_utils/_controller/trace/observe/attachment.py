@@ -50,8 +50,13 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
 
     @property
     def name(self) -> str:
-        """The endpoint's name in the report: as the user typed it, or a generic label for the external network."""
-        return t("hop.outside") if self.endpoint["asked"] == EXTERNAL else self.endpoint["asked"]
+        """The endpoint's name in the report: its VM's name, or what the user typed if that is unknown or would say less."""
+        endpoint = self.endpoint
+        typed = endpoint["asked"]
+        if typed == EXTERNAL:
+            return t("hop.outside")
+        is_about_address = endpoint["role"] or typed in (*endpoint["floating"], *endpoint["addresses"][1:])
+        return typed if is_about_address else endpoint["label"] or typed
 
     @property
     def host_label(self) -> str:
