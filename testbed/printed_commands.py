@@ -9,6 +9,8 @@ import shlex
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+import field_names
+
 MAX_PROOF_LENGTH = 160
 MAX_TITLE_LENGTH = 120
 LOGIN = "-i hosts.ini --become"
@@ -56,4 +58,4 @@ def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])
     for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):
         found += flaws_of_fix(entry["remedy"])
-    return found
+    return found + field_names.flaws(diagnosis)

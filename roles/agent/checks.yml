@@ -629,11 +629,15 @@ checks:
       - when: len(also_on) == 0 and len(also_on_dead) == 0
         text: Find out which port {interface} on {host} belongs to, and remove the other binding with mm-ctl --unbind-port ID.
       - >-
+        Nova shows the VM as {in_nova}. While it is not moving, remove the other binding with mm-ctl --unbind-port ID on the wrong host,
+        or with midonet-cli if that host is gone.
+      - >-
         Check first where the VM runs, and that it is not starting, stopping or migrating (openstack server show).
         Then remove the other binding with mm-ctl --unbind-port ID on the wrong host, or with
         midonet-cli if that host is gone.
     report:
       label: ports bound twice
+      volatile: [in_nova]
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}

@@ -173,6 +173,7 @@ checks:
     fails_when: known(login) and not login.accepted
     warns_when: open
     log: api
+    unknown_reason: the API's response does not show whether a login is required or accepted
     message:
       fail:
         - when: login.blamed == 'identity_service'

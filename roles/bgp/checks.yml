@@ -157,6 +157,7 @@ checks:
     # BGP keepalives, ARP and the announcements of switches still arrive.
     fails_when: sent >= limit('bgp_uplink_traffic_least') and received <= seconds and received * 20 < sent
     info_when: sent > 10 * len(uplinks) and received * 4 < sent
+    unknown_reason: the uplinks or their packet counters are unknown
     message: "{sent} packets left by the uplinks ({uplinks}) in {seconds:.0f} s, and only {received} came back"
     remedy: >-
       Check that the upstream routers have a route to the floating IP networks, accept the announced prefixes, and do not filter these
@@ -249,6 +250,7 @@ checks:
     skip_reason: this MidoNet version does not list which routers use BGP
     fails_when: namespaces < bgp_uplinks
     warns_when: namespaces > bgp_uplinks
+    unknown_reason: the gateway's BGP uplinks or namespaces are unknown
     message: the number of BGP namespaces ({namespaces}) does not match the number of BGP uplinks ({bgp_uplinks})
     remedy:
       fail: Search the agent log on {host} for RoutingHandler. The agent creates the namespace once the uplink is up and active.
@@ -691,6 +693,7 @@ checks:
       and: by_agent and session.prefixes_received == 0 and fleet.outside.sees_all_uplinks
       means: no BGP session brings a route, so nothing leaves the cloud
     info_when: session.prefixes_received < limit('bgp_prefixes_least')
+    unknown_reason: bgpd did not report the prefixes of this session
     message:
       - when: session.policy_blocked
         text: "{session.prefixes_received} prefixes were received from {address}, because the session has no route policy (RFC 8212)"

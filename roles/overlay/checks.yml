@@ -10,6 +10,7 @@ checks:
     subject: {kind: fleet}
     # A zone of type vtep serves hardware VTEPs only.
     fails_when: overlay_zones < 1
+    unknown_reason: the tunnel zones were not read
     message:
       - when: zones < 1
         text: there is no tunnel zone
@@ -811,6 +812,7 @@ checks:
     subject: {kind: fleet}
     none_reason: the flows were not sampled twice
     info_when: untested > 0
+    unknown_reason: the traffic in the tunnels could not be counted
     message:
       - when: unread_count > 0
         text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others had no active flow, or have too many flows to read

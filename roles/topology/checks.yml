@@ -152,10 +152,18 @@ checks:
       - when: bound
         text: the VM of port {key} runs on {host}, but its port is bound to {bound_host}{changed:aside}
       - the VM of port {key} runs on {host}, but its port is not bound{changed:aside}
-    remedy: >-
-      Check first that the VM is not starting, stopping or migrating (openstack server show). If Nova then has it on {host}, run
-      `mm-ctl --bind-port {key} {interface}` there; a VM that booted without a network may have given up DHCP. If Nova has it elsewhere, stop
-      the leftover VM.
+    remedy:
+      - when: nova_agrees
+        text: >-
+          Run `mm-ctl --bind-port {key} {interface}` on {host}, where Nova has the VM and is not moving it.
+          A VM that booted offline may have given up DHCP.
+      - >-
+        Nova shows the VM as {in_nova}. If it should run on {host} and is not moving, run `mm-ctl --bind-port {key} {interface}` there;
+        a VM that booted offline may have given up DHCP. If it belongs elsewhere, stop the leftover VM.
+      - >-
+        Check that the VM is not starting, stopping or migrating (openstack server show). If Nova has it on {host}, run
+        `mm-ctl --bind-port {key} {interface}` there; a VM that booted offline may have given up DHCP. If Nova has it elsewhere, stop
+        the leftover VM.
     report:
       label: wrong VM bindings
       breaks: [tunnels, connections, outside, dhcp, metadata]
@@ -165,7 +173,7 @@ checks:
         output: topology.nsdb
         section: Port$
         line: '{key}'
-      volatile: [changed]
+      volatile: [changed, in_nova, nova_agrees]
     explains:
       - checks: [overlay.tunnel.destination]
         join: pair

@@ -46,9 +46,7 @@ checks:
     subject: {kind: link, name: name}
     fails_when: not interface.admin_up
     message: "{name} is administratively down; it is used for {used_for:words}"
-    remedy: >-
-      Run `ip link set {name} up` on {host}, then make it permanent in the network configuration. Static routes through {name} were lost when it
-      went down: compare `ip route` with another host.
+    remedy: Run `ip link set {name} up` on {host}, make it permanent, and restore its static routes.
     report:
       label: disabled links
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
@@ -148,6 +146,7 @@ checks:
     fails_when: interface.delta.error_ratio >= limit('underlay_link_error_fail_ratio')
     warns_when: interface.delta.rx_errors + interface.delta.tx_errors > 0
     keeps: [used_for]
+    unknown_reason: the interface's counters could not be compared
     message: >-
       {name} had {interface.delta.rx_errors} receive and {interface.delta.tx_errors} transmit errors in {interface.delta.seconds:.0f} s
       ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
@@ -196,6 +195,7 @@ checks:
       interface.delta.drop_ratio >= limit('underlay_link_drop_warn_ratio')
       and interface.delta.rx_dropped + interface.delta.tx_dropped >= limit('underlay_link_drop_least')
     keeps: [used_for]
+    unknown_reason: the interface's counters could not be compared
     message: >-
       {name} dropped or missed {interface.delta.rx_dropped} incoming and {interface.delta.tx_dropped} outgoing packets in {interface.delta.seconds:.0f} s
       ({interface.delta.rx_packets} packets in, {interface.delta.tx_packets} out); it is used for {used_for:words}
@@ -419,6 +419,7 @@ checks:
     subject: {kind: link, name: name}
     none_reason: the run has no gateway with an uplink
     warns_when: len(merging_links) > 0
+    unknown_reason: the offload settings were not reported
     message: "large receive offload is enabled on {merging_links}: merged packets are too large for tunnels and VMs"
     remedy:
       - when: len(merging_links) == 1
@@ -546,6 +547,7 @@ checks:
     # What gets through once has room; that the rest is lost has another reason.
     fails_when: full_size.received == 0 and not full_size_traced
     warns_when: full_size.loss_ratio >= 0.5
+    unknown_reason: ping gave no result
     message:
       fail:
         - traffic from {from_address} to {to_address} is limited to {path_mtu} bytes; tunnels need {full_size_bytes}
@@ -946,6 +948,7 @@ checks:
     skip_reason: a firewall drops pings between the two hosts, which is not a fault
     fails_when: ping.loss_ratio >= 1
     warns_when: ping.loss_ratio >= limit('underlay_ping_loss_warn_ratio')
+    unknown_reason: ping gave no result
     message:
       - when: other_path_answered
         text: "{received} of {ping.sent} pings from {from_address} to {to_address} were answered, but another ping between the two was"
@@ -1063,6 +1066,7 @@ checks:
     # A switch that has just lost an address floods one packet to all members of a bond. More copies than replies mean a loop.
     fails_when: ping.duplicates > 2 * received
     warns_when: ping.duplicates > 1
+    unknown_reason: ping gave no result
     message: "{ping.sent} pings from {from_address} to {to_address} got {ping.duplicates} duplicate replies"
     remedy: >-
       Look for a loop between the switches, a second host with the address {to_address}, or a bond on {host} or {peer} whose mode does not match
@@ -1995,6 +1999,7 @@ checks:
     subject: {kind: host}
     # By offset, not by name: JST, +09 and Asia/Tokyo are one zone.
     warns_when: utc_offset_s != common_utc_offset_s
+    unknown_reason: the time zone was not reported
     message: the time zone is {timezone} (UTC{utc_offset_s / 3600:+g}), but most hosts use UTC{common_utc_offset_s / 3600:+g}
     remedy: Set {host} to the same time zone as the others (timedatectl set-timezone), so that log timestamps can be compared.
     report:
@@ -2113,6 +2118,7 @@ checks:
     fails_when: filesystem.used_ratio >= limit('underlay_disk_fail_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_fail_ratio')
     warns_when: filesystem.used_ratio >= limit('underlay_disk_warn_ratio') or filesystem.inodes_used_ratio >= limit('underlay_disk_warn_ratio')
     keeps: [filesystem.inodes_used_ratio]
+    unknown_reason: df did not report the use of space or inodes
     message:
       - when: filesystem.inodes_used_ratio > filesystem.used_ratio
         text: "{mount} has used {filesystem.inodes_used_ratio:.0%} of its inodes; it holds {used_for:words}"

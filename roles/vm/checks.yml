@@ -82,11 +82,16 @@ checks:
     none_reason: no VM runs on two hosts
     warns_when: not is_migrating
     message: "{server} runs on both {host} and {bound_host}; its port is bound to {bound_host}"
-    remedy: >-
-      Leave its port as it is. Look up the VM's host in Nova (openstack server show). Unless it is migrating, stop the other copy soon
-      (virsh destroy): two copies corrupt a shared disk.
+    remedy:
+      - >-
+        Leave its port as it is. Nova shows the VM as {in_nova}. Stop the other copy soon (virsh destroy), unless a migration has begun:
+        two copies corrupt a shared disk.
+      - >-
+        Leave its port as it is. Look up the VM's host in Nova (openstack server show). Unless it is migrating, stop the other copy soon
+        (virsh destroy): two copies corrupt a shared disk.
     report:
       label: VMs that run twice
+      volatile: [in_nova]
       proof: {run: 'virsh list; ip link show {name}', look_for: a running VM and a tap with a carrier, output: vm.libvirt, line: '"{name}"'}
 
   - id: vm.tap.name
@@ -204,11 +209,16 @@ checks:
       - when: not carrier
         text: "{interface} on {host} is bound, but has no carrier. Check that its VM or container is running."
       - >-
+        Nova shows the VM as {in_nova}. Only while it runs on {host} and is not moving, run
+        `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` there, which interrupts only this port. If
+        that doesn't help, search the agent log for {interface}.
+      - >-
         The VM must still run on {host}, and not be starting, stopping or migrating (openstack server show).
         Run `mm-ctl --unbind-port {key} && sleep 5 && mm-ctl --bind-port {key} {interface}` on {host}, which interrupts only this port. If
         that doesn't help, search the agent log for {interface}.
     report:
       label: taps not in the datapath
+      volatile: [in_nova]
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       proof:

@@ -128,6 +128,7 @@ checks:
     none_reason: the run has no ZooKeeper server
     fails_when: not serving or (mode == 'standalone' and fleet.ensemble.voters > 1) or read_only
     log: zookeeper
+    unknown_reason: the server did not report its role in the ensemble
     message:
       - when: read_only
         text: ZooKeeper is read-only, and accepts no changes
@@ -202,6 +203,7 @@ checks:
     subjects: fleet.ensemble
     subject: {kind: ensemble}
     fails_when: alone_count > 1
+    unknown_reason: not every ZooKeeper server reported its role
     message: "{alone} each run standalone: there are {alone_count} separate databases, and each agent sees only one"
     remedy: >-
       Back up every dataDir and dataLogDir, and keep the data of the server with the most agents. Put the same server lines in zoo.cfg on {alone}
@@ -645,6 +647,7 @@ checks:
     warns_when: >-
       used_ratio >= limit('zookeeper_connections_warn_ratio')
       or (known(refused_age_s) and refused_age_s < limit('zookeeper_connections_recent_s'))
+    unknown_reason: the server did not report its state or its connections
     message:
       - when: known(refused_age_s)
         text: "{client} is using {connections} of its {limit} allowed connections, and ZooKeeper recently refused more from one address"

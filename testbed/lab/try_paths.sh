@@ -92,11 +92,11 @@ on compute4 'vm /usr/sbin/sshd -o PidFile=/run/vm-sshd.pid'
 knocks $to 22
 more=midonet_service=tcp/22
 try group-tcp-allowed "$works" compute1 "$(nsdb groups $to in:tcp/22)" "$open"
-try group-tcp "$refused.*the drop flow is there" compute1 "$web" "$open"
+try group-tcp "$refused.*has a drop flow" compute1 "$web" "$open"
 ssh="/opt/lab/nsdb groups $to in:tcp/22"
-try rule-lost 'in Neutron.*the drop flow is there' compute1 "$ssh; $(nsdb lose $to in:tcp/22)" "$open"
-try agent-drops 'lets tcp/22 through, so the agent does something else' compute1 "$ssh; $(nsdb stale $to in:tcp/80)" "$open"
-try agent-forwards 'does something else.*forwards these packets' compute1 "/opt/lab/nsdb groups $to; $(nsdb stale $to in:tcp/22)" "$open"
+try rule-lost 'in Neutron.*has a drop flow' compute1 "$ssh; $(nsdb lose $to in:tcp/22)" "$open"
+try agent-drops 'lets tcp/22 through, so the agent does not follow' compute1 "$ssh; $(nsdb stale $to in:tcp/80)" "$open"
+try agent-forwards 'does not follow.*forwards these packets' compute1 "/opt/lab/nsdb groups $to; $(nsdb stale $to in:tcp/22)" "$open"
 on compute4 'kill $(cat /run/vm-sshd.pid)'
 on compute1 "$hush; $restore"
 

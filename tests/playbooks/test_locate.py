@@ -41,30 +41,32 @@ def locate(in_process, record, vm: str) -> tuple[int, str, str]:
 
 
 @pytest.mark.parametrize(
-    ("name", "vm", "code", "action", "stage"),
+    ("name", "vm", "code", "action", "stage", "reason"),
     [
-        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress no egress rule"),
+        ("cloud-healthy", "db2", 2, f"{TENANT}, unless", "- egress restricted", "no egress rule"),
         (
             "cloud-guest-without-address",
             "db1",
             2,
             f"probably {INSIDE_VM}",
-            "! address 19 frames went to the VM in 23 s, and none came back",
+            "! address probably broken",
+            "19 frames went to the VM in 23 s, and none came back",
         ),
-        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding the VM runs on gw1"),
-        ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent the agent on compute1 handles no packets"),
-        ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata compute1: the firewall"),
-        ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata"),
-        ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels full-size packets"),
-        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! egress gw1 has no uplink binding"),
-        ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels"),
+        ("cloud-migration-half-done", "db2", 2, OPERATOR, "!! binding broken", "Reason: the VM runs on gw1"),
+        ("cloud-agent-handles-no-packets", "web1", 2, OPERATOR, "!! agent broken", "Reason: the agent on compute1 handles no packets"),
+        ("cloud-metadata-rejected-by-firewall", "web1", 2, OPERATOR, "!! metadata broken", "Reason: compute1: the firewall"),
+        ("cloud-metadata-rejected-by-firewall", "web2", 2, "not known yet; no fault", "ok metadata", "Reason: the VM"),
+        ("cloud-path-mtu-1400", "web1", 2, OPERATOR, "!! tunnels broken", "Reason: full-size packets"),
+        ("cloud2-uplink-unbound", "web1", 2, OPERATOR, "!! egress broken", "Reason: gw1 has no uplink binding"),
+        ("cloud2-tunnel-one-way", "web1", 2, "not known yet", "? tunnels unknown", "Reason: not checked: whether"),
     ],
 )
-def test_the_whole_real_cloud(name, vm, code, action, stage, in_process):
+def test_the_whole_real_cloud(name, vm, code, action, stage, reason, in_process):
     record = real_records()[name].unpack(in_process.path / name)
     ended, stages, verdict = locate(in_process, record, vm)
     assert (ended, verdict[: len(action)]) == (code, action), verdict
     assert stage in stages
+    assert reason in verdict
     assert "r-alpha" in (record / "locate.html").read_text("utf-8")
 
 
@@ -150,7 +152,7 @@ def test_silence_is_the_vms_matter_only_if_it_runs(state, probe, code, action, w
         ("refused", "refused", None, (Status.SUSPECT, "guest", "nothing listens")),
         (None, None, None, (Status.SUSPECT, "guest", "firewall")),
         ("accepted", None, None, (Status.SUSPECT, "guest", "no default route")),
-        ("accepted", None, "10.0.1.254", (Status.SUSPECT, "guest", "in vain for 10.0.1.254")),
+        ("accepted", None, "10.0.1.254", (Status.SUSPECT, "guest", "no ARP reply for 10.0.1.254")),
         (None, None, "10.0.1.1", (Status.SUSPECT, "operator", "MidoNet does not answer")),
     ],
 )

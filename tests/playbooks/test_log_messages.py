@@ -30,7 +30,7 @@ from .runner import ROOT
 pytestmark = pytest.mark.newest_only
 
 ONGOING = (65, 45, 25, 5)
-EXTENT = " (configured: traffic between hosts, new connections, external connectivity, DHCP, making changes)"
+EXTENT = " (not tested: traffic between hosts, new connections, external connectivity, DHCP, making changes)"
 UNKNOWN = "Cannot update the table\njava.lang.RuntimeException: failed\nCaused by: java.lang.IllegalStateException: queue is closed"
 PACKET = "Exception while processing packet\n"
 NAT = PACKET + "org.midonet.midolman.state.NatLeaser$NoNatBindingException$: null"

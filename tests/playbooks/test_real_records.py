@@ -6,6 +6,7 @@ import json
 import shlex
 from pathlib import Path
 
+import field_names
 import printed_commands
 import pytest
 from real_records import RealRecord, real_records
@@ -42,6 +43,8 @@ def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
         assert {name: states[name] for name in real.functions} == real.functions
         affected = {vm["name"] for cause in diagnosis["causes"] for vm in cause["impact"]["vms"]}
         assert real.affected is None or sorted(affected) == real.affected
+    else:
+        assert field_names.names_in(screen) == []
 
 
 @pytest.mark.parametrize("real", [case_of(name, real) for name, real in RECORDS.items()])
@@ -54,6 +57,13 @@ def test_a_real_record_gets_its_truth(real: RealRecord, in_process: InProcess) -
 def test_the_playbook_tells_it_too(real: RealRecord, ansible: AnsibleRunner) -> None:
     record = real.unpack(ansible.path)
     assert_truth(real, record, ansible.run("ansible-playbook", *real.arguments(record), COLUMNS="400"))
+
+
+def test_a_replay_has_novas_recorded_response(in_process: InProcess) -> None:
+    record = RECORDS["demo-broken"].unpack(in_process.path)
+    inventory = (ROOT / "inventories/real.yml").read_text()
+    (in_process.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
+    assert "where Nova has the VM" in " ".join(in_process.play("troubleshoot", "--become").output.split())
 
 
 def test_every_record_has_a_truth() -> None:

@@ -59,6 +59,7 @@ def test_the_verdict_names_who_has_to_act(state: str, in_process: InProcess) -> 
     screen = answer(in_process, edits, "locate", midonet_vm=VM_ID)
     assert f"Action: {owner}" in screen and words in screen
     assert ("--bind-port" in screen) == (words == "--bind-port")
+    assert not ("Nova shows" in screen and "openstack server show" in screen)
 
 
 def test_a_vm_in_error_has_no_port(in_process: InProcess) -> None:
@@ -71,3 +72,26 @@ def test_a_vm_in_error_has_no_port(in_process: InProcess) -> None:
 def test_a_trace_leaves_a_migrating_port_alone(edits: list, binds: bool, in_process: InProcess) -> None:
     screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
     assert ("--bind-port" in screen, "no network until it resumes" in screen) == (binds, not binds)
+
+
+@pytest.mark.parametrize(
+    ("nova", "words"),
+    [
+        (in_nova("ACTIVE", host="compute1.example.org"), "on compute1, where Nova has the VM"),
+        (in_nova("ACTIVE", host="gw1"), "ACTIVE on gw1, with no task. If it should run on compute1"),
+        (in_nova("ERROR"), "ERROR on compute1, with no task. If it should run on compute1"),
+        (in_nova("ACTIVE", host=""), "openstack server show"),
+        (in_nova("ACTIVE", vm_id="another"), "openstack server show"),
+    ],
+)
+def test_a_fix_asks_for_novas_state_only_if_it_is_unknown(nova, words: str, in_process: InProcess) -> None:
+    screen = answer(in_process, [UNBOUND, nova], "locate", midonet_vm=VM_ID)
+    assert words in screen
+    assert ("openstack server show" in screen) == (words == "openstack server show")
+
+
+def test_a_trace_gives_novas_state(in_process: InProcess) -> None:
+    edits = [UNBOUND, NO_DOMAIN, no_tap, in_nova("SHELVED_OFFLOADED", host="")]
+    screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
+    assert "Nova shows the VM as SHELVED_OFFLOADED" in screen
+    assert "openstack server show" not in screen

@@ -72,8 +72,8 @@ def no_tap(*rounds: int) -> Edit:
     return replaced("compute1", "underlay.ip_link", rf"\d+: {TAP}:.*\n( .*\n)*", "", rounds or (1, 2))
 
 
-def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, vm_id: str = VM_ID) -> Edit:
-    lookup = Lookup(states={vm_id: NovaState(status, task, fault, "compute1", unchanged_s)})
+def in_nova(status: str, task: str = "", fault: str = "", unchanged_s: int = 5, vm_id: str = VM_ID, host: str = "compute1") -> Edit:
+    lookup = Lookup(states={vm_id: NovaState(status, task, fault, host, unchanged_s)})
     return lambda record: record.update_manifest({"lookup": lookup})
 
 

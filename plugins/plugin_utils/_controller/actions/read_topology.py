@@ -14,7 +14,7 @@ from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
 from ..network.service import ANY
 from ..record.playbooks import Playbook
-from ..record.record import COLLECTED, Record
+from ..record.record import COLLECTED, CONFIRMATION_DIR, Record
 from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run import options as run_options
 from ..run.host_facts import topology_of
@@ -71,11 +71,18 @@ class TopologyReader:
     def _replay_related_outputs(self, host: TaskHost, progress: topology_readers.Progress) -> None:
         """Copy the host's Neutron listing, and any snapshot read without a quorum, from the replayed record into the new one.
 
-        If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final.
+        If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final. A
+        confirmation round also gets the recorded states of VMs in Nova.
         """
         record = self._record
         progress.is_replayed = True
-        progress.is_final = not loaders.open_record(host.options.replay).confirmation_rounds()
+        replayed = loaders.open_record(host.options.replay)
+        progress.is_final = not replayed.confirmation_rounds()
+        is_confirmation_round = record.path.parent.name == CONFIRMATION_DIR
+        if is_confirmation_round and replayed.run.lookup.states:
+            lookup = record.run.lookup
+            lookup.states = replayed.run.lookup.states
+            record.update_manifest({"lookup": lookup})
         missing_ids = [
             command_id
             for command_id in (topology_readers.NEUTRON_COMMAND, topology_readers.FILES_COMMAND)

@@ -249,7 +249,7 @@ def _entries(check: Check, context: Context) -> list[Any] | _NoEntries:
     provenance = context.provenance_of(path[0])
     if provenance.get("state") == "not_applicable":
         return _NoEntries("skipped", str(provenance.get("reason") or "does not apply to this host"))
-    return _NoEntries("unknown", str(provenance.get("reason") or f"nothing is known about {path[-1]}"))
+    return _NoEntries("unknown", str(provenance.get("reason") or t("gap.no_data")))
 
 
 def _variables_for(entry: Any, context: Context) -> Mapping[str, Any]:
@@ -294,23 +294,36 @@ def _decide(check: Check, context: Context, frame: Frame) -> tuple[Status, str] 
 def _why_unknown(check: Check, context: Context, frame: Frame) -> str:
     """Explain why a subject could not be checked.
 
-    In order of preference, use the entry's own "reason", the reason why its facts were not collected, the check's `unknown_reason`, or the
-    names of the missing fields.
+    In order of preference, use the entry's own "reason", the reason why its facts were not collected, the check's `unknown_reason`, the
+    "reason" of another fact that it reads, or the command that should have supplied the value. The fields are not named, because they
+    mean nothing to an operator. They are null in the finding's values.
     """
     entry_reason = field_of(frame.entry, "reason")
     if isinstance(entry_reason, str) and entry_reason:
         return entry_reason
 
     missing = frame.missing_paths()
-    for section in _sections(check.subjects_path, *missing):
+    sections = _sections(check.subjects_path, *missing)
+    for section in sections:
         provenance = context.provenance_of(section)
         if provenance.get("reason") and provenance.get("state") != "known":
             return str(provenance["reason"])
 
     if check.definition.unknown_reason:
         return check.definition.unknown_reason
-    missing_fields = ", ".join(missing[:3]) or "enough data"
-    return f"the evidence does not show {missing_fields}"
+    for section in sections:
+        if fact_reason := field_of(context.facts.get(section), "reason"):
+            return str(fact_reason)
+    return t("gap.no_value", command=_only_source(context, sections))
+
+
+def _only_source(context: Context, sections: Iterable[str]) -> str:
+    """Return the ID of the command that these sections of the facts were built from, or "" unless there is exactly one."""
+    command_ids: set[str] = set()
+    for provenance in map(context.provenance_of, sections):
+        command_ids.update(provenance.get("evidence") or ())
+        command_ids.update(source["item"] for source in provenance.get("shared") or ())
+    return command_ids.pop() if len(command_ids) == 1 else ""
 
 
 def _crash_reason(error: Exception) -> str:

@@ -638,7 +638,9 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
     A group is marked "no_answer" if all its hosts are `unresponsive`. Findings about the whole fleet have the host "".
     """
     checks_by_reason_and_host: dict[tuple[str, str], list[str]] = defaultdict(list)
+    missing_fields: dict[tuple[str, str], set[str]] = defaultdict(set)  # by reason and check
     for finding in findings:
+        missing_fields[finding.reason, finding.check].update(name for name, value in finding.values.items() if value is None)
         checks_by_reason_and_host[finding.reason, finding.subject.host].append(finding.check)
     groups: dict[tuple[str, frozenset[str]], set[str]] = defaultdict(set)
     for (reason, host), checks in checks_by_reason_and_host.items():
@@ -650,6 +652,7 @@ def _unknown_groups(findings: Sequence[Finding], unresponsive: set[str]) -> list
             "hosts": natural_order(hosts - {""}),
             "count": sum(len(checks_by_reason_and_host[reason, host]) for host in hosts),
             "no_answer": hosts <= unresponsive,
+            "missing_fields": {check: sorted(missing_fields[reason, check]) for check in sorted(checks) if missing_fields[reason, check]},
         }
         for (reason, checks), hosts in groups.items()
     ]

@@ -288,7 +288,11 @@ class WarningGroup(TypedDict):
     findings: Annotated[list[FindingEntry], "The findings in full."]
 
 
-class UnknownGroup(TypedDict):
+class _WithMissingFields(TypedDict, total=False):
+    missing_fields: Annotated[dict[str, list[str]], "By check ID, the fields that it read and that had no value; absent in older records."]
+
+
+class UnknownGroup(_WithMissingFields):
     """Checks that could not be evaluated on some hosts for the same reason."""
 
     reason: Annotated[str, "The reason."]

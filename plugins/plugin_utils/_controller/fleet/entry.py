@@ -17,6 +17,7 @@ Entry = dict[str, Any]
 
 T = TypeVar("T")
 Built = tuple[T, Entry]  # what the builder of a fact returns: the value, and where it came from (see about())
+InNova = Annotated[str | None, "The VM's status, host and task in Nova, in words; null unless Nova reported them."]
 
 
 class HostEntry(Struct, kw_only=True):

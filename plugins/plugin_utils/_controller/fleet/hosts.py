@@ -31,6 +31,7 @@ from ....module_utils._host.underlay.probes import Probes
 from ....module_utils._host.zookeeper.facts import Zookeeper
 from ....module_utils._host.zookeeper.zoo_cfg import Config as ZookeeperConfig
 from ..network import ip
+from ..texts import field_label
 from ..three_valued import certain
 from .entry import Facts
 
@@ -262,7 +263,7 @@ class Host:
 
     def why_missing(self, subsystem: str) -> str:
         """Return why the facts of a subsystem are missing, with a generic text if no reason was recorded."""
-        return self.collection_error(subsystem) or f"no {subsystem} data from {self.name}"
+        return self.collection_error(subsystem) or f"no {field_label(subsystem)} data from {self.name}"
 
     def command_error(self, subsystem: str, command_id: str) -> str:
         """Return the recorded reasons for a subsystem's missing facts that concern one command, or "" if there are none."""

@@ -27,3 +27,17 @@ class NovaState(Struct, frozen=True):
     fault: str = ""  # why it is in ERROR: free text
     host: str = ""  # Nova's name for the compute host; the source host until a migration ends
     unchanged_s: int | None = None  # seconds since Nova last updated the VM, by Nova's clock
+
+    @property
+    def summary(self) -> str | None:
+        """The state in words, such as "ACTIVE on gw1, with no task"; None if Nova hid the host, which only administrators may see."""
+        if not self.host and self.status != "SHELVED_OFFLOADED":
+            return None
+        place = f" on {self.host}" if self.host else ""
+        task = f"the task {self.task}" if self.task else "no task"
+        return f"{self.status}{place}, with {task}".replace("`", "'")  # in a fix, backticks mark a command
+
+    @property
+    def is_active_and_idle(self) -> bool:
+        """Whether the VM should be running, and Nova is not working on it."""
+        return self.status == "ACTIVE" and not self.task

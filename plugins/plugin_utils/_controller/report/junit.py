@@ -14,7 +14,7 @@ from collections.abc import Iterable, Mapping
 from junitparser import Error, Failure, JUnitXml, Skipped, SystemOut, TestCase, TestSuite
 from msgspec import Struct, field
 
-from ..diagnosis.check_descriptions import perhaps_from
+from ..diagnosis.check_descriptions import perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import FindingKey, cause_titles, entry_key, finding_key
 from ..diagnosis.types import Diagnosis, FunctionStatus
@@ -166,7 +166,7 @@ def _outcome_and_description(
     if finding.status == "error":
         return "broke", f"{where}: {finding.reason}"
     if finding.status == "unknown":
-        return "not checked", f"{where}: {finding.reason}"
+        return "not checked", f"{where}: {why(finding.reason)}"
     if finding.status == "skipped":
         return "not applicable", finding.reason
     if finding.waiver:

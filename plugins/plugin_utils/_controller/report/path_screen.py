@@ -35,30 +35,47 @@ _MAIN_ATTRIBUTES = ("owner", "address", "is", "host", "tap")
 Notes = Sequence[tuple[str, str]]  # (source, text): results of the opt-in tools
 
 
-def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes) -> str:
+def vm_screen(page: TerminalPage, ports: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any], notes: Notes, statistics: Notes) -> str:
     """Add a VM's status to the page, followed by who must act and why, and return the page's text.
 
     Args:
         ports: The VM's ports. Each has "stages", the prerequisites for connectivity, with a "name", "status" and "text".
         verdict: The "outcome", the "action" line that names who must act, and the "deciding" stages, each with its "fix".
         notes: (source, text) for each result of an opt-in tool.
+        statistics: Further notes for a verbose page.
     """
-    shown = {stage["text"] for port in ports for stage in port["stages"]}
     for port in ports:
         _add_endpoint(page, port)
         page.blank()
-        for stage in port["stages"]:
-            mark, style = _STAGE_MARKS[stage["status"]]
-            name = t(f"stage_name.{stage['name']}")
-            page.put(f"{mark}{name:<12}", plain(stage["text"]), style)
+        _add_stages(page, port["stages"], verdict)
         page.blank()
-    _add_notes(page, notes)
+    _add_notes(page, notes, statistics)
     page.put("", plain(verdict["action"]), _VERDICT_STYLES[verdict["outcome"]])
     for index, stage in enumerate(verdict["deciding"]):
-        text = t("action.see_above", stage=t(f"stage_name.{stage['name']}")) if stage["text"] in shown else stage["text"]
-        page.put("    ", plain(describe_deciding_stage({**stage, "text": text}, is_first=index == 0)))
+        page.put("    ", plain(describe_deciding_stage(stage, is_first=index == 0)))
         page.fix(stage["fix"])
     return page.text()
+
+
+def _add_stages(page: TerminalPage, stages: Sequence[Mapping[str, Any]], verdict: Mapping[str, Any]) -> None:
+    """Add a line for each stage of a port. A stage that the verdict gives as a reason shows only its status here.
+
+    If a fault was found, the working stages share one line, unless the page is verbose.
+    """
+    working = [stage for stage in stages if stage["status"] == "works"]
+    if working and verdict["outcome"] == "faults" and not page.is_verbose:
+        mark, style = _STAGE_MARKS["works"]
+        page.put(mark, ", ".join(dict.fromkeys(map(_stage_name, working))), style)
+        stages = [stage for stage in stages if stage not in working]
+    reasons = {stage["text"] for stage in verdict["deciding"]}
+    for stage in stages:
+        mark, style = _STAGE_MARKS[stage["status"]]
+        text = t(f"stage_status.{stage['status']}") if stage["text"] in reasons else stage["text"]
+        page.put(f"{mark}{_stage_name(stage):<12}", plain(text), style)
+
+
+def _stage_name(stage: Mapping[str, Any]) -> str:
+    return t(f"stage_name.{stage['name']}")
 
 
 def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
@@ -74,7 +91,12 @@ def describe_deciding_stage(stage: Mapping[str, Any], is_first: bool) -> str:
 
 
 def path_screen(
-    page: TerminalPage, ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Sequence[Mapping[str, Any]], notes: Notes = ()
+    page: TerminalPage,
+    ends: Iterable[Mapping[str, Any]],
+    path: Mapping[str, Any],
+    causes: Sequence[Mapping[str, Any]],
+    notes: Notes = (),
+    statistics: Notes = (),
 ) -> str:
     """Add a trace's path, conclusion, causes and fix to the page, and return the page's text.
 
@@ -85,6 +107,7 @@ def path_screen(
         path: The trace's result: "simulation", observed "hops", "outcome", "answer" (the conclusion in words) and "fix".
         causes: The root causes that explain the result, most important first.
         notes: (source, text) for each result of an opt-in tool.
+        statistics: Further notes for a verbose page.
     """
     for endpoint in filter(describe_endpoint, ends):
         _add_endpoint(page, endpoint)
@@ -92,7 +115,7 @@ def path_screen(
     if path["simulation"]:
         _add_simulation(page, path["simulation"], path["answer"])
     _add_hops(page, path["hops"])
-    _add_notes(page, notes)
+    _add_notes(page, notes, statistics)
     page.blank()
     lead, style = _OUTCOME_MARKS[path["outcome"]]
     page.put(lead, plain(path["answer"]), style)
@@ -165,8 +188,10 @@ def _hop_text(hop: Mapping[str, Any]) -> str:
     return plain(text)
 
 
-def _add_notes(page: TerminalPage, notes: Notes) -> None:
+def _add_notes(page: TerminalPage, notes: Notes, statistics: Notes) -> None:
     """Add a "source: text" line for each extra result, such as that of a packet capture, and a blank line if there are any."""
+    if page.is_verbose:
+        notes = [*notes, *statistics]
     for source, text in notes:
         page.put("    ", plain(f"{source}: {text}"))
     if notes:
@@ -178,7 +203,9 @@ def _add_endpoint(page: TerminalPage, endpoint: Mapping[str, Any]) -> None:
     page.line("", plain(endpoint["asked"] or endpoint["port"]), "bold")
     attributes = describe_endpoint(endpoint)
     if not page.is_verbose:
-        page.put("    ", plain(" · ".join(text for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)))
+        summary = " · ".join(text for name, text in attributes.items() if name in _MAIN_ATTRIBUTES)
+        if summary != endpoint["asked"]:
+            page.put("    ", plain(summary))
         return
     for name, text in attributes.items():
         page.put(f"    {name:<8} ", plain(text))

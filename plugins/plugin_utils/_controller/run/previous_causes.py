@@ -19,6 +19,7 @@ from ..diagnosis.types import CauseEntry, Diagnosis, EarlierCause, FindingEntry,
 from ..diagnosis.verdict import times
 from ..fleet.topology.problems import coverage_of
 from ..model import EVALUATED, Finding, Subject
+from ..record.commands import with_labels
 from ..record.findings import CheckResults
 from ..record.record import Record
 from ..texts import plain, t
@@ -271,6 +272,6 @@ def _seconds_sampled(record: Record, host: str) -> int:
 def _outcome_lines(causes: Sequence[EarlierCause], watched_s: int) -> Iterator[str]:
     """Yield a line for the outcome of each of the first few earlier causes, and one line that counts the rest."""
     for cause in causes[:_MAX_LINES]:
-        yield t(f"earlier.{cause['outcome']}", title=cause["title"], reason=cause["reason"], seconds=watched_s)
+        yield t(f"earlier.{cause['outcome']}", title=cause["title"], reason=with_labels(cause["reason"]), seconds=watched_s)
     if others := causes[_MAX_LINES:]:
         yield t("earlier.more", n=len(others), gone=sum(cause["outcome"] in _OUTCOMES_OF_GONE_CAUSES for cause in others))

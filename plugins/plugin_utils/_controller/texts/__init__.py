@@ -8,6 +8,7 @@ sanitises and wraps text for display, and clauses.py splits long messages.
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from pathlib import Path
 from string import Formatter
@@ -76,3 +77,17 @@ def count(number: int, noun: str) -> str:
 def term(value: object) -> str:
     """Return the display form of a fact's value, such as "OpenSent" for open_sent, or the value itself if en.yml has none."""
     return str(catalogue()["terms"].get(str(value), value))
+
+
+def field_label(name: str) -> str:
+    """Turn the name of a field into words: "fixed_ip_address" becomes "fixed IP address", and "hostId" becomes "host"."""
+    labels = catalogue()["field_label"]
+    snake_case = re.sub(r"(?<=[a-z])(?=[A-Z])", "_", name).lower()
+    without_id = re.sub(r"_id(?=s?$)", "", snake_case)
+    return str(labels.get(without_id) or " ".join(labels.get(word, word) for word in without_id.split("_")))
+
+
+def switch_state(name: str, is_on: bool) -> str:
+    """Return the value of a boolean field in words: "up" or "down" for an administrative state, and otherwise "on" or "off"."""
+    if_on, if_off = ("up", "down") if name.endswith(("_up", "Up")) else ("on", "off")
+    return if_on if is_on else if_off

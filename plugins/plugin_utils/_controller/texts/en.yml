@@ -266,7 +266,7 @@ verdict:
 # What users need from the network.
 function:
   {tunnels: traffic between hosts, connections: new connections, outside: external connectivity, dhcp: DHCP, metadata: metadata, changes: making changes}
-function_state: {seen_working: seen working, configured: configured, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
+function_state: {seen_working: seen working, configured: not tested, broken: broken, unknown: unknown, not_offered: not offered, left_out: left out}
 function_detail:
   vms: ["for {n:VM}", ""]
   share: on {n} of {total:host}
@@ -280,9 +280,9 @@ function_detail:
   one_host: this run has only one agent
   no_servers: this run has no host of the group {group}
 function_idle:
-  tunnels: no tunnel was tested in both directions
-  connections: none was seen to get a reply
-  outside: replies were not seen for every gateway
+  tunnels: no tunnel traffic was observed in both directions
+  connections: no TCP handshake was observed
+  outside: traffic was not observed in both directions on every gateway
   dhcp: no request was sent
   metadata: no request was sent
   changes: no test port was created
@@ -290,7 +290,7 @@ function_absent:
   tunnels: the cloud has a single agent
   outside: no virtual router has an uplink
   dhcp: no network has a DHCP subnet
-  metadata: the agents do not serve it; other proxies are not checked
+  metadata: the agents do not serve it; other proxies were not tested
 function_fix:
   tunnels: &test run midonet.diagnostics.connectivity, or add -e midonet_connectivity=true
   connections: *test
@@ -323,6 +323,8 @@ gap:
   not_checked: ["not checked: {what} on {hosts}: {reason}", "not checked: {what}: {reason}"]
   one_not_checked: ["not checked: {what} ({hosts}): {reason}", "not checked: {what}: {reason}"]
   whether: whether {assertion}
+  no_data: the necessary data was not collected
+  no_value: ["{command} did not give a necessary value", the collected data lacks a necessary value]
   silent: "{n:host} did not respond: {hosts}"
   silent_fix: check that the host is up, and that SSH reaches it at the address and port in the inventory
   ssh_client: "the controller's SSH client is not set up for {n:host}: {hosts}"
@@ -412,7 +414,7 @@ service:
   needed: ["{line}; the cloud may still depend on {hosts}", "{line}"]
   skipped: a host is out of service
   no_host: "midonet_maintenance: no host of the inventory matches {pattern}"
-  no_nova: "Nova did not tell which hosts are disabled: {why}"
+  no_nova: "Nova did not report which hosts are disabled: {why}"
 
 # Why a waiver does not apply.
 objection:
@@ -638,16 +640,16 @@ trace_answer:
   assumed: '{traffic} was simulated because no other traffic was named or seen; name yours, as in -e midonet_service=tcp/22.'
   delivers: The virtual topology delivers {traffic} and its replies.
   stale_agent: The agent on {x} does not handle the traffic between these two as the virtual topology says.
-  drop_flow_agrees: The virtual topology says so, and the drop flow is there.
-  topology_agrees: The virtual topology says so too.
-  drops_anyway: The virtual topology lets {traffic} through, so the agent does something else than the topology says.
-  forwards_anyway: 'The agent on {x} does something else than the virtual topology says: it forwards these packets although {reason}.
+  drop_flow_agrees: This matches the virtual topology, and the datapath has a drop flow.
+  topology_agrees: This matches the virtual topology.
+  drops_anyway: The virtual topology lets {traffic} through, so the agent does not follow the topology.
+  forwards_anyway: 'The agent on {x} does not follow the virtual topology: it forwards these packets although {reason}.
     Unless they are replies, it works from stale data, and will drop them once it restarts.'
   dhcp_works: The virtual topology gives {a} its address by DHCP, and the agent on {x}, which answers, has its tap. If {a} gets no address,
     check its DHCP client.
   only_dhcp: The virtual topology gives {a} its address by DHCP, but its tap on {x} could not be checked.
   only_metadata: The virtual topology lets {a} reach the metadata service. Whether the service answers was not tested.
-  only_address: The virtual topology delivers {traffic} from {a} to {b}, and its replies. No traffic was followed, because {b} is no VM.
+  only_address: The virtual topology delivers {traffic} from {a} to {b}, and its replies. No traffic was followed, because {b} is not a VM.
   only_simulated: The virtual topology delivers {traffic} from {a} to {b}. No traffic was followed, because counters cannot single it out.
   agent_gone: The agent on {x} has no session with NSDB, so it neither answers nor forwards the packets of {a}.
   unbound: The port of {a} is not bound to any host.
@@ -701,7 +703,7 @@ trace_answer:
   also: '{answer} There is a second fault: {other}'
   uplink_down: The uplink {tap} of {x} is down, missing, or not in the datapath.
   not_announced: No packet from {a} for {b} arrives at a gateway, and no gateway announces {address} by BGP.
-  no_prefixes: 'Packets from {a} to {b} are dropped on {last}, most likely for want of a route: {y} has learnt none by BGP.'
+  no_prefixes: 'Packets from {a} to {b} are dropped on {last}, most likely because a route is missing: {y} has learnt none by BGP.'
   not_out: Packets from {a} reach {y}, but do not leave through its uplink {other_tap}.
   uplink_drops: 'Packets from {a} reach {y}, but are dropped at its uplink {other_tap}: {reason}.'
   never_came: No packet from {a} for {b} arrives at the uplink of a gateway.
@@ -780,13 +782,17 @@ trace_fix:
     metadata API.
   only_address: If it does not answer, trace to the VM that gets the packets.
   agent_gone: Start the agent on {x}, and check its log for why it exited or lost its session.
-  unbound: 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port on that host:
-    mm-ctl --bind-port {port} TAP.
-    troubleshoot finds the host and the tap.'
+  unbound:
+    - 'Nova shows the VM as {in_nova}. Bind its port only while it is ACTIVE with no task: mm-ctl --bind-port {port} TAP on its host.
+      locate finds the tap.'
+    - 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port on that host:
+      mm-ctl --bind-port {port} TAP. troubleshoot finds the host and the tap.'
   guest_idle: Ask its tenant whether it should run.
   guest_broken: Read its log in /var/log/libvirt/qemu on {x}.
-  no_tap: 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port there:
-    mm-ctl --bind-port {port} {tap} on that host.'
+  no_tap:
+    - 'Nova shows the VM as {in_nova}. Bind its port only while it is ACTIVE with no task: mm-ctl --bind-port {port} {tap} on its host.'
+    - 'Check in Nova where the VM is (openstack server show). Unless it is starting, stopping or migrating, bind its port there:
+      mm-ctl --bind-port {port} {tap} on that host.'
   tap_down: 'Start the VM, or bring its interface up: ip link set {tap} up on {x}.'
   not_plugged: 'If the agent on {x} is running, and the VM is not starting, stopping or migrating, bind the port again there:
     `mm-ctl --unbind-port {port}`, then `mm-ctl --bind-port {port} {tap}`.
@@ -975,7 +981,7 @@ locate:
   role_assumed: allowed to use this address, and assumed to hold it
   role_reserved: a reserved address, such as one for failover
   not_held: No VM that may use {address} has announced it. Its holder must send a gratuitous ARP reply, because MidoNet ignores such requests
-  no_place: '{place} is no VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'
+  no_place: '{place} is not a VM; write ADDRESS@VM, ADDRESS@external or ADDRESS@any'
   only_lease: '{vm} has a DHCP entry ({mac}), but it is silent and no tap is known to have its MAC address; if it is running, name its tap or port'
   not_attached: the floating address {vm} is not attached to any port
   no_port: no virtual port has {vm} as its name, address, MAC address, tap or UUID, or as its VM
@@ -1012,6 +1018,9 @@ stage_name:
   topology: topology
   host: host
 
+stage_status:
+  {broken: broken, suspect: probably broken, in_flux: changing, unknown: unknown, limited: restricted, unconfirmed: not confirmed, warning: warning}
+
 action_owner: {operator: operator, tenant: tenant, guest: inside the VM}
 
 action:
@@ -1022,12 +1031,11 @@ action:
   unknown: 'Action: not known yet'
   unconfirmed: 'Action: not known yet; no fault was found in the cloud'
   in_flux: 'Action: none yet; the VM is in a transitional state'
-  nobody: 'Action: none, as far as the cloud can tell'
+  nobody: 'Action: none in the cloud'
   not_a_vm: ['It is not a VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
-  see_above: see "{stage}" above
   also: ['Also ({owner}): {text}', 'Also: {text}']
-  summary: ['{action} (stage: {stage})', '{action}']
+  summary: ['{action}. Reason: {reason}', '{action}']
 
 stage_text:
   nova: ['Nova shows the VM as {status} ({detail})', 'Nova shows the VM as {status}']
@@ -1042,9 +1050,8 @@ stage_text:
   tap: '{tap} is up'
   binding: the port is bound to {host}
   unbound: the port is not bound to any host
-  unchecked: '{check} is undecided on {hosts}: {reason}'
   tunnels: no fault was found between its host and the others that were queried
-  no_tunnels: none was tested, because no gateway on another host was queried
+  no_tunnels: not tested, because no gateway on another host was queried
   dhcp: the topology offers the VM its address
   no_dhcp: DHCP is disabled on the subnet {subnet}
   after_dhcp: '{address}; {dhcp}'
@@ -1056,7 +1063,7 @@ stage_text:
   replies: 'probed on its tap, the VM {results}'
   gateway_silent: the VM asks for its gateway {address} by ARP, and MidoNet does not answer
   only_local:
-    - 'the VM answers its gateway but no outside address, and asks in vain for {arp_targets} by ARP: its default route looks wrong'
+    - 'the VM answers its gateway but no outside address, and gets no ARP reply for {arp_targets}: its default route looks wrong'
     - 'the VM answers its gateway but no outside address: it has no default route on this port, or its firewall admits only some'
   no_carrier: nothing is attached to its tap
   silent: '{n} frames went to the VM in {seconds} s, and none came back'
@@ -1071,15 +1078,15 @@ stage_text:
   egress_closed: no egress rule of its security groups is open to the whole internet
   ingress: the topology lets {services} in through {address}, and the replies out
   ingress_closed:
-    - '{address} leads to it, but no rule of its security groups lets {service} in from the whole internet'
-    - '{address} leads to it, but its security groups let no TCP, UDP or ping in from the whole internet'
-  no_floating_ip: it has no floating IP to be reached at from outside
-  no_elastic_address: no public address of it is known
+    - 'the VM has {address}, but no rule of its security groups lets {service} in from the whole internet'
+    - 'the VM has {address}, but its security groups let no TCP, UDP or ping in from the whole internet'
+  no_floating_ip: the VM has no floating IP, so it cannot be reached from outside
+  no_elastic_address: the VM has no known public address
   groups: ['its security groups let in {allowed}', its security groups let nothing in]
   not_allowed: 'no rule allows {service}: {groups}'
   no_port_security: port security is off, so everything gets in
   metadata: the topology lets it reach the metadata service
-  no_metadata: the agents do not serve it metadata
+  no_metadata: not tested, because the MidoNet agents do not serve it
   not_simulated: 'not simulated: {why}'
   works: the VM has its address, and no fault was found between it and the uplinks
   mark: 'fails at: {stage}'
@@ -1406,6 +1413,12 @@ changes:
   better: Better than before
   cleared: No longer failing
   settings: Other changed values
+
+# Words for the names of fields in NSDB, or for parts of these names. Other names only lose their underscores and a final "id".
+field_label:
+  {admin_state_up: admin state, enable_dhcp: DHCP, enable_snat: SNAT, port_security_enabled: port security, interface_name: interface,
+   ip_addr_ports: members, port_range_min: first port, port_range_max: last port, dst: destination, src: source, addr: address,
+   as: AS, bgp: BGP, cidr: CIDR, dhcp: DHCP, dns: DNS, ip: IP, ips: IPs, mac: MAC, mtu: MTU, vlan: VLAN}
 
 # What a link, file system or port is used for: {used_for:words} in a check.
 # How the format "words" writes what something is used for, and the state of a BGP session.

@@ -11,6 +11,7 @@ from typing import Literal
 from msgspec import Struct
 
 from ....module_utils._host.vm.libvirt import Domain, Interface, Libvirt
+from ..inventory.nova_vms import NovaState
 from .explain import names
 from .model import Topology
 
@@ -29,6 +30,7 @@ class PortOnHost(Struct, frozen=True):
     mac: str | None = None  # in Neutron
     runs_on: Sequence[str] = ()  # other hosts on which the port's VM is running
     unchecked_hosts: Sequence[str] = ()  # other hosts that were not checked, and might run the VM
+    nova: NovaState = NovaState()
 
 
 class VmState(Struct, frozen=True):
@@ -64,12 +66,7 @@ _CONDITIONS = {
     "busy": _Condition("info", None, "is paused on {host} while libvirt works on it ({reason})", "Check again in a few minutes."),
     "stopped": _Condition("info", "tenant", "is stopped on {host}", "If it should run: {start}"),
     "suspended": _Condition("info", "tenant", "is suspended on {host}", "If it should run: {start}"),
-    "paused": _Condition(
-        "info",
-        "tenant",
-        "is paused on {host}",
-        "If it should run: `openstack server unpause {uuid}`. If Nova does not show it as paused, run `virsh resume {name}` on {host}.",
-    ),
+    "paused": _Condition("info", "tenant", "is paused on {host}", "If it should run: {unpause}"),
     "halted": _Condition(
         "info",
         "guest",
@@ -138,8 +135,7 @@ _CONDITIONS = {
         "fail",
         "operator",
         "runs on {runs_on}, but its port is bound to {host}",
-        "Check first that it is not starting, stopping or migrating: `openstack server show {uuid}`. "
-        "Then bind the port where Nova has it, or stop the leftover VM.",
+        "{in_nova} Unless it is starting, stopping or migrating, bind the port where Nova has it, or stop the leftover VM.",
     ),
 }
 
@@ -286,6 +282,8 @@ def _template_values(libvirt: Libvirt, domain: Domain, interface: Interface | No
         "runs_on": _format_possible_hosts(port.runs_on),
         "unchecked_hosts": _format_possible_hosts(port.unchecked_hosts),
         "start": _how_to_start(libvirt, domain, port),
+        "unpause": _how_to_unpause(domain, port),
+        "in_nova": _state_in_nova(domain, port),
         "restart": _how_to_restart(domain, interface, port),
         "caution": _nova_tap_warning(libvirt),
     }
@@ -301,6 +299,24 @@ def _nova_tap_warning(libvirt: Libvirt) -> str:
     if _refuses_novas_tap(libvirt) is False:
         return ""
     return "With libvirt 9.0 or later, do not hard-reboot it or attach a port through Nova: libvirt refuses the tap that Nova creates."
+
+
+def _state_in_nova(domain: Domain, port: PortOnHost) -> str:
+    """Write a sentence with the VM's state in Nova, or with the command that shows it if Nova did not report it."""
+    if port.nova.summary:
+        return f"Nova shows it as {port.nova.summary}."
+    return f"Check it in Nova first: `openstack server show {shlex.quote(domain['uuid'] or '')}`."
+
+
+def _how_to_unpause(domain: Domain, port: PortOnHost) -> str:
+    """Write the advice for a paused VM. Nova unpauses only a VM that it knows to be paused."""
+    through_nova = f"`openstack server unpause {shlex.quote(domain['uuid'] or '')}`"
+    through_libvirt = f"`virsh resume {shlex.quote(domain['name'])}` on {port.host}"
+    if port.nova.status == "PAUSED":
+        return f"{through_nova}."
+    if port.nova.status:
+        return f"{through_libvirt}, because Nova does not show it as paused."
+    return f"{through_nova}. If Nova does not show it as paused, run {through_libvirt}."
 
 
 def _how_to_start(libvirt: Libvirt, domain: Domain, port: PortOnHost) -> str:

@@ -17,7 +17,8 @@ stale-rule-added-trace:
   playbook: trace
   vars: {midonet_from: web1, midonet_to: db1, midonet_service: tcp/22}
   exit: 2
-  says: [The agent on compute1 does not handle the traffic, service midolman restart, Replayed 33 of 319 flows]
+  says: [The agent on compute1 does not handle the traffic, service midolman restart]
+  never: [Replayed]
 stale-port-moved:
   truth: compute1's agent has missed a change, web3 moved to gw1 at 20:29
   exit: 2

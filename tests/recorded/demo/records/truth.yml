@@ -14,10 +14,12 @@ demo-broken:
   truth: db2 runs on gw1, but its port is bound to compute1; the uplink eth1 of gw1 was set down (troubleshoot)
   exit: 2
   causes: [underlay.link.admin_up gw1, topology.port.bound gw1]
-  never: [not checked]
+  says: [where Nova has the VM]
+  never: [not checked, openstack server show]
 demo-broken-locate:
   truth: db2 runs on gw1, but its port is bound to compute1; the uplink is down too (locate, with Nova's response)
   playbook: locate
   vars: {midonet_vm: db2}
   exit: 2
-  says: ["Action: operator"]
+  says: ["ok VM, agent, groups", "Action: operator Reason: the VM runs on gw1", where Nova has the VM]
+  never: [openstack server show, Replayed]

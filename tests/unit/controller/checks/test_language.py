@@ -290,7 +290,8 @@ def test_one_finding_per_subject(tmp_path: Path) -> None:
     assert (found[1].message, found[1].remedy) == ("eth1 has MTU 1400", "ip link set eth1 mtu 1500")
     assert found[1].values == {"mtu": 1400, "name": "eth1"}
     assert found[1].evidence == (Evidence("c1", "underlay.ip_link"),)
-    assert found[2].reason == "the evidence does not show mtu"
+    assert found[2].reason == "underlay.ip_link did not give a necessary value"
+    assert found[2].values == {"mtu": None}
 
 
 def test_an_unresponsive_subsystem_is_unknown(tmp_path: Path) -> None:

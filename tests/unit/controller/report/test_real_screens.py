@@ -63,5 +63,5 @@ def test_a_missing_rule_is_dated_only_by_a_rule_for_its_service(record_named):
     def summary(service: str) -> str:
         return ask(topology, build_question(topology, *ends, Traffic(parse_service(service)))).summary
 
-    assert "before: security_group_rules" in summary("tcp/5432")
+    assert "before: security group rules" in summary("tcp/5432")
     assert summary("tcp/22").endswith("lets tcp/22 in from 10.0.1.11")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import field_names
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Sentence
@@ -49,3 +50,21 @@ def test_every_text_that_is_used_exists() -> None:
 def test_a_remedy_is_a_whole_sentence_and_values_cannot_add_commands(name: str | None, remedy: str) -> None:
     sentences = [Sentence(when="name == 'lo'", text="Leave it."), "Run `ifup {name}` for {name}.", "Find the interface."]
     assert compile_template(sentences, SCOPE, has_commands=True).render(Frame({"name": name}, {})) == remedy
+
+
+@pytest.mark.parametrize(
+    ("name", "label"), [("host_id", "host"), ("hostId", "host"), ("port_ids", "ports"), ("fixed_ips", "fixed IPs"), ("enable_dhcp", "DHCP")]
+)
+def test_a_field_is_named_in_words(name: str, label: str) -> None:
+    assert texts.field_label(name) == label
+
+
+def test_the_names_of_fields_are_noticed_outside_commands() -> None:
+    text = "no fleet.ensemble.has_quorum; it had host_id gw1. Run `grep router_id zoo.cfg`."
+    assert field_names.names_in(text) == ["fleet.ensemble.has_quorum", "host_id"]
+
+
+def test_a_fix_that_asks_for_novas_state_has_an_alternative_that_gives_it() -> None:
+    asking = [check for check in collection_checks() if "openstack server show" in str(check.definition.remedy)]
+    assert asking
+    assert [check.id for check in asking if "in_nova" not in check.paths] == []

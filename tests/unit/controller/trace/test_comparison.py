@@ -100,7 +100,7 @@ def test_the_topology_delivers_it_and_the_tunnel_loses_it() -> None:
 def test_the_topology_drops_it_and_the_drop_flow_is_there(service: Service) -> None:
     path = traced(drop_flow, service, port=22)
     assert (path["kind"], path["simulation"]["decided_by"]["id"]) == ("dropped", uuid("sg:db"))
-    assert re.search("no rule .*db.* lets tcp/22 in.*the drop flow is there", path["answer"])
+    assert re.search("no rule .*db.* lets tcp/22 in.*has a drop flow", path["answer"])
     assert "openstack security group rule create --ingress --protocol tcp --dst-port 22" in path["fix"]
 
 
@@ -113,7 +113,7 @@ def test_the_topology_drops_it_and_no_traffic_is_needed() -> None:
 def test_the_agent_drops_what_the_topology_delivers() -> None:
     path = traced(drop_flow)
     assert path["kind"] == "dropped"
-    assert "the agent does something else than the topology says" in path["answer"]
+    assert "the agent does not follow the topology" in path["answer"]
     assert "restart" in path["fix"]
 
 
@@ -126,14 +126,14 @@ def test_a_host_without_a_tunnel_zone_is_no_disagreement() -> None:
     members = next(body for path, body in bodies.items() if re.fullmatch("/tunnel_zones/.*/hosts", path))
     members[:] = [member for member in members if member["hostId"] != goal["host_id"]]
     answer = follow(recorded_cloud.topology_of(bodies), facts, (start, "c1"), (goal, "c2"), POSTGRES)["answer"]
-    assert "c2 is in no tunnel zone" in answer and "something else" not in answer
+    assert "c2 is in no tunnel zone" in answer and "does not follow" not in answer
 
 
 @pytest.mark.parametrize("service", [SSH, ANY])
 def test_the_agent_forwards_what_the_topology_drops(service: Service) -> None:
     path = traced(service=service, port=22)
     assert path["outcome"] == "unknown"
-    assert re.match("The agent on c1 does something else than the virtual topology says.*lets tcp/22 in", path["answer"])
+    assert re.match("The agent on c1 does not follow the virtual topology.*lets tcp/22 in", path["answer"])
 
 
 def test_replies_to_the_receivers_own_connection_are_no_disagreement() -> None:
@@ -178,7 +178,7 @@ def test_groups_are_tried_on_the_outside_address_of_the_dropped_packets() -> Non
         return traced(change, SSH, names=("external", "web1"))["answer"]
 
     assert "lets tcp/22 in from 192.0.2.77" in dropped_from("192.0.2.77")
-    assert "something else than the topology" in dropped_from("192.0.2.7")  # a rule admits 192.0.2.0/28
+    assert "does not follow the topology" in dropped_from("192.0.2.7")  # a rule admits 192.0.2.0/28
 
 
 def test_the_address_that_the_sender_uses_is_simulated() -> None:

@@ -17,7 +17,7 @@ from ...three_valued import all_of, certain
 from ...topology.vm_state import VmState
 from ..bgp.daemons import as_numbers_by_router
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, HostEntry
+from ..entry import Built, HostEntry, InNova
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from ..overlay.tunnels import is_in_datapath
@@ -46,6 +46,7 @@ class Binding(HostEntry, kw_only=True):
     is_veth: Annotated[bool, "Whether it is one end of a veth pair, which has a carrier while the other end is up."] = False
     in_datapath: Annotated[bool | None, "Whether it is a port of the datapath."] = None
     taken_by: Annotated[str | None, "The other bridge that has the interface; empty when none has."] = None
+    in_nova: InNova = None
 
 
 class BoundPort(HostEntry, kw_only=True):
@@ -66,6 +67,7 @@ class BoundPort(HostEntry, kw_only=True):
     stale_on: Annotated[list[str] | None, "Other hosts that still have the port in their own lists (up to 2015.06)."] = None
     stale_host_id: Annotated[str | None, "UUID of the first of them."] = None
     active_told: Annotated[bool | None, "Whether this API release reports the active state of such ports."] = None
+    in_nova: InNova = None
 
 
 # Devices that the agent's own services share.
@@ -160,6 +162,7 @@ def _binding_entry(fleet: Fleet, nsdb_binding: NsdbBinding, purpose: Purpose) ->
         expected_tap=tap_name(nsdb_binding.port),
         guest_explains=False,
         in_datapath=in_datapath,
+        in_nova=fleet.topology.nova_state(nsdb_binding.port).summary,
         reason=host.why_missing("datapath") if in_datapath is None else None,
     )
     if link is not None:
@@ -286,6 +289,7 @@ class _CloudBindings:
             told_to_host=host_id in listing_hosts or self._agent_knows_unlisted_binding(host, host_id, interface),
             stale_on=self._host_names(listing_hosts - {host_id}, self._per_host_lists.are_complete),
             stale_host_id=min(listing_hosts - {host_id}, key=self._host_name, default=None),
+            in_nova=self._fleet.topology.nova_state(port_id).summary,
         )
         entry.reason = self._why_unknown(host, host_id, entry)
         return entry

@@ -14,7 +14,7 @@ from ...topology.explain import names
 from ...topology.model import Owner, Port
 from ...topology.vm_state import ActionOwner, Outcome, PortOnHost, VmState, find_vm_state, has_ended, is_live, uncollected_hosts
 from ..builders import fleet_fact, intermediate
-from ..entry import Built, HostEntry, about
+from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 from .transitional_states import PLUG_LIMIT_S, TransitionalStates, is_newly_bound, states_by_tap
@@ -43,6 +43,7 @@ class VmCopy(HostEntry, kw_only=True):
     server: Annotated[str, "The VM, in words."]
     bound_host: Annotated[str, "The host that the port is bound to, which also runs the VM."]
     is_migrating: Annotated[bool, "A migration accounts for the two copies."]
+    in_nova: InNova = None
 
 
 class VmLookup:
@@ -85,7 +86,7 @@ class VmLookup:
 
         The carrier is left unknown if the tap is administratively down.
         """
-        port = PortOnHost(host.name, binding.interface)
+        port = PortOnHost(host.name, binding.interface, nova=self._fleet.topology.nova_state(binding.port))
         neutron_port = self._fleet.topology.neutron.ports.get(binding.port)
         if neutron_port is not None:
             port = replace(port, vm_id=neutron_port.device_id, mac=neutron_port.mac)
@@ -184,7 +185,13 @@ def _find_copies(fleet: Fleet, vm_lookup: VmLookup, transitional_states: Transit
             name = names.port(fleet.topology, binding.port).name
             is_migrating = binding.port in transitional_states or _may_be_migrating(fleet, port, binding.host, host)
             yield VmCopy(
-                host=host, interface=binding.interface, key=binding.port, server=name, bound_host=binding.host, is_migrating=is_migrating
+                host=host,
+                interface=binding.interface,
+                key=binding.port,
+                server=name,
+                bound_host=binding.host,
+                is_migrating=is_migrating,
+                in_nova=fleet.topology.nova_state(binding.port).summary,
             )
 
 

@@ -235,8 +235,10 @@ class Fixes:
         """Return the fix for a port that Neutron binds to a different host than the one that runs its VM."""
         vm_host = self._vm_host(port_id)
         name = self._nsdb_host_by_name[vm_host].name if vm_host in self._nsdb_host_by_name else None
-        text = "If Nova has its VM on {} too, and it is not migrating, run `openstack port set --host {} {}`."
-        return remedy(text, vm_host, name or vm_host, port_id)
+        command = Command.of("openstack", "port", "set", "--host", name or vm_host, port_id)
+        if in_nova := self._topology.nova_state(port_id).summary:
+            return f"Nova shows its VM as {in_nova}. " + remedy("Only while it is on {} with no task, run `{}`.", vm_host, command)
+        return remedy("If Nova has its VM on {} too, and it is not migrating, run `{}`.", vm_host, command)
 
 
 def _lost_its_protocol(in_neutron: NeutronObject, in_midonet: NeutronObject) -> bool:

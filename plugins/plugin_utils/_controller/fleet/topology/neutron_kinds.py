@@ -11,6 +11,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...network import ip
+from ...texts import switch_state
 from ...topology.explain import api_repairs, security_groups
 from ...topology.model import GroupRule, NeutronRoute
 
@@ -39,7 +40,8 @@ class Field(Struct, frozen=True):
 
     def text(self, neutron_object: NeutronObject) -> str:
         """Return the field's value in an object as normalised text, or "" if it is unset."""
-        return _normalised_text(self.value(neutron_object))
+        value = self.value(neutron_object)
+        return switch_state(self.name, value) if isinstance(value, bool) else _normalised_text(value)
 
     def value(self, neutron_object: NeutronObject) -> object:
         """Return the field's value in an object, using the field's `read` function if it has one."""
@@ -72,7 +74,7 @@ def _remote_prefix(rule: GroupRule) -> object:
     return None if str(rule.remote).endswith("/0") else rule.remote
 
 
-_ADMIN_STATE = Field("admin_up", "admin_state_up")
+_ADMIN_STATE = Field("admin_up", "admin state")
 NETWORKS = Kind("networks", "network", api_repairs.NETWORKS, (_ADMIN_STATE,))
 SUBNETS = Kind(
     "subnets",
@@ -81,12 +83,12 @@ SUBNETS = Kind(
     (
         Field("prefix", "addresses"),
         Field("gateway", "gateway", may_be_unset=True),
-        Field("dhcp", "enable_dhcp"),
+        Field("dhcp", "DHCP"),
         Field("routes", "host routes"),
         Field("dns_servers", "name servers"),
     ),
 )
-ROUTERS = Kind("routers", "router", api_repairs.ROUTERS, (_ADMIN_STATE, Field("snat", "enable_snat"), Field("routes", "routes")))
+ROUTERS = Kind("routers", "router", api_repairs.ROUTERS, (_ADMIN_STATE, Field("snat", "SNAT"), Field("routes", "routes")))
 PORTS = Kind(
     "ports",
     "port",
@@ -95,7 +97,7 @@ PORTS = Kind(
         Field("mac", "MAC address"),
         Field("addresses", "addresses"),
         Field("security_groups", "security groups"),
-        Field("port_security", "port_security_enabled"),
+        Field("port_security", "port security"),
         Field("address_pairs", "allowed address pairs"),
         _ADMIN_STATE,
     ),

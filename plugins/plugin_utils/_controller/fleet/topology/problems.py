@@ -214,7 +214,7 @@ def _why_incomplete(topology: Topology) -> str | None:
     if snapshot_info and snapshot_info.unread:
         return f"{snapshot_info.unread:,} of NSDB's {snapshot_info.nodes:,} nodes could not be read"
     if topology.is_partial_read:
-        return "only the part that one question needs was read"
+        return "only the part of the topology around the chosen VMs was read"
     if missing := gaps(topology):
         where = "" if was_read_from_nsdb else " through the API, and no host could read NSDB"
         why = f" ({origin.nsdb_failure})" if origin.nsdb_failure else ""

@@ -8,13 +8,14 @@ from collections.abc import Iterable, Iterator
 from typing import Annotated
 
 from .....module_utils._host.underlay.links import Link
+from ...network.ip import short_name
 from ...topology.explain import admin_state, names
 from ...topology.explain.changes import last_write
 from ...topology.model import NeutronPort, Port, group_by
 from ..agent.bindings import tap_name
 from ..agent.transitional_states import TransitionalStates
 from ..builders import fleet_fact
-from ..entry import Built, HostEntry, about
+from ..entry import Built, HostEntry, InNova, about
 from ..hosts import Host
 from ..index import Fleet, NsdbBinding
 
@@ -30,6 +31,8 @@ class Tap(HostEntry, kw_only=True):
     bound_host: Annotated[str | None, "The host that the port is bound to, if any; its UUID if it is not in the inventory."] = None
     works_there: Annotated[bool | None, "That host also has the tap, with a VM attached, and its agent is not dead."] = None
     changed: Annotated[str, "When and by whom the port was last changed, as a clause; only if it is not bound here."] = ""
+    in_nova: InNova = None
+    nova_agrees: Annotated[bool, "Nova shows the VM as active on this host, with no task; only if the port is not bound here."] = False
 
 
 class VmPort(HostEntry, kw_only=True):
@@ -121,6 +124,8 @@ def _tap_entry(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Ta
         binding: The port's binding in NSDB. Its host_id is empty if the port is unbound, and its host if no inventory host matches.
     """
     tap = Tap(host=host.name, interface=link["name"], key=binding.port, carrier=link["carrier"])
+    nova = fleet.topology.nova_state(binding.port)
+    tap.in_nova = nova.summary
     tap.bound = bool(binding.host_id)
     tap.bound_here = binding.host == host.name
     tap.bound_host = binding.host or binding.host_id or None
@@ -128,6 +133,7 @@ def _tap_entry(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Ta
         tap.works_there = True
         return tap
 
+    tap.nova_agrees = nova.is_active_and_idle and _inventory_names(fleet, nova.host) == {host.name}
     tap.changed = last_write(fleet.topology, binding.port, "port")
     bound_host = fleet.by_name.get(binding.host)
     if not tap.bound or fleet.is_agent_dead(binding.host_id):
@@ -138,6 +144,12 @@ def _tap_entry(fleet: Fleet, host: Host, link: Link, binding: NsdbBinding) -> Ta
         tap.works_there = _has_vm_attached(bound_host, link["name"])
         tap.reason = bound_host.why_missing("links") if tap.works_there is None else None
     return tap
+
+
+def _inventory_names(fleet: Fleet, nova_host: str) -> set[str]:
+    """Return the inventory names of the hosts that have this name in NSDB, ignoring the domain."""
+    namesakes = (host for host in fleet.topology.hosts.values() if host.name and short_name(host.name) == short_name(nova_host))
+    return {fleet.name_by_host_id(host.id) for host in namesakes}
 
 
 def _has_vm_attached(host: Host, interface: str) -> bool | None:

@@ -11,6 +11,7 @@ from typing import Any
 from ...checks import Check
 from ...diagnosis.types import Diagnosis
 from ...model import Finding
+from ...record.commands import with_labels
 from ...record.findings import CheckResults
 from ...report.screen import screen
 from ...texts import count, plain, t
@@ -122,7 +123,7 @@ def _as_dict(finding: Finding, needed_for: Sequence[str], inclusion_hint: str) -
     message = finding.message
     remedy = finding.remedy
     if finding.status in ("unknown", "error"):
-        message = finding.reason
+        message = with_labels(finding.reason)
     if finding.status == "unknown" and needed_for:
         remedy = remedy or inclusion_hint
     return {

@@ -96,7 +96,7 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
             for host, host_params in params_by_responsive_host.items()
         }
     yield Step(title, jobs, then=snapshot_jobs(topology_attempts), confirmation=number)
-    number_secrets(round_record)
+    number_secrets(Record.open(round_record.path))  # opened again, because a replay adds to the manifest
 
 
 def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:

@@ -21,6 +21,7 @@ from ...fleet.underlay.packet_filter import host_rule, link_rule
 from ...inventory.nova_vms import NovaVm
 from ...model import UUID
 from ...network.service import Service
+from ...record.commands import with_labels
 from ...record.manifest import Lookup, QueriedName
 from ...record.record import COLLECTED, Record, RecordError, evidence_file_of
 from ...report.html import path_html
@@ -223,11 +224,11 @@ def show_status(run: RunState) -> None:
         else []
     )
     notes = _notes(tool_results, diagnosis) + history_notes
-    run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes))
+    run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes, _statistics(diagnosis)))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
-    _set_outcome(run, diagnosis, outcome, vm_status.verdict.summary)
+    _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.summary))
 
 
 def show_trace(run: RunState) -> None:
@@ -263,9 +264,10 @@ def show_trace(run: RunState) -> None:
         else []
     )
     notes = _notes(tool_results, diagnosis) + history_notes
+    statistics = _statistics(diagnosis)
 
-    run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes))
-    _write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes))
+    run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes, statistics))
+    _write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes + statistics))
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
     _set_outcome(run, diagnosis, _OUTCOME_OF_PATH[trace_result["outcome"]], summary)
 
@@ -398,16 +400,19 @@ def _attachments_in_inventory(topology: Topology, endpoint: ResolvedEndpoint, ho
 def _notes(tool_results: Mapping[str, ToolResults], diagnosis: Diagnosis) -> list[tuple[str, str]]:
     """Return the notes for a locate or trace report, as (label, text).
 
-    They give the results of each host's opt-in tools, the number of replayed flows, and any reason why Neutron was not compared with
-    MidoNet.
+    They give the results of each host's opt-in tools, and any reason why Neutron was not compared with MidoNet.
     """
     notes = [(f"{host} {tool}", text) for host, results in tool_results.items() for tool, text in results.lines]
-    notes += [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
-            notes.append(("Neutron", t("trace.not_compared", why=unknown["reason"])))
+            notes.append(("Neutron", t("trace.not_compared", why=with_labels(unknown["reason"]))))
             break
     return notes
+
+
+def _statistics(diagnosis: Diagnosis) -> list[tuple[str, str]]:
+    """Return the number of replayed flows as a note, which a terminal shows only with -v."""
+    return [("flows", note["message"]) for note in diagnosis["notes"] if note["check"] == _REPLAY_CHECK]
 
 
 def _resolve(run: RunState) -> tuple[list[ResolvedEndpoint], list[str], HistoryWindow | None]:
@@ -463,7 +468,7 @@ def _require_topology(record: Record) -> Topology:
         return topology
     reasons = [f"{host}: {status['reason']}" for host, status in topology.origin.readers.items() if record.was_contacted(host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
-    raise UserError(f"neither NSDB nor the API returned the virtual ports ({why})")
+    raise UserError(f"neither NSDB nor the API returned the virtual ports ({with_labels(why)})")
 
 
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:

@@ -14,6 +14,7 @@ from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.parsing.json_text import get_objects, get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node
 from ...model import UUID
+from ...texts import field_label, switch_state
 from ..model import Topology, group_by
 from ..model.history import History, Transaction, Write
 from ..sources.nodes import PERSISTENT, uuid_of
@@ -167,6 +168,14 @@ def _changed_fields(write: Write) -> list[str]:
     return [name for name in old | new if old.get(name) != new.get(name)]
 
 
+def _verb_for_former_value(write: Write) -> str:
+    """Return the words between an object's name and the values that a write replaced."""
+    if write.kind == "Rule":
+        return "was:"
+    changes_only_binding = write.kind == "Port" and set(map(field_label, _changed_fields(write))) <= {"host", "interface"}
+    return "was bound to" if changes_only_binding else "had"
+
+
 def _main_write_first(write: Write) -> tuple[bool, int, str, str]:
     """Return a sort key that is lowest for the write that best describes its transaction.
 
@@ -206,7 +215,7 @@ class TransactionDescriber(Struct, frozen=True):
             text += f" ({'; '.join(details)})"
         former = ""
         if old_values and not _is_cosmetic(write):
-            former = f"{subject} was: {old_values}" if write.kind == "Rule" else f"{subject} had {old_values}"
+            former = f"{subject} {_verb_for_former_value(write)} {old_values}"
         return self._build_event(transaction, owner, text, former)
 
     def session_end_event(self, endings: Sequence[Transaction]) -> Event:
@@ -327,17 +336,17 @@ class TransactionDescriber(Struct, frozen=True):
         target = f" to {names.describe_chain(self.topology, rule.jump_chain).phrase}" if rule.jump_chain else ""
         return names.effect(self.topology, rule) + target
 
-    def _format_value(self, value: object) -> str:
-        """Format a JSON value from NSDB as text, keeping NSDB's field names and replacing known UUIDs with the objects' names."""
+    def _format_value(self, value: object, field: str = "") -> str:
+        """Format a JSON value from NSDB as text, with words for the names of fields, and objects' names for known UUIDs."""
         if isinstance(value, dict):
-            texts = {name: self._format_value(value[name]) for name in value if name not in _HIDDEN_FIELDS}
-            return ", ".join(f"{name} {text}" for name, text in texts.items() if text)
+            texts = {name: self._format_value(value[name], name) for name in value if name not in _HIDDEN_FIELDS}
+            return ", ".join(f"{field_label(name)} {text}" for name, text in texts.items() if text)
         if isinstance(value, list):
             return names.listing(
                 f"[{self._format_value(element)}]" if isinstance(element, dict) else self._format_value(element) for element in value
             )
         if isinstance(value, bool):
-            return str(value).lower()
+            return switch_state(field, value)
         known = self._first_known_object([value])
         if known:
             return names.chain(self.topology, known.id).name if known.kind == "chain" else known.name

@@ -12,6 +12,7 @@ from typing import Annotated
 
 from msgspec import Struct, field
 
+from ...inventory.nova_vms import NovaState
 from ...network.ip import PRIVATE_NETWORKS, is_ipv4, is_within
 from .chains import Chain, Group, PortGroup, Rule
 from .devices import ArpEntry, BgpPeer, Bridge, Device, Lease, MacEntry, Port, Route, Router, Subnet
@@ -163,6 +164,12 @@ class Topology(Struct, eq=False, dict=True):
         if port_id is None or port_id not in self.ports:
             raise NotRead(f"port {port_id} is not in the list of ports")
         return self.ports[port_id]
+
+    def nova_state(self, port_id: str) -> NovaState:
+        """Return Nova's state of the VM that a port belongs to. It is empty if Nova was not queried for that VM, or did not respond."""
+        states = self.directory.states
+        vm_id = self.owner(port_id).server if states else None
+        return states.get(vm_id or "") or NovaState()
 
     def owner(self, port_id: str) -> Owner:
         """Return the VM and project that a port belongs to, even if the port exists only in Neutron.

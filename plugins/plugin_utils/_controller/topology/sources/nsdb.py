@@ -48,7 +48,7 @@ def read(evidence: Evidence) -> Topology | None:
     if snapshot_info.unread:
         evidence.note_gap(f"{snapshot_info.unread:,} of ZooKeeper's {snapshot_info.nodes:,} nodes were not read")
     if tree.partial_scope:
-        evidence.note_gap("only the part that one question needs was read")
+        evidence.note_gap("only the part of the topology around the chosen VMs was read")
     if snapshot_info.unread or tree.partial_scope:
         evidence.incomplete_commands.add(COMMAND)
     return _build_topology(tree, evidence.stdout(COMMAND))

@@ -109,6 +109,7 @@ def _template_values(lost: Lost) -> dict[str, object]:
         "tap": subject.interface,
         "other_tap": peer.interface,
         "port": subject.endpoint["port"],
+        "in_nova": lost.trace.measured.context.topology.nova_state(subject.endpoint["port"]).summary,
         "other_port": peer.endpoint["port"],
         "last": lost.observations[-1].host,
         "seconds": round(subject.flow_interval_s),

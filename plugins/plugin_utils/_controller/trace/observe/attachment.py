@@ -372,7 +372,7 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         if self.facts is None or self.facts["datapath"] is None:
             return self.why_unknown("datapath")
         if read_error := self.flow_sample["unread"]:
-            return f"{self.host_label}: {read_error}"
+            return f"{self.host_label}: {with_labels(read_error)}"
         collection_status = self.facts["about"].get("path_flows")
         was_skipped = collection_status is not None and collection_status["state"] == "not_applicable"
         was_sampled_without_flows = self.flow_sample is not _UNSAMPLED
@@ -443,6 +443,7 @@ def _state_of_vm(attachment: Attachment, topology: Topology, facts: Mapping[str,
         mac=attachment.endpoint["mac"],
         runs_on=[name for name, host in facts.items() if _runs_vm(host, attachment.endpoint["server"])],
         unchecked_hosts=uncollected_hosts(topology, inventory_names_by_host_id(hosts_with_known_vms)),
+        nova=topology.nova_state(attachment.endpoint["port"]),
     )
     return find_vm_state(attachment.facts["libvirt"], port)
 

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from .....module_utils._host.facts import HostFacts
 from .....module_utils._host.underlay.links import Link
+from ...diagnosis.check_descriptions import why
 from ...fleet.agent.transitional_states import PLUG_LIMIT_S, activity_of
 from ...inventory.nova_vms import NovaState
 from ...model import duration
@@ -132,7 +133,8 @@ class HostedPort(Struct, frozen=True):
         collection = self.facts["about"]["libvirt"]
         if collection["state"] in ("known", "not_applicable"):
             return Stage("guest", Status.SKIPPED, t("stage_text.no_domain"))
-        return Stage("guest", Status.UNKNOWN, t("stage_text.libvirt_unread", reason=collection["reason"]), fix=t("stage_fix.become"))
+        text = t("stage_text.libvirt_unread", reason=why(collection["reason"] or ""))
+        return Stage("guest", Status.UNKNOWN, text, fix=t("stage_fix.become"))
 
     def _agent_stages(self) -> list[Stage]:
         """Return at least one "agent" stage, which shows whether the MidoNet agent on the port's host can set up new connections."""

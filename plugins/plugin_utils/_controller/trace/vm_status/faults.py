@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import cast
 
+from ...diagnosis.check_descriptions import not_checked
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
@@ -80,7 +81,7 @@ class Faults:
             hosts = sorted(self._hosts_providing(function).intersection(gap["hosts"]))
             needed_checks = [check for check in gap["checks"] if function in self._check_details[check].needed_for]
             if hosts and needed_checks:
-                text = t("stage_text.unchecked", check=needed_checks[0], hosts=", ".join(hosts), reason=gap["reason"])
+                text = not_checked(needed_checks[:1], ", ".join(hosts), gap["reason"])
                 return [Stage(stage_name, Status.UNKNOWN, text, fix=t("stage_fix.troubleshoot"))]
         return []
 

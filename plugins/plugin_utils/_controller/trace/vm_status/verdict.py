@@ -79,10 +79,9 @@ class Verdict(Struct, frozen=True):
 
     @property
     def summary(self) -> str:
-        """The final line of the output: who has to act, and the name of the deciding stage, whose full text is printed just above."""
-        name = self.deciding[0].name if self.deciding else ""
-        label = t(f"stage_name.{name}") if name else ""
-        return t("action.summary", action=self.action, stage=label)
+        """The verdict in one line: who has to act, and the main reason."""
+        reason = self.deciding[0].text if self.deciding else ""
+        return t("action.summary", action=self.action, reason=reason)
 
     def as_dict(self) -> dict[str, Any]:
         """Return the fields as a dict that can be serialised as JSON."""

@@ -10,6 +10,7 @@ from msgspec.structs import asdict, replace
 
 from ....network.ip import contains
 from ....network.packet import Packet
+from ....texts import field_label
 from ...announcements import Announcements
 from ...explain import names
 from ...model import Device, LoadBalancer, Pool, PoolMember, Port, Route, Topology, Vip
@@ -214,7 +215,7 @@ def _balancer_part_edits(
         return
     old, new = map(asdict, (other, part) if versions.examined_is_later else (part, other))
     changed = [field for field in new if new[field] != old[field]]
-    settings = ", ".join(f"{field} {new[field]} instead of {old[field]}".lower() for field in changed)
+    settings = ", ".join(f"{field_label(field)} {new[field]} instead of {old[field]}".lower() for field in changed)
     yield Edit(part.id, f"{name} now has {settings}", by_neutron and "status" not in changed)
 
 
