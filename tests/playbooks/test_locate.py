@@ -36,6 +36,7 @@ OPERATOR, TENANT, INSIDE_VM = "operator", "tenant", "inside the VM"
 def locate(in_process, record, vm: str) -> tuple[int, str, str]:
     """Run locate on a record, and return the exit code, the text of the stages and the verdict."""
     ended = in_process.read_record("locate", {"midonet_record": str(record), "midonet_vm": vm})
+    assert "Action: " in ended.lines[-1]
     stages, _found, verdict = " ".join(ended.output.split()).partition("Action: ")
     return ended.code, stages, verdict
 

@@ -16,6 +16,7 @@ from typing import Any, cast
 from msgspec import Struct, field
 
 from ..model import EVALUATED, Finding, Subject, Threshold
+from ..record.commands import with_labels
 from ..texts import t
 from ..texts.plain import natural
 from .build import finding_dict
@@ -302,7 +303,7 @@ def _change_entry(pair: _FindingPair) -> dict[str, Any]:
         "before": pair.before.status if pair.before else None,
         "after": pair.after.status if pair.after else None,
         "message": finding.message,
-        "reason": pair.after.reason if pair.after else "",
+        "reason": with_labels(pair.after.reason) if pair.after else "",
         "values": _changed_values(pair),
     }
 
@@ -416,7 +417,7 @@ def _host_changes(before: Side, after: Side) -> dict[str, Any]:
 
 def _collection_states(side: Side) -> dict[str, tuple[str, str]]:
     """Return (collection status, reason) for each host of a record, by name."""
-    states = {entry["host"]: (entry["state"], entry["reason"]) for entry in side.diagnosis["coverage"]["hosts"]["incomplete"]}
+    states = {entry["host"]: (entry["state"], with_labels(entry["reason"])) for entry in side.diagnosis["coverage"]["hosts"]["incomplete"]}
     return {host: states.get(host, ("complete", "")) for host in side.hosts}
 
 

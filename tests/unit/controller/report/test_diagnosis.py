@@ -164,6 +164,12 @@ def test_a_run_without_any_result_is_not_healthy() -> None:
     assert (verdict["outcome"], verdict["exceeded"]) == ("incomplete", True)
 
 
+def test_the_author_of_a_check_finds_the_missing_fields() -> None:
+    unknown = finding("site.mtu", "compute1", "unknown", reason="a value is missing", values={"name": "eth0", "mtu": None})
+    [group] = valid(replace(healthy_fleet(), findings=[unknown]))["unknown"]
+    assert group["missing_fields"] == {"site.mtu": ["mtu"]}
+
+
 def test_what_is_unknown_of_the_whole_cloud_comes_first() -> None:
     of_hosts = [finding("underlay.time.offset", host, "unknown", reason="no time daemon") for host in ("compute1", "compute2")]
     of_cloud = finding("topology.sync", "", "unknown", reason="Neutron does not respond")

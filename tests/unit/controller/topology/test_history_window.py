@@ -33,10 +33,10 @@ SNAPSHOT = lzma.decompress((recorded_cloud.RECORDED.parent / "past/ten-cuts.nsdb
 # By time of change: whether it went through Neutron, and the value that it removed or added.
 CUTS = {
     "16:28:09": (True, "before: security groups db-locked"),
-    "16:28:30": (False, "next_hop BLACKHOLE"),
-    "16:28:41": (True, "port_range_min 443"),
-    "16:28:57": (False, "host_id compute1"),
-    "16:29:15": (True, "port_id web2"),
+    "16:28:30": (False, "next hop BLACKHOLE"),
+    "16:28:41": (True, "first port 443"),
+    "16:28:57": (False, "host compute1"),
+    "16:29:15": (True, "port web2"),
     "16:29:31": (False, "before: dnat to 203.0.113.23/32, as 10.0.3.11"),
     "16:29:49": (True, "nexthop 10.0.1.99"),
     "16:30:05": (False, "after: inbound filter web-policy"),

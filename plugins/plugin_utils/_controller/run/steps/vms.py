@@ -228,7 +228,7 @@ def show_status(run: RunState) -> None:
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
-    _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.summary))
+    _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.action), plain(vm_status.verdict.summary))
 
 
 def show_trace(run: RunState) -> None:
@@ -269,7 +269,8 @@ def show_trace(run: RunState) -> None:
     run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes, statistics))
     _write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes + statistics))
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
-    _set_outcome(run, diagnosis, _OUTCOME_OF_PATH[trace_result["outcome"]], summary)
+    outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
+    _set_outcome(run, diagnosis, outcome, t(f"trace.{outcome}"), summary)
 
 
 def _write_report(run: RunState, name: str, html: str) -> None:
@@ -518,11 +519,11 @@ def _search_terms(ports: _Ports) -> list[str]:
     return [address for address in addresses if address and is_word(address)]
 
 
-def _set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, message: str) -> None:
+def _set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, last_line: str, message: str) -> None:
     """Fill in the outcome of locate or trace from its verdict, such as "healthy", "faults" or "incomplete"."""
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)
-    outcome.summary = t("trace.last_line", outcome=t(f"trace.{verdict}"))
+    outcome.summary = t("trace.last_line", outcome=last_line)
     outcome.message = message
     outcome.tool_errors += diagnosis["tool_errors"]
