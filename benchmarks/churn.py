@@ -167,7 +167,7 @@ class Benchmark:
             started = time.monotonic()
             code = subprocess.call(command, cwd=work, env=environment | call_variables, **streams)
             wall_s = time.monotonic() - started
-        result = next(work.glob("records/*/diagnosis.json"), None)
+        result = next(work.glob("records/2*/diagnosis.json"), None)
         if result is None:
             return Run(work, code, "no diagnosis", [], wall_s)
         diagnosis = json.loads(result.read_text("utf-8"))

@@ -174,7 +174,7 @@ def run_playbook(cloud: AnyCloud, playbook: str, options: str, environment: dict
     has_error = any(line.startswith(("ERROR", "error")) for _seconds, line in measurement.lines)
     if has_error or measurement.exit_code not in DIAGNOSIS_EXIT_CODES:
         raise SystemExit(f"{playbook} failed with exit code {measurement.exit_code}:\n{screen[-2000:]}")
-    causes = [cause for file in home.glob("records/*/diagnosis.json") for cause in json.loads(file.read_text("utf-8"))["causes"]]
+    causes = [cause for file in home.glob("records/2*/diagnosis.json") for cause in json.loads(file.read_text("utf-8"))["causes"]]
     return measurement, causes
 
 

@@ -23,5 +23,5 @@
     fail_msg: "{{ run.stdout }}"
     quiet: true
   vars:
-    hosts_of_records: "{{ lookup('ansible.builtin.pipe', 'ls -d ' ~ records | quote ~ '/*/hosts/* 2>/dev/null; :') }}"
+    hosts_of_records: "{{ lookup('ansible.builtin.pipe', 'ls -d ' ~ records | quote ~ '/2*/hosts/* 2>/dev/null; :') }}"
     collected: "{{ hosts_of_records.splitlines() | map('basename') | unique | sort }}"

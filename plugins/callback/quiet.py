@@ -281,6 +281,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         # Analyse the run's directory with the checks and waivers that were saved in it.
         options = json.dumps({"midonet_record": self._record_directory, "midonet_rules": "record"})
         command = [sys.executable, sys.argv[0], "midonet.diagnostics.analyse", "-i", "localhost,", "-e", options]
+        self._replace_process(command)
+
+    def _replace_process(self, command: list[str]) -> None:
         os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
     def _print(self, line: str, colour: str | None = None) -> None:

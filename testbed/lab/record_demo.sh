@@ -13,10 +13,10 @@ take() {
   $lab run env "ANSIBLE_CONFIG=$PWD/ansible.cfg" .venv/bin/ansible-playbook midonet.diagnostics.gather \
     -i "/run/midonet-lab/${MIDONET_LAB:-default}/inventory.yml" -e "midonet_record_dir=$work/$1"
   find "tests/inventories/$1" -mindepth 1 ! -name README.md -delete
-  cp -R "$work/$1"/*/hosts "tests/inventories/$1/"
+  cp -R "$work/$1/latest/hosts" "tests/inventories/$1/"
   # The options of this run name paths of this machine, which the demo would print in its commands.
   .venv/bin/python -c 'import json, sys
-print(json.dumps({**json.load(sys.stdin), "given": {}}, indent=1))' <"$(echo "$work/$1"/*/manifest.json)" >"tests/inventories/$1/manifest.json"
+print(json.dumps({**json.load(sys.stdin), "given": {}}, indent=1))' <"$work/$1/latest/manifest.json" >"tests/inventories/$1/manifest.json"
 }
 
 take demo-healthy

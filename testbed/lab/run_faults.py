@@ -135,7 +135,7 @@ def troubleshoot(directory: Path, connectivity: bool = False) -> dict[str, Any]:
     if connectivity:
         options += ["-e", "midonet_connectivity=true midonet_external_address=198.51.100.250 midonet_external_target=192.0.2.9:80"]
     ran = on_controller(shlex.join(["ansible-playbook", "midonet.diagnostics.troubleshoot", *options]))
-    found = sorted(directory.glob("*/diagnosis.json"))
+    found = sorted(directory.glob("2*/diagnosis.json"))
     if ran.returncode not in (0, 2) or not found:
         raise LabError(f"troubleshoot ended with {ran.returncode}: {' '.join((ran.stdout + ran.stderr).split())[-600:]}")
     return dict(json.loads(found[-1].read_text("utf-8")))

@@ -30,7 +30,7 @@ from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, settings, verdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import PlannerReply, RunInfo
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import save_outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import keep_result, save_outcome
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
@@ -83,6 +83,7 @@ class InProcess(AnsibleRunner):
             self.steps = planner.steps
             patch.setattr(plan, "planner", planner)
             patch.setattr(constants, "DEFAULT_LOCAL_TMP", private)
+            keep_result()  # so that every test shows that its result can be written as JSON
             patch.setattr(settings, "load_extra_vars", lambda _loader: executor.extra_vars)
             patch.setattr(settings, "context", SimpleNamespace(CLIARGS=vars(given)))
             patch.setattr(display, "_WIDTH", int(environment.get("COLUMNS", "100")))

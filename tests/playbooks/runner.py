@@ -132,7 +132,7 @@ class AnsibleRunner:
 
     def records(self) -> list[Path]:
         """Return the records that this runner has created, oldest first."""
-        return sorted((self.path / "records").glob("*"))
+        return sorted((self.path / "records").glob("2*"))
 
 
 def variants(cases: list[tuple[Any, ...]]) -> list[Any]:

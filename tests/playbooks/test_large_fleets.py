@@ -22,7 +22,7 @@ def test_slices_share_one_plan(ansible):
     assert job("split", *DEMO).code == 0
     (ansible.path / "cut.ini").write_text("[compute]\ncompute[1:5]\n[gateway]\ngw[1:2]\n")
     assert job("gather", "-i", "cut.ini").code == 0
-    (record,) = (ansible.path / "gather").iterdir()
+    (record,) = (ansible.path / "gather").iterdir()  # a slice gets no link "latest"
     assert "==== underlay.ping " in (record / "hosts/compute2/underlay.evidence").read_text()
     assert not (record / "plan/topology.json").exists()
 

@@ -108,7 +108,7 @@ def test_a_waiver_of_a_check_that_does_not_exist(in_process):
 @pytest.mark.parametrize(
     ("playbook", "variables", "said"),
     [
-        ("analyse", {}, "no record specified"),
+        ("analyse", {}, "there is no record in records"),
         ("analyse", {"midonet_record": "nowhere"}, "nowhere does not exist"),
         ("analyse", {"midonet_record": "/"}, "is not a record"),
         ("troubleshoot", {"midonet_slice": "1/2", "midonet_connectivity": True}, "with job slicing 1"),
@@ -128,7 +128,7 @@ def test_records(in_process, playbook, variables, said):
 def test_a_missing_record_ends_the_playbook(ansible):
     ended = ansible.run("ansible-playbook", "midonet.diagnostics.analyse")
     assert ended.code == 4, ended.output
-    assert "no record specified" in ended.output
+    assert "there is no record in records" in ended.output
 
 
 @pytest.mark.parametrize(

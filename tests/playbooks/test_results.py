@@ -20,7 +20,7 @@ pytestmark = pytest.mark.newest_only
 
 EXAMPLES = ROOT / "docs" / "examples"
 CI = EXAMPLES / "ci"
-OLDER = "/0/diagnosis.json"  # records/*/diagnosis.json also matches earlier runs
+OLDER = "/0/diagnosis.json"  # records/2*/diagnosis.json also matches earlier runs
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +69,7 @@ def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     """Each step runs in a real shell. A stub for our run leaves a record and exits with 2, and the job must exit with 2 too."""
     programs = tmp_path / ".venv/bin"
     programs.mkdir(parents=True)
-    playbook = f'printf "%s\\n" "$@" >{tmp_path}/given; mkdir records; cp -r {record} records/1; echo "faults: 2 causes"; exit 2'
+    playbook = f'printf "%s\\n" "$@" >{tmp_path}/given; mkdir records; cp -r {record} records/2; echo "faults: 2 causes"; exit 2'
     for program, does in {"python3": "", "pip": "", "ansible-galaxy": "", "ansible-playbook": playbook}.items():
         (programs / program).write_text(f"#!/bin/sh\n{does}\n")
         (programs / program).chmod(0o755)
@@ -84,7 +84,7 @@ def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     assert given[:4] == [f"midonet.diagnostics.{'troubleshoot' if is_nightly else 'smoke'}", "-i", "inventory", "--become"]
     assert ("midonet_wait=300" in given) != is_nightly
     assert "midonet_record_dir=records" in given
-    assert list(tmp_path.glob("records/*/junit.xml"))
+    assert list(tmp_path.glob("records/2*/junit.xml"))
     assert name != "github-actions.yml" or "## Diagnosis" in (tmp_path / "summary.md").read_text()
 
 

@@ -43,7 +43,7 @@ def faulty_run(tmp_path_factory):
 
 @pytest.fixture
 def existing_record(tmp_path, faulty_run):
-    shutil.copytree(faulty_run, tmp_path / "records")
+    shutil.copytree(faulty_run, tmp_path / "records", symlinks=True)
 
 
 @pytest.mark.slow

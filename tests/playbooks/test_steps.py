@@ -101,7 +101,7 @@ def test_verifying_in_the_background_gives_the_same_causes(is_killed, code, in_p
     def causes(directory: str, expected_code: int) -> list:
         ended = replay(in_process, source, "troubleshoot", f"midonet_record_dir={directory}")
         assert ended.code == expected_code, ended.output
-        (file,) = in_process.path.glob(f"{directory}/*/diagnosis.json")
+        (file,) = in_process.path.glob(f"{directory}/2*/diagnosis.json")
         return [(cause["findings"][0]["check"], cause["title"], cause["impact"]) for cause in json.loads(file.read_text())["causes"]]
 
     expected = causes("foreground", 2)

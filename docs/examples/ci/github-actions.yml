@@ -19,7 +19,7 @@ jobs:
           -e midonet_record_dir=records -e midonet_wait=300 -e midonet_connectivity=true
           -e midonet_require=tunnels,connections,dhcp,changes
       - if: always()
-        run: cat records/*/report.md >> "$GITHUB_STEP_SUMMARY"
+        run: cat records/2*/report.md >> "$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/upload-artifact@v4
-        with: {name: diagnosis, path: records/}
+        with: {name: diagnosis, path: records/2*}

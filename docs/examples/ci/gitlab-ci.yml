@@ -17,4 +17,4 @@ midonet:
   artifacts:
     when: always
     paths: [records/]
-    reports: {junit: records/*/junit.xml}
+    reports: {junit: records/2*/junit.xml}

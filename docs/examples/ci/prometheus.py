@@ -1,6 +1,6 @@
 """Print the newest diagnosis for the textfile collector.
 
-Usage: prometheus.py records/*/diagnosis.json > midonet.prom
+Usage: prometheus.py records/2*/diagnosis.json > midonet.prom
 """
 
 import json

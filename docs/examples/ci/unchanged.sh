@@ -11,8 +11,7 @@ record() {
 record before
 "$@"
 record after
-set -- "$runs"/before/2* "$runs"/after/2*
 waivers=
 [ ! -e waivers.yml ] || waivers=waivers.yml
-ansible-playbook midonet.diagnostics.compare -e midonet_before="$1" -e midonet_after="$2" \
+ansible-playbook midonet.diagnostics.compare -e midonet_before="$runs/before/latest" -e midonet_after="$runs/after/latest" \
   -e midonet_require=tunnels,connections,dhcp,changes ${waivers:+-e midonet_waivers=$waivers}

@@ -1,4 +1,4 @@
-"""Post the newest diagnosis to a chat: webhook.py URL records/*/diagnosis.json. For Teams, add "teams" at the end."""
+"""Post the newest diagnosis to a chat: webhook.py URL records/2*/diagnosis.json. For Teams, add "teams" at the end."""
 
 import json
 import sys

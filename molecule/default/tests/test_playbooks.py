@@ -55,14 +55,14 @@ def test_troubleshoot_collects_everything_and_changes_no_file(tmp_path):
     code, output = play("troubleshoot", tmp_path)
     assert code == 0, output
     assert before and written_files() == before
-    (diagnosis,) = tmp_path.glob("*/diagnosis.json")
+    (diagnosis,) = tmp_path.glob("2*/diagnosis.json")
     assert json.loads(diagnosis.read_text("utf-8"))["coverage"]["hosts"]["incomplete"] == []
 
 
 def test_trace_follows_pings_and_sends_none(tmp_path, pings):
     code, output = play("trace", tmp_path, *pings)
     assert code == 0, output
-    evidence = "".join(file.read_text("utf-8") for file in tmp_path.glob("*/hosts/compute1/*.evidence"))
+    evidence = "".join(file.read_text("utf-8") for file in tmp_path.glob("2*/hosts/compute1/*.evidence"))
     assert "==== overlay.path " in evidence
     assert not re.findall(r"(?m)^==== (underlay\.ping\w*|\S+_connect|vm\.probe|vm\.ask) ", evidence)
 

@@ -77,7 +77,7 @@ class AnsibleRunner:
         return self.run("ansible-playbook", f"midonet.diagnostics.{name}", *arguments, **more)  # type: ignore[arg-type]
 
     def records(self) -> list[Path]:
-        return sorted((self.path / "records").glob("*"))
+        return sorted((self.path / "records").glob("2*"))
 
     def leaks(self) -> list[str]:
         """Find the files under this directory that contain a planted secret."""

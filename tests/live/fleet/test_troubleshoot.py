@@ -229,7 +229,7 @@ def test_killed_half_way(first_run: TroubleshootRun, ansible: AnsibleRunner) -> 
     process = ansible.start("ansible-playbook", "midonet.diagnostics.troubleshoot", *OPTIONS)
     try:
         end = time.monotonic() + 60
-        while time.monotonic() < end and len(list(ansible.path.glob("records/*/hosts/*/*.evidence"))) < 8:
+        while time.monotonic() < end and len(list(ansible.path.glob("records/2*/hosts/*/*.evidence"))) < 8:
             time.sleep(0.1)
     finally:
         os.killpg(process.pid, signal.SIGKILL)

@@ -204,7 +204,7 @@ def test_what_lost_every_shell_ends_or_is_named(before: Snapshot, tmp_path: Path
     assert eventually(lambda: not tools_running(), TOOL_LIMIT_S)
 
     controller.run("troubleshoot", {})
-    diagnosis = json.loads(max(tmp_path.glob("*/diagnosis.json")).read_text())
+    diagnosis = json.loads(max(tmp_path.glob("2*/diagnosis.json")).read_text())
     findings = [finding for warning in diagnosis["warnings"] for finding in warning["findings"] if finding["check"] == "agent.tools.left"]
     on_sender = {finding["subject"]["name"].rpartition(".")[2] for finding in findings if finding["subject"]["host"] == SENDER}
     assert on_sender == {"debug", "mm_trace", "capture", "probe"}

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import builders
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge, opened
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import rounds
@@ -173,8 +173,7 @@ def test_a_crash_in_a_confirmation_round_is_an_internal_error(tmp_path, monkeypa
 def test_archives_and_anonymised_copies_keep_the_confirmation_rounds(tmp_path):
     building = in_nova("BUILD", "spawning", fault="no image xylophone")
     archive.pack(record_with(tmp_path, NOT_YET, [*NOT_YET, building]).path, tmp_path / "packed")
-    with opened([tmp_path / "packed"]) as records:
-        copy, _aliases = anonymised(*records.values(), tmp_path / "copy")
+    copy, _aliases = anonymised(archive.open_record(tmp_path / "packed", tmp_path), tmp_path / "copy")
     assert result_of(copy) == "healthy"
     text = "".join(path.read_text() for path in (copy.path / "looks").rglob("*") if path.is_file())
     assert "compute1" not in text and "xylophone" not in text

@@ -42,7 +42,7 @@ from ..texts.plain import plain
 from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
-from .host import HostOutput, TaskHost
+from .host import HostOutput, TaskHost, open_for_reading
 from .read_topology import TopologyReader
 from .shared_directory import SharedDirectory
 
@@ -270,7 +270,7 @@ def _replayed_confirmation_round(replay_path: str, number: int) -> str:
     """
     if not replay_path:
         return replay_path
-    round_records = loaders.open_record(replay_path).confirmation_rounds()[:number]
+    round_records = open_for_reading(replay_path).confirmation_rounds()[:number]
     return str(round_records[-1].path) if round_records else replay_path
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import json
 import os
+from dataclasses import replace
 from pathlib import Path
 
 from ansible import constants
@@ -16,9 +17,18 @@ from ansible import constants
 from ..run.errors import UserError
 from ..run.outcome import Outcome
 
+_KEEP_RESULT = "keep-result"
+
+
+def keep_result() -> None:
+    """Make the saved outcome include the result. It is left out by default, because a large fleet's takes megabytes."""
+    private_file(_KEEP_RESULT).touch()
+
 
 def save_outcome(outcome: Outcome) -> None:
     """Save the run's outcome for later tasks, replacing the previous file atomically."""
+    if not private_file(_KEEP_RESULT).exists():
+        outcome = replace(outcome, result=None)
     draft = private_file(f"outcome-{os.getpid()}")
     draft.write_text(json.dumps(vars(outcome)), encoding="utf-8")
     draft.replace(private_file("outcome.json"))

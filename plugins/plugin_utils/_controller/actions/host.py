@@ -10,6 +10,7 @@ import os
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from operator import itemgetter
+from pathlib import Path
 from typing import Any
 
 from msgspec import Struct, structs
@@ -22,6 +23,7 @@ from ....module_utils._host.collector.stream import CollectorOutput
 from ....module_utils._host.evidence import FINISHED
 from ....module_utils._host.redaction.outputs import REDACTION_TIMED_OUT, Pseudonymiser
 from ..host_access import REFUSALS, TOO_SLOW, access_problem
+from ..record.archive import open_record
 from ..record.record import CollectionState, Record
 from ..run import loaders, topology_readers
 from ..run import options as run_options
@@ -30,6 +32,7 @@ from ..run.options import HostOptions
 from ..texts import t
 from . import auth_failures, display, neutron, nsdb_call
 from .base import BaseAction
+from .current_run import private_file
 from .transport import NotReached, NoUsableOutput, Transport
 
 # Made in the parent process, so that all workers of a run give the same secret the same pseudonym.
@@ -292,12 +295,18 @@ def describe_unfinished(outputs: Iterable[Output]) -> str:
     return f"{reason} ({TOO_SLOW})" if any(map(_missed_deadline, unfinished)) else reason
 
 
+@loaders.as_user_error()
+def open_for_reading(path: str) -> Record:
+    """Open a record that gets no reports. An archive stays unpacked until Ansible exits. Raises UserError if it holds no record."""
+    return open_record(Path(path), unpack_into=private_file("archives"))
+
+
 def replay(source: str, host: str, commands: Iterable[Command], round_number: int) -> HostOutput:
     """Read a host's output for one round from the record at the path `source`, with its original state and clock offset.
 
     The record has one state for all of a host's rounds, so "partial" becomes "complete" if this round had no problem.
     """
-    record = loaders.open_record(source)
+    record = open_for_reading(source)
     if host not in record.hosts():
         return HostOutput("not_reached", f"{source} does not contain this host")
     entry = record.host(host)

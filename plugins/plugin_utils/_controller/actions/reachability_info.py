@@ -36,6 +36,7 @@ from ..trace.expected import Traffic, build_question
 from ..trace.partial_read import UserQuery, needs_whole
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
+from .host import open_for_reading
 from .info import InfoQuery, QueryFacts, host_facts_of, validate_arguments
 from .query import Query, documented_schema
 from .settings import command_line_options
@@ -172,11 +173,12 @@ def _look_up_vm_names(action: BaseAction, task_vars: Mapping[str, Any], user_que
         UserError: An option is invalid, or the record cannot be opened.
     """
     replay = run_options.read_one("midonet_replay", task_vars, action.template)
-    record = run_options.read_one("midonet_record", task_vars, action.template)
+    path = replay or run_options.read_one("midonet_record", task_vars, action.template)
+    record = open_for_reading(path) if path else None
     queried_names = None
     if user_queries is not None:
         queried_names = [name for user_query in user_queries for name in user_query.names]
-    return nova_lookup.directory_for_module(replay or record or "", queried_names, chosen_cloud(), Display().warning)
+    return nova_lookup.directory_for_module(record, queried_names, chosen_cloud(), Display().warning)
 
 
 @without_garbage_collection()

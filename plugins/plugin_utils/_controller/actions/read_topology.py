@@ -15,7 +15,7 @@ from ....module_utils._host.collector.command import Output
 from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import COLLECTED, CONFIRMATION_DIR, Record
-from ..run import loaders, nsdb_partial_read, topology_readers
+from ..run import nsdb_partial_read, topology_readers
 from ..run import options as run_options
 from ..run.host_facts import topology_of
 from ..run.nsdb_files import Accepts, with_shell_prefix
@@ -24,7 +24,7 @@ from ..texts import t
 from ..texts.plain import plain
 from ..trace.partial_read import UserQuery, needs_whole
 from . import neutron
-from .host import HostOutput, TaskHost, list_neutron_on_controller
+from .host import HostOutput, TaskHost, list_neutron_on_controller, open_for_reading
 
 
 class TopologyReader:
@@ -76,7 +76,7 @@ class TopologyReader:
         """
         record = self._record
         progress.is_replayed = True
-        replayed = loaders.open_record(host.options.replay)
+        replayed = open_for_reading(host.options.replay)
         progress.is_final = not replayed.confirmation_rounds()
         is_confirmation_round = record.path.parent.name == CONFIRMATION_DIR
         if is_confirmation_round and replayed.run.lookup.states:

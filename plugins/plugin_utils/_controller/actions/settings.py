@@ -119,6 +119,7 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
         settings.reject_unsupported_options(playbook, ["since"])
+        settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     slices.validate_options(playbook, options, settings.extra_vars)
     settings.reject_unsupported_options(playbook, RESTRICTED_OPTIONS)
@@ -258,6 +259,12 @@ class Settings:
             if self.is_set_on_command_line(field) and field not in playbook.options:
                 supporting_playbooks = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
                 raise UserError(f"{run_options.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
+
+    def reject_empty(self, field: str) -> None:
+        """Raise UserError if -e leaves this record's option empty. A script's unset variable must not select the latest record."""
+        name = run_options.variable_of(field)
+        if name in self.extra_vars and not getattr(self.options, field):
+            raise UserError(t("records.empty", option=name))
 
     def command_line_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""

@@ -1,22 +1,26 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Pack a record as a tar archive, and extract it.
+"""Pack a record as a tar archive, and open a record that may be one.
 
 Archives are untrusted: only a record's own files are extracted, only into the target directory, and only up to a size limit.
 """
 
 from __future__ import annotations
 
+import contextlib
+import fcntl
+import hashlib
 import shutil
 import tarfile
+import tempfile
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from msgspec import Struct
 
 from .files import Directory
-from .names import is_safe
-from .record import CONFIRMATION_DIR, CONFIRMATION_ROUNDS, ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, RecordError
+from .names import is_safe, safe_name
+from .record import CONFIRMATION_DIR, CONFIRMATION_ROUNDS, ERROR_LOG, EVIDENCE_CAP, EVIDENCE_SUFFIX, JSON_CAP, Record, RecordError
 
 # An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small.
 _MAX_RATIO = 200
@@ -60,7 +64,45 @@ def pack(record: Path, archive: Path) -> None:
         raise RecordError(f"{archive} cannot be written: {error.strerror or error}") from error
 
 
-def unpack(archive: Path, directory: Path) -> None:
+def open_record(path: Path, unpack_into: Path) -> Record:
+    """Open a record's directory, or a tar archive of one.
+
+    A symbolic link to a directory is resolved once, because another run may move it.
+
+    Args:
+        unpack_into: The directory in which an archive gets a subdirectory. That is used again for as long as the archive is unchanged.
+
+    Raises:
+        RecordError: The path is neither a record nor an archive of one, or the archive cannot be unpacked.
+    """
+    try:
+        if path.is_file():
+            return Record.open(_unpack_once(path, unpack_into))
+        is_link = path.is_symlink() and path.exists()
+        return Record.open(path.resolve() if is_link else path)
+    except OSError as error:
+        raise RecordError(f"{path} cannot be opened: {error}") from error
+
+
+def _unpack_once(archive: Path, parent: Path) -> Path:
+    """Return the subdirectory of `parent` with the archive's record. It appears only when it is complete."""
+    status = archive.stat()
+    identity = (archive.resolve(), status.st_size, status.st_ctime_ns)
+    digest = hashlib.sha256(ascii(identity).encode()).hexdigest()[:8]
+    name = safe_name(archive.stem.lower().removesuffix(".tar"))
+    target = parent / f"{name}.{digest}"
+    parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with (parent / ".lock").open("ab") as lock:
+        with contextlib.suppress(OSError):  # not every file system has locks
+            fcntl.flock(lock, fcntl.LOCK_EX)  # in a replay, all of Ansible's workers get here at once
+        if not target.exists():
+            with tempfile.TemporaryDirectory(prefix=".", dir=parent) as draft:
+                _unpack(archive, Path(draft))
+                Path(draft).rename(target)
+    return target
+
+
+def _unpack(archive: Path, directory: Path) -> None:
     """Extract the record in a tar archive into a directory; within the archive, the record may be in a subdirectory.
 
     Raises:

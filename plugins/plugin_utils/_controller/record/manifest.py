@@ -129,6 +129,7 @@ class Run(Criteria):
     slices: MergedSlices | None = None
     fleet_probes: bool = False  # its hosts sent their share of the whole fleet's pings, as slices must
 
+    question: dict[str, str] = {}  # for locate and trace: the options that say what was asked, by variable
     lookup: Lookup = field(default_factory=Lookup)
     probe: Annotated[bool, COERCED] = False  # for locate and trace: hosts may send probe packets
 
@@ -146,6 +147,11 @@ class Run(Criteria):
     def is_limited(self) -> bool:
         """Whether the run may cover only part of the fleet, because hosts were excluded or a role was run on its own."""
         return bool(self.left_out) or self.playbook.is_role
+
+    @property
+    def becomes_latest(self) -> bool:
+        """Whether the link "latest" may point to this record. Of a run in slices, only the merged record counts."""
+        return self.playbook.becomes_latest and self.plan is None
 
     @property
     def is_slice(self) -> bool:

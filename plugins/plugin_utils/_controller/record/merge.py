@@ -3,7 +3,7 @@
 """Merge, copy and anonymise records.
 
 Merging combines the slices of a run (parts of the fleet that were collected separately), or adds hosts that were collected again. The input
-records are untrusted directories or tar archives.
+records are untrusted.
 """
 
 from __future__ import annotations
@@ -11,15 +11,12 @@ from __future__ import annotations
 import json
 import shutil
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import Any
 
 from msgspec import Struct, structs
 
 from .anonymous import Aliases
-from .archive import unpack
 from .manifest import NovaHosts
 from .names import safe_name
 from .record import (
@@ -58,29 +55,6 @@ class _RecordedHost(Struct, frozen=True):
     def rank(self) -> tuple[int, int]:
         """A sort key that is lower for more complete output: first by collection state, then by the number of rounds."""
         return COLLECTION_STATES.index(self.entry.state), -len(self.entry.rounds)
-
-
-@contextmanager
-def opened(paths: Sequence[str | Path]) -> Iterator[dict[str, Record]]:
-    """Open directories or tar archives as records for the duration of a `with` block.
-
-    Archives are unpacked into temporary directories, which are deleted on exit.
-
-    Yields:
-        The records, keyed by the paths that were passed in.
-
-    Raises:
-        RecordError: A path is neither a record nor an archive of one.
-    """
-    with ExitStack() as stack:
-        records: dict[str, Record] = {}
-        for path in map(Path, paths):
-            directory = path
-            if path.is_file():
-                directory = Path(stack.enter_context(TemporaryDirectory(prefix="midonet-record-")))
-                unpack(path, directory)
-            records[str(path)] = Record.open(directory)
-        yield records
 
 
 def merge(records_by_name: Mapping[str, Record], target: Path, rewrite: Rewrite = str) -> tuple[Record, list[str]]:
@@ -223,7 +197,7 @@ def _merged_manifest(records: Sequence[Record], best_outputs: Mapping[str, _Reco
     first = records[0].manifest
     manifest = {key: first[key] for key in ("tool", "options", "given", *_SHARED_SETTINGS) if key in first}
     if len(records) == 1:  # a copy, such as the archive of a sliced run, must give the same diagnosis as the original
-        manifest |= {key: first[key] for key in ("left_out", "slices", "lookup") if key in first}
+        manifest |= {key: first[key] for key in ("left_out", "slices", "lookup", "question", "probe") if key in first}
     manifest["nova"] = _hosts_in_nova(best_outputs)
     if any(record.run.fleet_probes for record in records):
         manifest["fleet_probes"] = True

@@ -28,6 +28,7 @@ class Playbook(Struct, frozen=True):
         splits: The run collects from the servers, and leaves the other hosts to separate runs (slices).
         watches: The fleet is watched over time, even without midonet_minutes.
         skips_second_round: Round 2 is left out.
+        becomes_latest: The link "latest" moves to the run's record. It must be one that analyse can use.
         is_offline: No host is contacted.
         merges: The run combines existing records into one.
         is_role: The run is a single role in the user's own playbook, without a report.
@@ -48,6 +49,7 @@ class Playbook(Struct, frozen=True):
     splits: bool = False
     watches: bool = False
     skips_second_round: bool = False
+    becomes_latest: bool = True
     is_offline: bool = False
     merges: bool = False
     is_role: bool = False
@@ -79,7 +81,7 @@ _NOT_FOR_REPAIR = (
 )  # fmt: skip
 
 # Takes the place of the requested playbook when midonet_dry_run is set.
-DRY_RUN = Playbook("plan")
+DRY_RUN = Playbook("plan", becomes_latest=False)
 
 PLAYBOOKS = (
     Playbook("troubleshoot", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, shows_early_causes=True),
@@ -87,8 +89,10 @@ PLAYBOOKS = (
     Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
     Playbook("analyse", is_offline=True),
     Playbook("report", is_offline=True),
-    Playbook("repair", options=("repair", "object"), diagnoses=False, shows_progress=True, skipped_commands=_NOT_FOR_REPAIR),
-    Playbook("compare", options=("since",), reads_only_topology=True),
+    Playbook(
+        "repair", options=("repair", "object"), diagnoses=False, shows_progress=True, becomes_latest=False, skipped_commands=_NOT_FOR_REPAIR
+    ),
+    Playbook("compare", options=("since",), reads_only_topology=True, becomes_latest=False),
     DRY_RUN,
     Playbook("role", is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load the commands, records, files and thresholds that a run's options refer to."""
+"""Load the commands, files and thresholds that a run's options refer to."""
 
 from __future__ import annotations
 
@@ -77,14 +77,6 @@ def with_limits(command: Command, options: CommandOptions) -> Command:
         return command
     timeout_s = max(command.timeout_s, options.host_deadline * 2 // 3)
     return replace(command, cap_bytes=options.api_bytes or command.cap_bytes, timeout_s=timeout_s)
-
-
-@as_user_error()
-def open_record(path: object) -> Record:
-    """Open the record at `path`. Raises UserError if the path is empty or holds no record."""
-    if not path:
-        raise UserError("no record specified: use -e midonet_record=PATH")
-    return Record.open(str(path))
 
 
 def history_window_of(record: Record, since: Since) -> HistoryWindow:

@@ -24,7 +24,6 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
 from ..trace.endpoints.resolve import host_key
-from . import loaders
 from .check_config import CheckConfig
 from .errors import one_line
 from .vm_names import directory_of, late_names, owner_of
@@ -117,19 +116,16 @@ def hosts_with_vms(record: Record) -> set[str]:
     return {host for host in record.hosts() if host in vm_hosts}
 
 
-def directory_for_module(record_path: str, endpoints: Iterable[str] | None, cloud: str, note: Note) -> NameDirectory:
+def directory_for_module(record: Record | None, endpoints: Iterable[str] | None, cloud: str, note: Note) -> NameDirectory:
     """Return the names of VMs and projects for an Ansible module, from a record if one is given and otherwise from Nova.
 
     Unlike a playbook, a module cannot search libvirt on other hosts.
 
     Args:
         endpoints: The endpoints in the module's arguments, as the user wrote them; None to fetch the names of all VMs.
-
-    Raises:
-        UserError: There is no record at `record_path`.
     """
-    if record_path:
-        return directory_of(loaders.open_record(record_path))
+    if record:
+        return directory_of(record)
     directory = NameDirectory()
     names = None if endpoints is None else extract_vm_names(endpoints)
     wants_all_vms = names is None

@@ -117,6 +117,14 @@ def _parse_since(value: Any) -> Since:
     return Since(since_s=round(now.timestamp() - ago_s, 3))
 
 
+def _format_since(since: Since) -> str:
+    """Return a value of midonet_since that means the same on any later day."""
+    if since.since_s:
+        return datetime.fromtimestamp(since.since_s, timezone.utc).isoformat()
+    unit = next(unit for unit in reversed(_SECONDS_PER_UNIT) if since.ago_s % _SECONDS_PER_UNIT[unit] == 0)
+    return f"{since.ago_s // _SECONDS_PER_UNIT[unit]}{unit.lower()}"
+
+
 def _parse_address(value: Any) -> str:
     """Return an IPv4 address or an empty string, and raise ValueError for anything else."""
     text = _parse_text(value)
@@ -207,7 +215,7 @@ class Options(CommandOptions, frozen=True):
     slice: Annotated[tuple[int, int], _parse_slice, Meta(description="a slice such as 2/7, the second of seven")] | None = None
     handover: _Handover = ""  # where split, gather and merge pass their records
     record: _Path = ""  # the record to analyse
-    records: _Paths = []  # the records to merge, as directories or tar archives
+    records: _Paths = []  # the records to merge
     before: _Path = ""  # the earlier record to compare
     after: _Path = ""  # the later one
     since: Annotated[Since, _parse_since, Meta(description="a duration such as 2h, or a past time such as 2026-11-22T03:00")] | None = None
@@ -264,6 +272,28 @@ class Options(CommandOptions, frozen=True):
         if len(set(names)) < len(names):
             raise UserError(f"midonet_from and midonet_to are both {self.to}")
         return names
+
+    def question_variables(self, playbook: Playbook) -> dict[str, str]:
+        """Return the variables that ask the same question of locate or trace again; none for other playbooks."""
+        if not playbook.vm_options:
+            return {}
+        variables = {variable_of(field): getattr(self, field) for field in playbook.vm_options}
+        if self.service != ANY:
+            variables["midonet_service"] = str(self.service)
+        if self.since:
+            variables["midonet_since"] = _format_since(self.since)
+        return variables
+
+    def with_question(self, playbook: Playbook, variables: Mapping[str, Any]) -> Options:
+        """Return a copy that asks the question in `variables`. They come from a record, so they are validated and never templated.
+
+        Raises:
+            UserError: The question is incomplete or invalid.
+        """
+        names = map(variable_of, (*playbook.vm_options, "service", "since"))
+        asked = read(Options, {name: variables.get(name) for name in names}, template=lambda value: value)
+        asked.question(playbook)
+        return msgspec.structs.replace(self, vm=asked.vm, from_=asked.from_, to=asked.to, service=asked.service, since=asked.since)
 
 
 def variable_of(field: str) -> str:

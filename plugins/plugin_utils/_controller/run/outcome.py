@@ -27,5 +27,6 @@ class Outcome:
     message: str = ""  # the summary and the causes: AWX shows the last task's message as the result of a job
     affected_host: str = ""  # the host that Ansible should mark as failed
     artifacts: dict[str, Any] = field(default_factory=dict)  # for the next job of a workflow in AWX
+    result: object = None  # the diagnosis, or the playbook's other answer, as plain data for the callback json
     screen_file: str = ""
     guard: dict[str, Any] = field(default_factory=dict)  # for a standalone role, the findings and other data that decide which hosts fail

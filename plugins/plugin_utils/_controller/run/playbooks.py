@@ -16,7 +16,7 @@ from ..schema import FileError
 from . import errors
 from .jobs import LAYER_PLAYS, Step
 from .state import Invocation, RunState
-from .steps import check, collect, compare, confirm, connectivity, records, repair, report, slices, vms, waiting, watch
+from .steps import analyse, check, collect, compare, confirm, connectivity, records, repair, report, slices, vms, waiting, watch
 
 Stage = Callable[[RunState], Iterable[Step] | None]
 
@@ -103,7 +103,7 @@ STAGES: dict[str, Sequence[Stage]] = {
 
 # If the options name existing records, no host is contacted.
 OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
-    "analyse": (records.reopen, report.diagnose),
+    "analyse": (records.reopen, analyse.analyse),
     "report": (records.open_unchanged, report.diagnose),  # the role
     "locate": (records.reopen, vms.show_status),
     "trace": (records.reopen, vms.show_trace),
@@ -111,8 +111,8 @@ OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "merge": (records.merge, report.diagnose),
 }
 
-# These undo changes, so they also run after an error that ends the run.
-_CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools)
+# These also run after an error that ends the run.
+_CLEANUP: Sequence[Stage] = (connectivity.end_test, vms.undo_tools, records.update_latest)
 
 
 def stages_of(invocation: Invocation) -> Sequence[Stage]:
@@ -120,7 +120,7 @@ def stages_of(invocation: Invocation) -> Sequence[Stage]:
     if invocation.options.dry_run:
         return (records.create,)
     table = OFFLINE_STAGES if invocation.options.is_offline(invocation.playbook) else STAGES
-    return table[invocation.playbook.name]
+    return (*table[invocation.playbook.name], records.update_latest)
 
 
 def steps_of(run: RunState) -> Iterator[Step]:

@@ -1,12 +1,13 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The directory that holds the records: free space, names for new records, and the removal of old ones."""
+"""The directory that holds the records: free space, names for new records, the link to the latest, and the removal of old ones."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import os
+import secrets
 import shutil
 from datetime import datetime
 from pathlib import Path
@@ -14,7 +15,11 @@ from pathlib import Path
 from ..record.files import Directory
 from ..record.names import records_in
 from ..record.record import JSON_CAP, Record, RecordError
+from ..texts import t
 from .errors import NAME, UserError
+
+LATEST = "latest"  # the link to the record of the last run that ended
+UNPACKED = "unpacked"  # archives are kept apart, so that they are never taken for earlier runs
 
 # A generous estimate of a record's size.
 _BYTES_PER_RUN = 2_000_000
@@ -43,7 +48,8 @@ def last_healthy(directory: Path) -> str:
 
     Unexplained log messages do not count as a fault. An empty "scope" means that the run was not limited to some hosts or layers.
     """
-    newest = sorted(directory.glob("*/diagnosis.json"), reverse=True)[:_RECORDS_SEARCHED]
+    diagnoses = (file for file in directory.glob("*/diagnosis.json") if not file.parent.is_symlink())
+    newest = sorted(diagnoses, reverse=True)[:_RECORDS_SEARCHED]
     for file in newest:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             content, _truncated = Directory(file.parent).read(file.name, cap=JSON_CAP)
@@ -56,6 +62,49 @@ def last_healthy(directory: Path) -> str:
         if remembered in records_in(directory):
             return str(remembered)
     return ""
+
+
+def link_latest(directory: Path, record: Path) -> None:
+    """Atomically point the link "latest" in `directory` at a record, unless a file or directory has that name.
+
+    If no link can be made, the old one is removed, so that its reports are not taken for this run's.
+    """
+    link = directory / LATEST
+    if os.path.lexists(link) and not link.is_symlink():
+        return
+    draft = directory / f".{LATEST}.{secrets.token_hex(6)}"
+    try:
+        draft.symlink_to(os.path.relpath(record.resolve(), directory.resolve()))
+        draft.replace(link)
+    except OSError:
+        for leftover in (draft, link):
+            with contextlib.suppress(OSError):
+                leftover.unlink()
+
+
+def latest_record(directory: Path) -> Path:
+    """Return the record that the link "latest" points to, or the newest one if there is no such link.
+
+    Raises:
+        UserError: The directory holds no record.
+    """
+    link = directory / LATEST
+    if link.is_symlink() and link.exists():
+        return link.resolve()
+    newest = newest_record(directory)
+    if newest is None:
+        raise UserError(t("records.none", directory=short_path(directory)))
+    return newest.path
+
+
+def newest_record(directory: Path) -> Record | None:
+    """Return the most recently begun record that "latest" may point to, even if its run has not ended."""
+    for path in reversed(records_in(directory)):
+        with contextlib.suppress(RecordError):
+            record = Record.open(path)
+            if record.run.becomes_latest:
+                return record
+    return None
 
 
 def reserve_record_path(directory: Path) -> Path:

@@ -80,6 +80,7 @@ class RunState(Struct):
     invocation: Invocation
     say: Callable[[str], None]  # prints text
     record: Record = SET_LATER  # set by open()
+    latest_in: Path | None = None  # the directory whose link "latest" moves to the record when the run ends
     hosts: list[str] = field(default_factory=list)  # the hosts to collect from, in this order
     skipped_commands: Collection[str] = ()  # IDs of the commands that the selected layers do not need
     sample_addresses: Mapping[str, list[str]] = field(default_factory=dict)  # by host, the addresses whose flows are sampled first

@@ -12,6 +12,7 @@ nouns:
   check: ["# check", "# checks"]
   check needs: ["# check needs", "# checks need"]
   command: ["# command", "# commands"]
+  day: ["# day", "# days"]
   difference: ["# difference", "# differences"]
   earlier cause: ["# earlier cause", "# earlier causes"]
   failure: ["# failure", "# failures"]
@@ -20,8 +21,10 @@ nouns:
   hop: ["# hop", "# hops"]
   host: ["# host", "# hosts"]
   host pair: ["# host pair", "# host pairs"]
+  hour: ["# hour", "# hours"]
   message is: ["# message is", "# messages are"]
   maintenance declaration: ["# maintenance declaration", "# maintenance declarations"]
+  minute: ["# minute", "# minutes"]
   more cause: ["# more cause", "# more causes"]
   more host: ["# more host", "# more hosts"]
   more project: ["# more project", "# more projects"]
@@ -435,6 +438,27 @@ history:
   since: seen since {time}
   damaged: the earlier record {record} is damaged, and was passed over
   foreign: the earlier record {record} is of another cloud, and was passed over
+
+records:
+  used:
+    - "{path}, collected {time}, {days:day} ago"
+    - "{path}, collected {time}, {hours:hour} ago"
+    - "{path}, collected {time}, {minutes:minute} ago"
+    - "{path}, collected {time}"
+  undated: "{path}, collected at an unknown time"
+  newer: "a later run has its own record: {record}"
+  none: "there is no record in {directory}: run troubleshoot first, or give the path of a record"
+  empty: "{option} is empty: name a record, or leave the option out to use the latest"
+  required: "no record specified: set report_record to a path, or to latest"
+  not_a_link: "{path} is not a link, so it was left alone and does not lead to this run"
+  no_before: "midonet_before is missing: name the earlier record with -e midonet_before=PATH, or a time with -e midonet_since=2h"
+  same: "{path} would be compared with itself: name two different records with midonet_before and midonet_after"
+  same_time: both records were collected at the same time, so they may be copies of one run
+  latest_is_partial: "the latest record, {path}, is from a {playbook} run and does not cover the fleet: use -e midonet_after=PATH"
+  latest_is_not_newer: "the latest record, {path}, is not newer than midonet_before: use -e midonet_after=PATH"
+  question: repeating {playbook} with {question}
+  no_question: this record does not say what was asked, so its hosts are diagnosed. To ask again, run {playbook} with midonet_record
+  exit_options: for the exit code of the original run, add -e midonet_fail_on={fail_on} -e midonet_accept_incomplete={accept}
 
 repair:
   no_fault: 'Nothing was changed: no fault needs the repair "{name}" of {uuid}.'

@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge, opened
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.archive import open_record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.secret_numbering import number_secrets
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import errors
@@ -43,8 +44,7 @@ def outputs_of(record: Record, host: str) -> list[str]:
 
 
 def merged(target: Path, *paths: Path) -> tuple[Record, list[str]]:
-    with opened(paths) as records:
-        return merge(records, target)
+    return merge({str(path): open_record(path, target.parent / "unpacked") for path in paths}, target)
 
 
 def test_equal_secrets_have_equal_numbers(tmp_path) -> None:
@@ -126,18 +126,20 @@ def hostile_archive(archive: Path, record: Path) -> Path:
     return archive
 
 
-def test_nothing_leaves_the_record(tmp_path, monkeypatch) -> None:
+def test_nothing_leaves_the_record(tmp_path) -> None:
     make_record(tmp_path / "a", {"c1": ("complete", "x")})
     room = tmp_path / "room"
-    room.mkdir()
-    monkeypatch.setenv("TMPDIR", str(room))
-    monkeypatch.setattr("tempfile.tempdir", None)
-    with opened([hostile_archive(tmp_path / "x.tar", tmp_path / "a")]) as records:
-        (record,) = records.values()
-        files = sorted(str(path.relative_to(record.path)) for path in record.path.rglob("*") if not path.is_dir())
-        assert files == ["hosts/c1/host.json", "hosts/c1/underlay.evidence", "manifest.json"]
-        assert [path.name for path in room.iterdir()] == [record.path.name]
-    assert not list(room.iterdir())
+    record = open_record(hostile_archive(tmp_path / "x.tar", tmp_path / "a"), room)
+    files = sorted(str(path.relative_to(record.path)) for path in record.path.rglob("*") if not path.is_dir())
+    assert files == ["hosts/c1/host.json", "hosts/c1/underlay.evidence", "manifest.json"]
+    assert {path.name for path in room.iterdir()} == {".lock", record.path.name}
+
+
+def test_an_archive_is_unpacked_again_only_after_it_has_changed(tmp_path) -> None:
+    archive = packed(make_record(tmp_path / "a", {"c1": ("complete", "old")}).path, tmp_path / "a.tgz")
+    assert open_record(archive, tmp_path).path == open_record(archive, tmp_path).path
+    packed(make_record(tmp_path / "b", {"c1": ("complete", "new"), "c2": ("complete", "more")}).path, archive)
+    assert outputs_of(open_record(archive, tmp_path), "c1") == ["new"]
 
 
 def test_what_is_no_record_is_refused_in_one_line(tmp_path) -> None:
@@ -158,8 +160,9 @@ def test_what_is_no_record_is_refused_in_one_line(tmp_path) -> None:
         ("two.tar", "more than one record"),
         ("nowhere", "does not exist"),
     ):
-        with pytest.raises(RecordError, match=reason) as told, opened([tmp_path / name]):
-            pass
+        with pytest.raises(RecordError, match=reason) as told:
+            open_record(tmp_path / name, tmp_path / "room")
+        assert [path.name for path in (tmp_path / "room").iterdir()] == [".lock"]
         assert "\n" not in str(told.value)
 
 
@@ -180,10 +183,9 @@ def test_a_record_that_cannot_be_written_whole_is_not_left(tmp_path, monkeypatch
             raise OSError(28, "No space left on device")
         rename(source, target, **more)
 
-    with opened([tmp_path / "a"]) as records:
-        monkeypatch.setattr("os.rename", full)
-        with pytest.raises(RecordError, match="No space left"):
-            merge(records, tmp_path / "all")
+    monkeypatch.setattr("os.rename", full)
+    with pytest.raises(RecordError, match="No space left"):
+        merged(tmp_path / "all", tmp_path / "a")
     assert not (tmp_path / "all").exists()
 
 

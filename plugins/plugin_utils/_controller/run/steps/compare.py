@@ -16,7 +16,7 @@ from ...topology.model.history import LAST_HOUR
 from .. import errors, loaders, nova_lookup, pipeline, topology_readers
 from ..record_dir import short_path
 from ..state import RunState
-from .records import criteria_for
+from .records import criteria_for, open_requested
 
 
 def compare(run: RunState) -> None:
@@ -28,12 +28,17 @@ def compare(run: RunState) -> None:
     options = run.options
     if options.before and options.since:
         raise errors.UserError("compare takes either midonet_before or midonet_since")
-    before = None if options.since else _open_side("before", options.before)
+    if not options.before and not options.since:
+        raise errors.UserError(t("records.no_before"))
+    before = open_requested(run, options.before) if options.before else None
     has_own_record = bool(run.outcome.record)
-    after = run.record if has_own_record else _open_side("after", options.after)
+    after = run.record if has_own_record else open_requested(run, options.after)
+    if before:
+        _validate_pair(run, before, after)
     comparison = _build_comparison(run, before, after)
     run.say("\n" + comparison_screen(comparison, run.invocation.width, run.invocation.is_coloured) + "\n")
     run.note(short_path(after.path / "comparison.html"), "report")
+    run.outcome.result = comparison
     run.outcome.fails = comparison["verdict"]["exceeded"]
     run.outcome.summary = _failure_summary(comparison) if run.outcome.fails else ""
 
@@ -44,8 +49,6 @@ def _build_comparison(run: RunState, before: Record | None, after: Record) -> di
     A live comparison with the past first fetches Nova's state of the VMs whose ports have been unbound since then.
     """
     options = run.options
-    if before and before.path.resolve() == after.path.resolve():
-        raise errors.UserError(f"midonet_before and midonet_after are both {before.path}")
     for record in filter(None, (before, after)):
         # Choose the thresholds and waivers for analysing this record, without saving them in it.
         record.override_manifest({"judged_by": criteria_for(run, record, note_prefix=f"{short_path(record.path)}: ")})
@@ -71,9 +74,15 @@ def _failure_summary(comparison: Mapping[str, Any]) -> str:
     return t("compare.verdict", n=len(new_causes), when=when)
 
 
-def _open_side(name: str, path: str) -> Record:
-    """Open the record in midonet_before or midonet_after; `name` is "before" or "after". Raises UserError if it is missing."""
-    if not path:
-        example = "-e midonet_before=PATH -e midonet_after=PATH"
-        raise errors.UserError(f"midonet_{name} is missing: specify two records with {example}, or a time with -e midonet_since=2h")
-    return loaders.open_record(path)
+def _validate_pair(run: RunState, before: Record, after: Record) -> None:
+    """Raise UserError if the records are one and the same, or if `after` is the default and cannot show what changed since `before`."""
+    path = short_path(after.path)
+    if before.path.resolve() == after.path.resolve():
+        raise errors.UserError(t("records.same", path=path))
+    is_default = not run.options.after
+    if is_default and not after.run.playbook.has_history:
+        raise errors.UserError(t("records.latest_is_partial", path=path, playbook=after.run.kind))
+    if is_default and (after.run.started or "") <= (before.run.started or ""):
+        raise errors.UserError(t("records.latest_is_not_newer", path=path))
+    if before.run.started and before.run.started == after.run.started:
+        run.note(t("records.same_time"))

@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import fnmatch
 import json
+import os
 import secrets
 import subprocess
 import tempfile
@@ -25,6 +26,7 @@ from .....module_utils._host.collector.stream import NOT_RUN, decode
 from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ... import COLLECTION
 from ...checks import override_thresholds
+from ...record import archive
 from ...record import merge as merging
 from ...record.commands import select
 from ...record.files import Directory
@@ -38,8 +40,18 @@ from .. import layers, loaders, nova_lookup, topology_readers
 from .. import options as run_options
 from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
-from ..options import Options
-from ..record_dir import has_free_space, last_healthy, reserve_record_path, reserve_subdirectory, short_path
+from ..record_dir import (
+    LATEST,
+    UNPACKED,
+    has_free_space,
+    last_healthy,
+    latest_record,
+    link_latest,
+    newest_record,
+    reserve_record_path,
+    reserve_subdirectory,
+    short_path,
+)
 from ..state import Invocation, RunState
 from . import slices, watch
 
@@ -92,6 +104,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "started": now(),
         "finished": None,
         "given": invocation.given,
+        "question": options.question_variables(playbook),
         "options": {"layers": options.layers, "host_deadline": options.host_deadline},
         "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
         "hosts": hosts,
@@ -118,15 +131,17 @@ def _find_maintenance(run: RunState) -> None:
 
 def open_unchanged(run: RunState) -> None:
     """Open an existing record, and keep the thresholds, waivers and other criteria of its last analysis."""
-    run.open(open_requested_record(run.options))
+    if not run.options.record:
+        raise UserError(t("records.required"))
+    run.open(open_requested(run, run.options.record))
 
 
 def reopen(run: RunState) -> None:
-    """Open the record in midonet_record for a new analysis, and save the thresholds, waivers and other settings to use in it.
+    """Open midonet_record or the latest record for a new analysis, and save the thresholds, waivers and other settings to use in it.
 
     The run works on a copy if the user asked for an anonymised record, or if the original's disk is read-only or full.
     """
-    record = open_requested_record(run.options)
+    record = open_requested(run, run.options.record)
     if len(record.hosts()) > _LARGE_RECORD_HOSTS:
         run.say(t("progress.analysing", n=len(record.hosts())))
     settings = criteria_for(run, record)
@@ -138,6 +153,8 @@ def reopen(run: RunState) -> None:
         return
     if not can_write_in_place:
         record = merging.copied(record, reserve_record_path(writable_directory))
+    elif record.run.is_interrupted and record.path in records_in(record.path.parent)[-1:]:
+        run.latest_in = record.path.parent  # after Ctrl-C, this analysis is the end of the run
     _save_analysis_settings(record, settings)
     run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
 
@@ -150,8 +167,11 @@ def _save_analysis_settings(record: Record, settings: Criteria) -> None:
     """
     stored_settings = structs.asdict(settings)
     default_directory = run_options.record_dir(configured="")
-    if record.path.parent.resolve() != default_directory.resolve():
-        stored_settings["record_dir"] = short_path(record.path.parent)
+    directory = record.path.parent
+    if directory.name == UNPACKED:
+        directory = directory.parent
+    if directory.resolve() != default_directory.resolve():
+        stored_settings["record_dir"] = short_path(directory)
     record.update_manifest({"judged_by": stored_settings})
 
 
@@ -164,13 +184,14 @@ def merge(run: RunState) -> None:
         record, notes = slices.merge_fetched(run, _new_path(run, host_count=0), now())
         record.update_manifest({"given": run.invocation.given})
     else:
-        with merging.opened(_expand_record_paths(run.options.records)) as records:
-            record, notes = merging.merge(records, _new_path(run, host_count=0))
+        paths = _expand_record_paths(run.options.records)
+        records = {path: archive.open_record(_find(run, path), run.invocation.scratch) for path in paths}
+        record, notes = merging.merge(records, _new_path(run, host_count=0))
     for note in notes[:_MAX_NOTES]:
         run.note(one_line(note))
     if len(notes) > _MAX_NOTES:
         run.note(f"… and {len(notes) - _MAX_NOTES} more")
-    run.note(short_path(record.path), "record")
+    run.note(_describe(record), "record")
     record.update_manifest({"judged_by": criteria_for(run, record)})
     run.open(record)
 
@@ -180,6 +201,16 @@ def close(run: RunState) -> None:
     raise_if_collector_is_broken(run.record)
     with contextlib.suppress(RecordError):
         run.record.update_manifest({"finished": now()})
+
+
+def update_latest(run: RunState) -> None:
+    """Point the link "latest" at the run's own record, even after an error, so that older reports are not taken for this run's."""
+    if not run.latest_in or not run.outcome.record or not run.record.run.becomes_latest:
+        return
+    link_latest(run.latest_in, run.record.path)
+    link = run.latest_in / LATEST
+    if os.path.lexists(link) and not link.is_symlink():
+        run.note(t("records.not_a_link", path=short_path(link)))
 
 
 def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criteria:
@@ -252,8 +283,9 @@ def _anonymise(run: RunState, record: Record, criteria: Criteria, directory: Pat
 
 
 def _new_path(run: RunState, host_count: int) -> Path:
-    """Reserve the directory for a new record of that many hosts."""
-    return reserve_record_path(_usable_directory(run, run_options.record_dir(run.options.record_dir), host_count))
+    """Reserve the directory for a new record of that many hosts, which becomes the latest when the run ends."""
+    run.latest_in = run_options.record_dir(run.options.record_dir)
+    return reserve_record_path(_usable_directory(run, run.latest_in, host_count))
 
 
 def _usable_directory(run: RunState, directory: Path, host_count: int) -> Path:
@@ -286,13 +318,47 @@ def _expand_record_paths(paths: Iterable[str]) -> list[str]:
     return expanded
 
 
-def open_requested_record(options: Options) -> Record:
-    """Open the record in midonet_record, which is a path or a name in the record directory. Raises UserError if there is none."""
-    path = options.record
-    in_record_dir = run_options.record_dir(options.record_dir) / path
-    if path and not Path(path).exists() and in_record_dir.is_dir():
-        return loaders.open_record(in_record_dir)
-    return loaders.open_record(path)
+def open_requested(run: RunState, name: str) -> Record:
+    """Open the record that an option names, or the latest if `name` is empty, and print which it is and when it was collected.
+
+    An archive is unpacked into the record directory, so that its reports outlive the run. Raises UserError or RecordError.
+    """
+    path = _find(run, name)
+    directory = run_options.record_dir(run.options.record_dir)
+    if path.is_file():
+        directory = _usable_directory(run, directory, host_count=0)
+    record = archive.open_record(path, directory / UNPACKED)
+    run.note(_describe(record), "record")
+    wants_latest = Path(name or LATEST).name == LATEST
+    newest = newest_record(record.path.parent) if wants_latest else None
+    if newest and newest.path != record.path:
+        run.note(t("records.newer", record=_describe(newest)))
+    return record
+
+
+def _find(run: RunState, name: str) -> Path:
+    """Return the path of a record that is given as a path, as a name in the record directory, or not at all."""
+    directory = run_options.record_dir(run.options.record_dir)
+    if not name:
+        return latest_record(directory)
+    for path in (Path(name), directory / name):
+        if path.exists():
+            return path
+    if Path(name).name == LATEST:  # the file system may have no symbolic links
+        return latest_record(directory if name == LATEST else Path(name).parent)
+    return Path(name)
+
+
+def _describe(record: Record) -> str:
+    """Return a record's path with the time of its collection and its age."""
+    path = plain.plain(short_path(record.path))
+    try:
+        age = datetime.now(timezone.utc) - datetime.fromisoformat(record.run.started or "")
+    except (ValueError, TypeError):
+        return t("records.undated", path=path)
+    minutes = max(0, int(age.total_seconds() // 60))
+    hours = minutes // 60
+    return t("records.used", path=path, time=plain.moment(record.run.started), days=hours // 24, hours=hours, minutes=minutes)
 
 
 def raise_if_collector_is_broken(record: Record) -> None:

@@ -27,7 +27,7 @@ def diagnose(run: RunState) -> None:
     """
     record, invocation, options = run.record, run.invocation, run.options
     diagnosis = pipeline.diagnose(record)
-    is_live = not (options.record or options.records or invocation.is_replay)
+    is_live = not (options.is_offline(invocation.playbook) or invocation.is_replay)
     if is_live and nova_lookup.fetch_vm_names(record, diagnosis, invocation.cloud, run.note):
         diagnosis = pipeline.diagnose(record)
 
@@ -45,7 +45,7 @@ def diagnose(run: RunState) -> None:
     except RecordError as error:
         run.note(f"there is no report: {error}")
     # Analysing an existing record must not delete its neighbours, such as other slices.
-    if not options.record and record.path.parent == run_options.record_dir(options.record_dir):
+    if not invocation.playbook.is_offline and record.path.parent == run_options.record_dir(options.record_dir):
         prune(record.path, options.keep_records)
     _set_outcome(run, diagnosis, shared_report)
 
@@ -74,6 +74,7 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
     the job.
     """
     outcome = run.outcome
+    outcome.result = diagnosis
     outcome.verdict = diagnosis["verdict"]["outcome"]
     outcome.fails = diagnosis["verdict"]["exceeded"]
     outcome.summary = _last_line(diagnosis)

@@ -16,7 +16,6 @@ import hashlib
 import json
 import secrets
 from collections.abc import Iterator, Mapping
-from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
@@ -28,6 +27,7 @@ from ...record.record import Record, RecordError
 from ..errors import UserError, logged_internal_errors, one_line
 from ..jobs import Fetch, Step, Store
 from ..options import Options
+from ..record_dir import UNPACKED
 from ..state import Hosts, Invocation, RunState
 
 _PLAN_ARCHIVE = "plan.tar.gz"
@@ -117,12 +117,8 @@ def fetched_plan(invocation: Invocation) -> tuple[Record, SlicePlan]:
     scratch_dir = invocation.scratch
     if not (scratch_dir / _PLAN_ARCHIVE).exists():
         raise UserError(f"midonet_handover has no {_PLAN_ARCHIVE}: run midonet.diagnostics.split first")
-    directory = scratch_dir / "plan"
     try:
-        if not directory.exists():
-            directory.mkdir()
-            archive.unpack(scratch_dir / _PLAN_ARCHIVE, directory)
-        split_record = Record.open(directory)
+        split_record = archive.open_record(scratch_dir / _PLAN_ARCHIVE, scratch_dir / UNPACKED)
     except RecordError as error:
         raise UserError(f"{_error_without_directory(error, scratch_dir)}; run midonet.diagnostics.split again") from error
     if split_record.run.plan is None or split_record.run.is_slice:
@@ -144,18 +140,17 @@ def merge_fetched(run: RunState, target: Path, now: str) -> tuple[Record, list[s
     scratch_dir = run.invocation.scratch
     split_record, plan = fetched_plan(run.invocation)
     records = {_PLAN_ARCHIVE: split_record}
-    with ExitStack() as stack:
-        for file in sorted(scratch_dir.glob("slice-*")):
-            try:
-                (record,) = stack.enter_context(merge.opened([file])).values()
-            except RecordError as error:
-                run.note(f"not used: {_error_without_directory(error, scratch_dir)}")
-                continue
-            if record.run.plan and record.run.plan.id == plan.id:
-                records[file.name] = record
-            else:
-                run.note(f"not used: {file.name} belongs to another plan")
-        merged, notes = merge.merge(records, target)
+    for file in sorted(scratch_dir.glob("slice-*")):
+        try:
+            record = archive.open_record(file, scratch_dir / UNPACKED)
+        except RecordError as error:
+            run.note(f"not used: {_error_without_directory(error, scratch_dir)}")
+            continue
+        if record.run.plan and record.run.plan.id == plan.id:
+            records[file.name] = record
+        else:
+            run.note(f"not used: {file.name} belongs to another plan")
+    merged, notes = merge.merge(records, target)
     missing = set(plan.hosts or ()).difference(merged.hosts())
     slices = MergedSlices(sorted(missing), started=split_record.run.started, finished=now)
     merged.update_manifest({"kind": "merge", "left_out": split_record.run.left_out, "slices": slices})

@@ -227,6 +227,7 @@ def show_status(run: RunState) -> None:
     run.say("\n" + vm_screen(_terminal_page(run.invocation), ports, verdict, notes, _statistics(diagnosis)))
     _write_report(run, "locate.html", vm_page(topology, ports, verdict, str(record.run.started), history_notes))
 
+    run.outcome.result = {"verdict": verdict, "ports": ports, "notes": notes}
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
     _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.action), plain(vm_status.verdict.summary))
 
@@ -268,6 +269,7 @@ def show_trace(run: RunState) -> None:
 
     run.say("\n" + path_screen(_terminal_page(run.invocation), endpoints, trace_result, causes, notes, statistics))
     _write_report(run, "trace.html", path_html(endpoints, trace_result, causes, notes + statistics))
+    run.outcome.result = {"verdict": trace_result, "endpoints": endpoints, "causes": causes, "notes": notes}
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
     _set_outcome(run, diagnosis, outcome, t(f"trace.{outcome}"), summary)
