@@ -1,6 +1,6 @@
 ---
 # Analyse a record again without connecting to any host. Uses the current thresholds, waivers, checks and layers, or the record's own
-# with midonet_rules=record.
+# with midonet_rules=record. The default is the latest record. For a record of locate or trace, its question is repeated.
 #
 #   ansible-playbook midonet.diagnostics.analyse -e midonet_record=records/2026-11-22T03-14-07
 

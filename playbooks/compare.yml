@@ -1,5 +1,5 @@
 ---
-# What changed between two records. Touches no host.
+# What changed between two records. Touches no host. midonet_after defaults to the latest record.
 #
 #   ansible-playbook midonet.diagnostics.compare -e midonet_before=records/2026-11-22T03-14-07 -e midonet_after=records/2026-11-23T03-14-09
 #

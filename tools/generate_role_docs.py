@@ -94,7 +94,7 @@ def render_argument_specs(role: Role) -> str:
         options: dict[str, Any] = {
             "report_record": {
                 "type": "raw",
-                "description": ["The path of the record. Required."],
+                "description": ["The path of the record or its archive, or latest. Required."],
             }
         }
     else:

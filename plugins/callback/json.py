@@ -93,12 +93,13 @@ class CallbackModule(quiet.CallbackModule):
         with contextlib.suppress(UserError):  # no run has begun
             outcome = load_outcome()
         error = self._error(outcome)
+        has_record = outcome.record and Path(outcome.record).exists()  # repair deletes its record
         document = {
             "failed": bool(error) or self._has_failed_verdict,
             "error": error,
             "outcome": "error" if error else outcome.verdict or None,
             "summary": error or outcome.summary,
-            "record": str(Path(outcome.record).absolute()) if outcome.record else None,
+            "record": str(Path(outcome.record).absolute()) if has_record else None,
             "result": outcome.result,
         }
         with contextlib.suppress(OSError), os.fdopen(self._document_fd, "w", encoding="ascii") as stream:

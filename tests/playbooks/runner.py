@@ -102,7 +102,9 @@ class AnsibleRunner:
                 raise
         return RunResult(process.returncode, output.decode("utf-8", "replace"))
 
-    def start(self, program: str, *arguments: str, stdout: Any = subprocess.PIPE, **environment: str) -> subprocess.Popen[bytes]:
+    def start(
+        self, program: str, *arguments: str, stdout: Any = subprocess.PIPE, stderr: Any = subprocess.STDOUT, **environment: str
+    ) -> subprocess.Popen[bytes]:
         """Start an Ansible program in a new Python and its own process group."""
         return subprocess.Popen(
             [str(PROGRAMS / program), *arguments],
@@ -110,7 +112,7 @@ class AnsibleRunner:
             env=self._environment(environment),
             stdin=subprocess.DEVNULL,
             stdout=stdout,
-            stderr=subprocess.STDOUT,
+            stderr=stderr,
             start_new_session=True,
         )
 

@@ -5,6 +5,8 @@ The messages are tested without Ansible. With it, there is one test for each pat
 
 from __future__ import annotations
 
+import json
+import subprocess
 import sys
 
 import pytest
@@ -125,10 +127,13 @@ def test_records(in_process, playbook, variables, said):
     assert said in in_process.refusal(playbook, variables)
 
 
-def test_a_missing_record_ends_the_playbook(ansible):
-    ended = ansible.run("ansible-playbook", "midonet.diagnostics.analyse")
-    assert ended.code == 4, ended.output
-    assert "there is no record in records" in ended.output
+def test_a_missing_record_ends_the_playbook_with_a_json_document(ansible):
+    command = ("ansible-playbook", "midonet.diagnostics.analyse", "-v")
+    with ansible.start(*command, stderr=subprocess.PIPE, ANSIBLE_STDOUT_CALLBACK="midonet.diagnostics.json") as process:
+        stdout, stderr = process.communicate(timeout=240)
+    document = json.loads(stdout)
+    assert (process.returncode, document["failed"], document["outcome"]) == (4, True, "error"), stderr
+    assert "there is no record in records" in document["error"] and document["error"] in stderr.decode()
 
 
 @pytest.mark.parametrize(

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import signal
+import subprocess
 import time
 from types import SimpleNamespace
 
@@ -62,11 +64,20 @@ def test_smoke_does_not_wait_for_a_host_that_refuses_it(in_process):
 @pytest.mark.representative
 def test_ctrl_c_ends_a_watch_with_what_was_seen(ansible):
     arguments = ("-i", "fleet.yml", "--limit", "z1", "-e", "midonet_skip_evidence=cassandra.*,agent.*")
-    with ansible.start("ansible-playbook", "midonet.diagnostics.watch", *arguments) as process:
+    with ansible.start(
+        "ansible-playbook",
+        "midonet.diagnostics.watch",
+        *arguments,
+        stderr=subprocess.PIPE,
+        ANSIBLE_STDOUT_CALLBACK="midonet.diagnostics.json",
+    ) as process:
         while not any("underlay.watch" in path.read_text() for path in ansible.path.glob("records/*/hosts/z1/underlay.evidence")):
             assert process.poll() is None, process.stdout.read()
             time.sleep(0.5)
         os.killpg(process.pid, signal.SIGINT)
-        output = process.communicate(timeout=240)[0].decode()
+        stdout, output = map(bytes.decode, process.communicate(timeout=240))
+    document = json.loads(stdout)
+    assert (document["failed"], document["error"]) == (True, None)
+    assert document["result"] == json.loads((ansible.path / "records/latest/diagnosis.json").read_text())
     assert process.returncode == 2 and "Diagnosis" in output.partition("interrupted")[2], output
     assert "zookeeper - " in (ansible.records()[0] / "hosts/z1/underlay.evidence").read_text()

@@ -12,7 +12,7 @@ argument_specs:
       report_record:
         type: raw
         description:
-          - The path of the record. Required.
+          - The path of the record or its archive, or latest. Required.
       report_evidence_apart_s:
         type: raw
         default: 300
