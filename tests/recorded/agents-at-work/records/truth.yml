@@ -11,7 +11,7 @@ stale-rule-added:
   truth: compute1's agent has missed a new rule of group db for tcp/22
   exit: 2
   causes: [agent.flows.topology compute1]
-  says: [it drops tcp 10.0.1.11, port_range_min 22]
+  says: [it drops tcp 10.0.1.11, first port 22]
 stale-rule-added-trace:
   truth: the same, with a trace of that connection
   playbook: trace
