@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from msgspec.structs import replace
 
 from ...texts import t
@@ -30,7 +32,7 @@ def _restore_question(run: RunState) -> bool:
     if not playbook.vm_options:
         return False
     # Older records have only their command line, where a time such as 03:00 would now mean another day.
-    variables = recorded.question or {**recorded.given, "midonet_since": None}
+    variables: dict[str, Any] = recorded.question or {**recorded.given, "midonet_since": None}
     try:
         options = run.options.with_question(playbook, variables)
     except UserError:
