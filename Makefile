@@ -2,7 +2,7 @@
 #
 # PYTHON=…   the interpreter for the virtual environments (3.11 or newer); looked for when not given
 # MIDONET_LAB=…  which lab, when several are up side by side (default: "default")
-# ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units) or the script (lab, bench, same)
+# ARGS=…     more arguments for ansible-playbook (demo, diagnose), pytest (quick, units) or the script (demo-real, lab, bench, same)
 # BASE=…     the commit or branch that quick, same and bench compare with
 
 SHELL := /bin/sh
@@ -81,8 +81,8 @@ diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hos
 	@$(only_our_plugin) .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
-demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=gateway-agent-killed; without it, list them)
-	@.venv/bin/python tools/real_records.py $(RECORD)
+demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECORD=cloud-path-mtu-1400; without it, list a dozen)
+	@.venv/bin/python tools/real_records.py $(or $(RECORD),$(ARGS))
 
 quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
 	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
@@ -132,7 +132,7 @@ ansible-lint: .venv/.lint ## lint playbooks and roles with the production profil
 changelog: .venv/.lint ## lint the changelog fragments
 	.venv/bin/antsibull-changelog lint
 
-docs: .venv/.lint ## build the offline manual in .cache/manual/html; a warning or a dead link fails it
+docs: .venv/.docs ## build the offline manual in .cache/manual/html; a warning or a dead link fails it
 	PATH="$(CURDIR)/.venv/bin:$$PATH" PYTHONPATH=.build:tools .venv/bin/python -m manual.build .cache/manual
 
 importer: .venv/.lint ## check the tarball with Galaxy's importer
@@ -263,7 +263,12 @@ farm: FORCE
 	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt
 	@touch $@
 
-.venv/.lint: .venv/.run requirements/test.txt requirements/lint.txt
+.venv/.docs: .venv/.run requirements/docs.txt
+	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt requirements/docs.txt
+	@touch $@
+
+# The tests import the manual's builder.
+.venv/.lint: .venv/.docs requirements/test.txt requirements/lint.txt
 	@tools/venv.sh .venv "$$(cat .cache/python)" requirements/run.txt requirements/test.txt requirements/lint.txt
 	@touch $@
 

@@ -26,5 +26,6 @@ for each in core-2.20 core-2.21; do lock $each 3.12; done
 lock core-2.22 3.13
 lock molecule 3.11 --constraint run.txt
 lock lint 3.11 --constraint run.txt
-# This shares an environment with lint.
-lock test 3.11 --constraint lint.txt
+# These share an environment with lint.
+lock docs 3.11 --constraint run.txt --constraint lint.txt
+lock test 3.11 --constraint lint.txt --constraint docs.txt

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Diagnose a record of a cloud with real MidoNet agents: `make demo-real RECORD=NAME`. Without a name, list the records."""
+"""Diagnose a record of a cloud with real MidoNet agents: `make demo-real RECORD=NAME`. Without a name, list a selection."""
 
 from __future__ import annotations
 
@@ -17,6 +17,21 @@ import yaml
 ROOT = Path(__file__).resolve().parents[1]
 # The records of the README's examples, by their name in records/demo.
 DEMO = {"broken": "demo-broken", "before": "demo-healthy", "after": "demo-after-change"}
+# The records that a newcomer is offered: one for each kind of fault or question.
+FEATURED = {
+    "cloud-healthy": "A healthy cloud with traffic.",
+    "neutron-agent-killed": "An agent was killed.",
+    "cloud2-agent-stalled": "An agent is running, but handles no packets.",
+    "stale-rule-deleted": "An agent has missed the deletion of a security group rule.",
+    "neutron-gre-dropped": "A host's firewall drops tunnel packets.",
+    "cloud-path-mtu-1400": "A switch drops large packets.",
+    "neutron-quorum-lost": "ZooKeeper has lost its quorum.",
+    "ha-bgp-session-down": "One of two gateways has lost its BGP session.",
+    "cloud-changed-while-cluster-down": "Neutron and MidoNet are out of sync.",
+    "nova-migration-failed": "A failed live migration has left a port unbound.",
+    "nova-ticket-plug-failed": "locate: Nova shows a VM as ACTIVE, but it has no network.",
+    "neutron-group-lacks-ssh": "trace: a security group blocks SSH.",
+}
 
 
 @dataclass(frozen=True)
@@ -64,16 +79,28 @@ def unpack_demo(directory: Path) -> None:
         records[recorded].unpack(directory).rename(directory / name)
 
 
+def print_list(descriptions: Mapping[str, str]) -> None:
+    """Print each record's name and description."""
+    print("Run `make demo-real RECORD=NAME` with one of these recordings:\n")
+    width = max(map(len, descriptions))
+    for name, description in descriptions.items():
+        print(f"  {name:{width}}  {description}")
+
+
 def main(name: str = "") -> int:
     """Diagnose the named record, and return 0 if the playbook's exit code matches truth.yml."""
     if name == "--unpack-demo":
         unpack_demo(ROOT / "records/demo")
         return 0
     records = real_records()
+    if name == "--all":
+        print_list({known: record.truth for known, record in records.items()})
+        return 0
     if name not in records:
-        print("make demo-real RECORD=NAME, with one of these names:\n")
-        for known, record in records.items():
-            print(f"  {known:34} {record.truth}")
+        if name:
+            print(f"There is no recording named {name}.")
+        print_list(FEATURED)
+        print(f"\n`make demo-real ARGS=--all` lists all {len(records)}.")
         return 1 if name else 0
     record = records[name]
     playbook = str(Path(sys.executable).with_name("ansible-playbook"))

@@ -10,6 +10,7 @@ import subprocess
 import sysconfig
 import venv
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import requirements
@@ -63,7 +64,36 @@ def test_missing_packages_are_one_line(bare_python, tmp_path, command, callback)
 
 def test_a_package_that_is_too_old_counts_as_missing(monkeypatch):
     monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.10.1" if name == "netaddr" else "100.0rc1")
-    assert " needs netaddr>=1.3 on the controller: " in requirements.missing_packages.__wrapped__()
+    assert " needs netaddr>=1.3 on the controller. Run: " in requirements.missing_packages.__wrapped__()
+
+
+PIP = "'/my env/python' -m pip install -r /"
+NEW_VENV = "'/my env/python' -m venv ~/.venvs/midonet && . ~/.venvs/midonet/bin/activate && pip install ansible-core -r /"
+UV_VENV = {"pyvenv.cfg": "home = /usr/bin\nimplementation = CPython\nuv = 0.14.0\n"}
+
+
+@pytest.mark.parametrize(
+    ("files", "has_pip", "command"),
+    [
+        pytest.param({}, True, PIP, id="plain Python"),
+        pytest.param({}, False, NEW_VENV, id="no pip"),
+        pytest.param({"EXTERNALLY-MANAGED": ""}, True, NEW_VENV, id="distribution"),
+        pytest.param({"EXTERNALLY-MANAGED": "", "pyvenv.cfg": "home = /usr/bin\n"}, True, PIP, id="venv"),
+        pytest.param(UV_VENV, False, "uv pip install --python '/my env/python' -r /", id="uv"),
+        pytest.param({**UV_VENV, "pipx_metadata.json": "{}"}, False, "pipx inject --force ansible 'oxidd>=0.13,<0.14'", id="pipx"),
+    ],
+)
+def test_the_command_suits_the_environment(monkeypatch, tmp_path, files, has_pip, command):
+    prefix = tmp_path / "ansible"
+    prefix.mkdir()
+    for name, text in files.items():
+        (prefix / name).write_text(text)
+    base_prefix = "/usr" if "pyvenv.cfg" in files else prefix
+    monkeypatch.setattr(requirements, "sys", SimpleNamespace(prefix=prefix, base_prefix=base_prefix, executable="/my env/python"))
+    monkeypatch.setattr(requirements, "sysconfig", SimpleNamespace(get_path={"stdlib": prefix}.get))
+    monkeypatch.setattr(requirements, "find_spec", {"pip": has_pip}.get)
+    monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.1" if name == "oxidd" else "100")
+    assert f"Run: {command}" in requirements.missing_packages.__wrapped__()
 
 
 def test_every_package_is_locked():

@@ -11,7 +11,7 @@ from .markup import menu, table
 
 # antsibull-docs assumes a collection on Galaxy with a public repository. Its install command would not install this one.
 _GALAXY_NOTE = re.compile(r"^    This [\w ]+ is part of the .*?^    To install it.*?\n", re.MULTILINE | re.DOTALL)
-_INSTALL_NOTE = "    :doc:`Install the collection </start/first-run>` from its tarball.\n"
+_INSTALL_NOTE = "    :doc:`Install the collection </start/install>` from its tarball.\n"
 _REPOSITORY_LINKS = "\n.. Extra links\n"
 _COMMON_VALUES = re.compile(r"^Common return values are documented .*", re.MULTILINE)
 _TITLE = re.compile(r"^midonet\.diagnostics\.(\w+) (\w+): (.*)", re.MULTILINE)
