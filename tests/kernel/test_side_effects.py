@@ -32,7 +32,7 @@ READS = [command for command in load_commands(sorted(ROOT.glob("roles/*/commands
 # reachability_info fails without an API, and runs only commands that topology_info runs too.
 MODULES = ["midonet_facts", *sorted({path.stem for path in ROOT.glob("plugins/modules/*_info.py")} - {"reachability_info"})]
 MODULE_ARGUMENTS = {"midonet_facts": {"gather_subset": ["datapath", "upcalls", "sockets"]}, "ping_info": {"peers": ["192.0.2.12"]}}
-CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "merge"}
+CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "list_checks", "merge"}
 NO_MODULE = "the openvswitch kernel module is not loaded"
 
 # Nothing answers at this address, so the commands go on to arping and tracepath.

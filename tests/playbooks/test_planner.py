@@ -161,5 +161,6 @@ def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condit
     guard = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "when": condition}
     play = {"hosts": "zookeeper", "gather_facts": False, "strategy": strategy, "roles": ["midonet.diagnostics.cassandra", guard]}
     (ansible.path / "guard.yml").write_text(json.dumps([play]))
-    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"))
+    ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 2 and said in ended.output, ended.output
+    assert ("Run the host's job" in ended.output) == (strategy == "linear")

@@ -19,8 +19,9 @@ def write_sources(source: Path) -> None:
     """Copy the guides, and append the generated text to the pages that introduce it."""
     guides.copy(source)
     ansible_pages.write(source / "reference/ansible")
+    checks.write_pages(source / "reference/checks")
     generated = {
-        "reference/checks.md": checks.sections(),
+        "reference/checks.md": checks.index(),
         "reference/diagnosis.md": reference.diagnosis(),
         "reference/fleet-facts.md": reference.fleet_facts(),
         "reference/guide.md": checks.guide_steps(),

@@ -7,78 +7,87 @@ from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
-from typing import Any
 
-from generate_role_docs import Role, Threshold, load_role, load_yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import check_list
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks, collection_edges
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.layers import ROLES
+from generate_role_docs import Role, load_role, load_yaml
 from generated import ROOT
 
-from .markup import table
-
-_CONDITIONS = {"where": "Applies if", "skip_when": "Skipped if", "fails_when": "Fails if", "warns_when": "Warns if", "info_when": "Info if"}
+from .markup import menu, table
 
 
 @cache
 def roles() -> list[Role]:
-    """Load the roles that have checks."""
-    return [load_role(path.parent) for path in sorted(ROOT.glob("roles/*/checks.yml"))]
+    """Load the roles, lowest layer first."""
+    return [load_role(ROOT / "roles" / name) for name in ROLES]
 
 
-def sections() -> Iterator[str]:
-    """Yield the Markdown blocks of a section for each check, headed by its ID."""
+def index() -> Iterator[str]:
+    """Yield a table of checks for each role. A row has its check's ID as an anchor, which static/checks.js follows."""
+    yield "Roles: " + ", ".join(f"[{role.name}](checks/{role.name}.md)" for role in roles())
     for role in roles():
+        rows = [
+            (f'<span id="{check.id}"></span>{_link(check.id)}', check_list.severity(check), _to_markdown(check.assertion))
+            for check in _checks_of(role)
+        ]
         yield f"## Role {role.name}"
-        for check in role.checks:
-            yield f"(check-{check['id']})=\n### {check['id']}"
-            yield check["asserts"]
-            yield "\n".join(_details(check))
-            if thresholds := _thresholds(check):
-                rows = [(f"`{one.name}`", f"`{one.default}`", one.describes) for one in thresholds]
-                yield table(("threshold", "default", "meaning"), rows)
+        yield table(("check", "severity", "passes when"), rows)
+    yield menu(f"checks/{role.name}" for role in roles())
 
 
-def _details(check: dict[str, Any]) -> Iterator[str]:
-    for key, label in _CONDITIONS.items():
-        if key in check:
-            yield f"- **{label}** `{_one_line(check[key])}`"
-    if "fails_when_all" in check:
-        yield f"- **Fails if** {_to_markdown(check['fails_when_all']['means'])}"
-    effects = {effect for edge in check.get("explains", ()) for effect in edge.get("checks", ())}
+def write_pages(folder: Path) -> None:
+    """Write a page for each role, with a section for each of its checks."""
+    folder.mkdir()
+    for role in roles():
+        blocks = [f"# Checks: {role.name}", f"{role.describes} Names in braces stand for a finding's values."]
+        for check in _checks_of(role):
+            blocks += section(check)
+        (folder / f"{role.name}.md").write_text("\n\n".join(blocks), "utf-8")
+
+
+def _checks_of(role: Role) -> list[Check]:
+    return sorted((check for check in collection_checks() if check.role == role.name), key=lambda check: check.id)
+
+
+def section(check: Check) -> Iterator[str]:
+    """Yield the Markdown blocks of one check: the prose first, and then its expressions, folded."""
+    yield f"(check-{check.id})=\n## {check.id}"
+    yield f"{_to_markdown(check.assertion)} Highest severity: **{check_list.severity(check)}**."
+    yield _fixes(check)
+    names = check_list.thresholds(check)
+    for role in roles():
+        yield from (f"**Threshold** `{one.name}` = `{one.default}`. {one.describes}" for one in role.thresholds if one.name in names)
+    yield "<details><summary>Proof, conditions and symptoms</summary>"
+    yield "\n".join(_details(check))
+    yield "</details>"
+
+
+def _fixes(check: Check) -> str:
+    texts = [(f"On *{fix.status}*: " if fix.status else "") + _to_markdown(fix.text) for fix in check_list.fixes(check)]
+    if len(texts) > 1:
+        return "**Fix**, depending on the case:\n" + "".join(f"\n{number}. {text}" for number, text in enumerate(texts, 1))
+    return f"**Fix:** {texts[0]}" if texts else ""
+
+
+def _details(check: Check) -> Iterator[str]:
+    yield f"- **Proof** `{check_list.proof(check)}`"
+    for label, expression in check_list.conditions(check):
+        yield f"- **{label.capitalize()}** `{expression}`"
+    for number, fix in enumerate(check_list.fixes(check), 1):
+        if fix.condition:
+            yield f"- **Fix {number} applies if** `{fix.condition}`"
+    effects = {edge.effect for edge in collection_edges() if edge.cause == check.id}
     if effects:
         yield "- **Can explain** " + ", ".join(map(_link, sorted(effects)))
-    remedy = check.get("remedy")
-    by_status = remedy if isinstance(remedy, dict) else {"": remedy}
-    for status, variants in by_status.items():
-        label = f"Fix ({status})" if status else "Fix"
-        if isinstance(variants, list):
-            yield f"- **{label}**, the first that applies:"
-            yield from (f"  - {_variant(variant)}" for variant in variants)
-        elif variants:
-            yield f"- **{label}:** {_to_markdown(variants)}"
 
 
-def _variant(variant: str | dict[str, str]) -> str:
-    if isinstance(variant, str):
-        return _to_markdown(variant)
-    return f"If `{_one_line(variant['when'])}`: {_to_markdown(variant['text'])}"
-
-
-def _to_markdown(template: str) -> str:
-    """Convert a check's text to Markdown, escaping all markup outside backticks."""
-    text = _one_line(template)
-    if re.fullmatch(r"\{[\w.:]+\}\.?", text):
-        return "The report gives one for the case at hand."
-    pieces = text.split("`")
+def _to_markdown(text: str) -> str:
+    """Convert a check's text to one line of Markdown, escaping all markup outside backticks."""
+    pieces = " ".join(text.split()).split("`")
     pieces[::2] = [re.sub(r"[*_<\[{]", r"\\\g<0>", piece) for piece in pieces[::2]]
     return "`".join(pieces)
-
-
-def _thresholds(check: dict[str, Any]) -> list[Threshold]:
-    words = set(re.findall(r"\w+", str(check)))
-    return [threshold for role in roles() for threshold in role.thresholds if threshold.name in words]
-
-
-def _one_line(value: object) -> str:
-    return " ".join(str(value).split())
 
 
 def _link(check_id: str) -> str:

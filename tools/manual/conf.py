@@ -16,6 +16,7 @@ html_theme = "furo"
 html_title = "MidoNet diagnostics"
 html_static_path = ["static"]
 html_css_files = ["manual.css"]
+html_js_files = ["checks.js"]
 html_copy_source = False
 html_show_copyright = False
 html_use_index = False
@@ -31,7 +32,7 @@ nitpick_ignore_regex = [
 
 
 def anchor_checks(app: Sphinx, doctree: nodes.document) -> None:
-    """Make each check's exact ID its anchor, as report.html promises. Docutils would replace its dots and underscores."""
+    """Make each check's exact ID its anchor on its role's page. Docutils would replace its dots and underscores."""
     for section in doctree.findall(nodes.section):
         title = section[0].astext()
         if f"check-{title}" in section["names"]:

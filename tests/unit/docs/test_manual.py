@@ -25,17 +25,25 @@ def test_a_dead_link_fails_the_build(tmp_path: Path, target: str, exit_code: int
 
 
 @pytest.mark.slow
-def test_each_check_has_its_id_as_an_anchor(tmp_path: Path) -> None:
-    assert render(tmp_path, "\n\n".join(checks.sections())) == 0
-    anchors = set(re.findall(r'<section id="(\w+\.[\w.]+)"', (tmp_path / "html/index.html").read_text()))
-    assert "underlay.link.admin_up" in anchors
-    assert anchors == {check["id"] for role in checks.roles() for check in role.checks}
+def test_each_checks_address_leads_to_its_section(tmp_path: Path) -> None:
+    checks.write_pages(tmp_path / "checks")
+    assert render(tmp_path, "\n\n".join(checks.index())) == 0
+    rows = re.findall(r'<span id="([\w.]+)"></span><a [^>]*href="(.+?)#(.+?)"', (tmp_path / "html/index.html").read_text())
+    assert {check for check, _page, _anchor in rows} == {check["id"] for role in checks.roles() for check in role.checks}
+    for check, page, anchor in rows:
+        section = (tmp_path / "html" / page).read_text().partition(f'<section id="{check}">')[2].partition("</section>")[0]
+        assert section and (anchor == check or f'id="{anchor}"' in section), check
 
 
-def test_a_check_shows_its_own_thresholds() -> None:
-    section = "\n".join(checks.sections()).partition("### zookeeper.disk\n")[2].partition("###")[0]
-    assert "| `zookeeper_disk_fail_ratio` | `0.95` |" in section
-    assert "nsdb_disconnects_warn" not in section
+def sections(pattern: str) -> str:
+    return "\n".join(block for check in checks.collection_checks() if check.matches(pattern) for block in checks.section(check))
+
+
+def test_a_check_shows_its_own_thresholds_and_folds_its_expressions() -> None:
+    prose, folded = sections("zookeeper.disk").split("<details>")
+    assert "`zookeeper_disk_fail_ratio` = `0.95`" in prose
+    assert "nsdb_disconnects_warn" not in prose
+    assert "used_ratio >=" in folded and "used_ratio >=" not in prose
 
 
 def test_each_playbook_shows_its_command() -> None:
@@ -58,9 +66,8 @@ def test_exactly_the_modules_of_our_playbooks_are_marked_internal() -> None:
 
 
 def test_a_computed_fix_is_not_shown_as_a_bare_placeholder() -> None:
-    assert re.findall(r"(?m)\*\*Fix:\*\* \S+\}\.?$", "\n".join(checks.sections())) == []
+    assert re.findall(r"(?m)\*\*Fix:\*\* \S+\}\.?$", sections("*")) == []
 
 
 def test_a_check_shows_the_fix_of_each_status() -> None:
-    page = "\n".join(checks.sections())
-    assert "**Fix (fail)" in page and "'fail'" not in page.partition("### zookeeper.quorum\n")[2].partition("###")[0]
+    assert "On *fail*: " in sections("meta.host.answered") and "'fail'" not in sections("zookeeper.quorum")

@@ -26,7 +26,7 @@ from ..topology import progress
 from . import display as terminal
 from . import dry_run
 from .bytecode import cached_bytecode
-from .current_run import load_outcome, save_outcome
+from .current_run import is_lockstep, load_outcome, save_outcome
 from .requirements import missing_packages
 
 _PACKAGE = __name__.rpartition(".")[0]
@@ -92,6 +92,13 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
             result: The default result, with `msg` and `unreachable`, which makes ansible-playbook exit with 4.
         """
         return result
+
+    def refusal_of_strategy(self) -> dict[str, Any] | None:
+        """Return the task result that stops a role if the hosts of its play do not wait for each other, and otherwise None."""
+        strategy = self._task.get_play().strategy
+        if is_lockstep(strategy):
+            return None
+        return errors.refused(errors.UserError(t("guard.strategy", strategy=strategy)))
 
     def template(self, value: Any) -> Any:
         """Evaluate the Jinja expressions in a variable's value."""

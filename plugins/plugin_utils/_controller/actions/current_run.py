@@ -46,6 +46,11 @@ def load_outcome() -> Outcome:
         raise UserError("no record was opened: a run cannot begin in the middle, or without the tag always") from None
 
 
+def is_lockstep(strategy: str) -> bool:
+    """Return whether a play's strategy finishes each task on all hosts before it begins the next."""
+    return not str(strategy).endswith(("free", "host_pinned"))  # also with the prefix of a collection, or of Mitogen
+
+
 def choose_cloud(name: str) -> None:
     """Make the rest of the run log in with this entry of clouds.yaml."""
     private_file("cloud").write_text(name, encoding="utf-8")

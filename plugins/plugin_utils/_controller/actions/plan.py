@@ -15,7 +15,7 @@ from msgspec.structs import asdict, replace
 
 from ..record.playbooks import playbook_named
 from ..record.untrusted import as_dict
-from ..run.errors import one_line
+from ..run.errors import as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
 from . import assignments, planner
@@ -36,6 +36,8 @@ class ActionModule(PlanAction):
 
         If the argument `playbook` is set, a new run of that playbook and its planner are started first.
         """
+        if self._task.run_once and (refusal := self.refusal_of_strategy()):
+            return as_failure(refusal)  # such a strategy ignores run_once, so each host fails here
         if arguments.get("playbook"):
             invocation = read_invocation(self, arguments, task_vars)
             save_outcome(Outcome())

@@ -35,6 +35,7 @@ from ..run.state import Hosts, Invocation
 from ..run.steps import slices
 from ..schema import did_you_mean
 from ..texts import t
+from ..texts.plain import listed
 from . import api_access, display, dry_run
 from .base import BaseAction
 from .current_run import chosen_cloud
@@ -62,10 +63,8 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     inventory = settings.inventory
     task = action._task
     _validate_options(playbook, settings)
-    criteria = settings.criteria()
+    criteria = settings.criteria(playbook)
     default_groups: Sequence[str] = ()
-    if task.run_once and str(task.get_play().strategy).endswith(("free", "host_pinned")):
-        raise UserError("this role needs `strategy: linear`, because it checks all of its hosts together")
     if playbook.is_role:
         criteria.roles = [arguments["role"]]
         default_groups = layers.ROLES[arguments["role"]][:1]  # the first of the inventory groups that the role checks
@@ -110,15 +109,15 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
 def _validate_options(playbook: Playbook, settings: Settings) -> None:
     """Raise UserError if an option is set that the playbook would ignore, or if a required option is missing.
 
-    A run that only analyses an existing record rejects the opt-in tools that `analyse` lacks, and midonet_since unless its playbook
-    supports that. A dry run cannot be split into slices (midonet_handover).
+    A run that only analyses an existing record rejects the opt-in tools that `analyse` lacks, and midonet_since and midonet_checks unless
+    its playbook supports them. A dry run cannot be split into slices (midonet_handover).
     """
     options = settings.options
     if options.dry_run and ("dry_run" not in playbook.options or options.handover):
         raise UserError(dry_run.UNSUPPORTED)
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
-        settings.reject_unsupported_options(playbook, ["since"])
+        settings.reject_unsupported_options(playbook, ["since", "checks"])
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     slices.validate_options(playbook, options, settings.extra_vars)
@@ -257,7 +256,7 @@ class Settings:
         """Raise UserError if -e sets one of these fields of Options although the playbook would ignore it."""
         for field in fields:
             if self.is_set_on_command_line(field) and field not in playbook.options:
-                supporting_playbooks = " and ".join(other.name for other in PLAYBOOKS if field in other.options)
+                supporting_playbooks = listed(["roles" if other.is_role else other.name for other in PLAYBOOKS if field in other.options])
                 raise UserError(f"{run_options.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
 
     def reject_empty(self, field: str) -> None:
@@ -316,7 +315,7 @@ class Settings:
                 files.append(path)
         return files
 
-    def criteria(self) -> Criteria:
+    def criteria(self, playbook: Playbook) -> Criteria:
         """Build the criteria for evaluating this run (thresholds, waivers, custom checks, ...) from its options and files.
 
         Criteria that are stored in an existing record are not taken into account.
@@ -327,7 +326,7 @@ class Settings:
             maintenance=self.maintenance(),
             checks=self.checks(),
             roles=layers_of_run(self._task_vars, self.options),
-            options=RecordedOptions(self.options.layers),
+            options=RecordedOptions(self.options.layers, self.options.checks if "checks" in playbook.options else []),
             threshold=self.options.fail_on,
             accept_incomplete=self.options.accept_incomplete,
             require=self.options.require,

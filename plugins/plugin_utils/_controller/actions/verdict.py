@@ -34,6 +34,8 @@ class ActionModule(BaseAction):
             UserError: If "planned" is false.
         """
         if not arguments.get("planned", True):
+            if refusal := self.refusal_of_strategy():
+                return self.on_error(refusal)
             raise errors.UserError("the role did not run on the first host of its play: choose its hosts with `hosts`, and not with `when`")
         outcome = load_outcome()
         if outcome.error:
@@ -76,7 +78,7 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
     Such a role can guard maintenance, so the host also fails if the other members of its redundancy groups cannot be relied on.
 
     Args:
-        arguments: "fail_on", "accept_incomplete" and "findings", and three mappings by redundancy group: "members" (hosts),
+        arguments: "fail_on", "accept_incomplete", "findings" and "gaps", and three mappings by redundancy group: "members" (hosts),
             "out_of_service" (hosts) and "unasked" (a message about members that were not collected from).
         crashes: One line for each internal error.
     """
@@ -88,6 +90,7 @@ def _role_verdict(arguments: Mapping[str, Any], crashes: list[str], host: str) -
         if failures:
             return {"failed": True, "msg": f"{_failure_message(failures[0], host)}{_and_more(failures)}"}
         refusals = [*_refusals_for_maintenance(host, arguments), *_refusals_for_uncollected(host, arguments)]
+        refusals += _refusals_for_selected_checks(host, arguments)
         if refusals:
             return {"failed": True, "msg": " ".join(refusals)}
     return {"msg": "nothing at or above the threshold"}
@@ -122,6 +125,14 @@ def _refusals_for_uncollected(host: str, arguments: Mapping[str, Any]) -> list[s
     members = arguments.get("members") or {}
     uncollected = arguments.get("unasked") or {}
     return [refusal for group, refusal in uncollected.items() if host in members.get(group, ())]
+
+
+def _refusals_for_selected_checks(host: str, arguments: Mapping[str, Any]) -> list[str]:
+    """Return a failure message for each gap of a run with midonet_checks that concerns this host, its groups or the whole fleet."""
+    if arguments.get("accept_incomplete"):
+        return []
+    relevant_hosts = {host, *_other_members(arguments.get("members") or {}, host)}
+    return [f"{gap['text']}." for gap in arguments.get("gaps", ()) if not gap["hosts"] or relevant_hosts.intersection(gap["hosts"])]
 
 
 def _failures_of(host: str, statuses: tuple[str, ...], arguments: Mapping[str, Any]) -> list[Mapping[str, Any]]:

@@ -13,7 +13,7 @@ checking and reporting.
 from __future__ import annotations
 
 from .declarations import EdgeError, read_edges
-from .edges import Edge, Edges, required_passing_checks, required_passing_values
+from .edges import Edge, Edges, possible_explainers, required_passing_checks, required_passing_values
 from .root_causes import RootCauses, find, symptom_lookup
 
 __all__ = [
@@ -22,6 +22,7 @@ __all__ = [
     "Edges",
     "RootCauses",
     "find",
+    "possible_explainers",
     "read_edges",
     "required_passing_checks",
     "required_passing_values",

@@ -57,6 +57,24 @@ class Edges(Struct, frozen=True, dict=True):
         return [condition for condition in conditions if isinstance(condition, HostCondition)]
 
 
+def possible_explainers(edges: Edges, effect: str) -> set[str]:
+    """Return the IDs of the checks whose results can turn a failure of the check `effect` into a symptom.
+
+    Besides the causes of edges, these are the checks that an edge consults, and those behind the links that root_causes.py adds itself.
+    """
+    traits = edges.traits
+    checks: set[str] = set()
+    if traits[effect].needs_network or traits[effect].shows_partition:
+        checks.update(traits.having("shows_partition"))
+    if traits[effect].from_log:
+        checks.update(traits.having("effect"))
+    for edge in edges:
+        if edge.effect == effect:
+            checks |= {edge.cause, traits[edge.cause].members_from, traits[effect].members_from}
+            checks.update(condition.check for condition in edge.on_cause + edge.on_effect if isinstance(condition, HostCondition))
+    return checks - {""}
+
+
 def required_passing_checks(edges: Edges, unevaluated: Collection[str]) -> set[str]:
     """Return the IDs of the checks whose passing findings the root cause analysis needs even if they never failed.
 

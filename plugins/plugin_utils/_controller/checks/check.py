@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from fnmatch import fnmatchcase
 from typing import Any
 
 from msgspec import Struct, field
@@ -62,6 +63,10 @@ class Check(Struct, frozen=True):
     def reads_fleet(self) -> bool:
         """Whether the check needs fleet facts: for its subjects, for its service's last logged error, or in an expression."""
         return self.has_fleet_subjects or bool(self.definition.log) or any(path.startswith("fleet.") for path in self.paths)
+
+    def matches(self, *patterns: str) -> bool:
+        """Return whether the check's ID matches one of these shell patterns."""
+        return any(fnmatchcase(self.id, pattern) for pattern in patterns)
 
     def applies_to(self, groups: Iterable[str]) -> bool:
         """Return whether the check applies to a host in these groups. A check without `groups` applies to all hosts."""

@@ -119,6 +119,12 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "verdict": _verdict(index, inputs, functions, unresponsive, tool_failed),
         "next": _next_steps(tool_failed, failed_causes, functions, unresponsive, inputs),
     }
+    if inputs.run.options.checks:
+        result["selection"] = {
+            "patterns": inputs.run.options.checks,
+            "checks": sorted(inputs.selected_checks),
+            "without_result": sorted(inputs.selected_checks - _checks_with(EVALUATED, index)),
+        }
     if inputs.details.custom_sections:
         result["own_checks"] = inputs.details.custom_sections
     return result
@@ -413,7 +419,9 @@ def _numbered_causes(causes: Iterable[Cause], inputs: DiagnosisInput, with_age: 
 def _command_after_fix(causes: Iterable[CauseEntry], inputs: DiagnosisInput) -> str:
     """Return the playbook command that verifies a fix, watching long enough for any intermittent cause to recur."""
     seconds = max(seconds_to_watch(cause, inputs.timeline, inputs.details) for cause in causes)
-    return rerun(inputs.connection_options, inputs.playbook_options, minutes_to_watch(seconds, inputs.run.turns))
+    selection = "" if seconds else inputs.selection_option  # only a watch with all checks can rule out an intermittent fault
+    options = f"{inputs.playbook_options} {selection}".strip()
+    return rerun(inputs.connection_options, options, minutes_to_watch(seconds, inputs.run.turns))
 
 
 def _urgency(cause: Cause, entry: NumberedCause) -> tuple[object, ...]:
@@ -474,8 +482,10 @@ def _unchecked_ports(inputs: DiagnosisInput, unknown: Iterable[Finding]) -> set[
     """Return the UUIDs of the VM ports that cannot be called healthy because a check's result is unknown.
 
     These are the ports that would be affected if the unknown findings were failures. A finding counts only if it is a suspected fault
-    (unsettled), or if new connections depend on its check.
+    (unsettled), or if new connections depend on its check. A run with midonet_checks calls no port healthy.
     """
+    if inputs.run.options.checks:
+        return set(inputs.impact.by_port)
     relevant = (finding for finding in unknown if finding.is_unsettled or "connections" in inputs.details[finding.check].needed_for)
     losses = inputs.impact.losses(replace(finding, status="fail") for finding in relevant)
     return {vm.port for loss in losses for vm in loss.vms}
@@ -703,7 +713,9 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     At most one unconfirmed failure is listed, and none that involves an unresponsive host, because that host is listed already. Cloud
     functions in an unknown state are listed only if there is no other reason.
     """
-    gaps = verdict.gaps(index.with_status("unknown"), inputs.role_by_needed_check, unresponsive, inputs.hosts)
+    needed = inputs.selected_checks.union(inputs.role_by_needed_check)
+    gaps = verdict.gaps(index.with_status("unknown"), needed, unresponsive, inputs.hosts)
+    gaps += _selection_gaps(index, inputs)
     if inputs.hosts_lacking_commands:
         gaps.insert(0, verdict.gap("other_layers", inputs.hosts_lacking_commands))
     if inputs.run.hosts_of_missing_slices:
@@ -725,6 +737,15 @@ def _gaps(index: _FindingIndex, inputs: DiagnosisInput, functions: Sequence[Func
     return gaps
 
 
+def _selection_gaps(index: _FindingIndex, inputs: DiagnosisInput) -> Iterator[NotChecked]:
+    """Yield a gap for each entry of midonet_checks whose checks applied nowhere. Unknown findings are gaps already."""
+    accounted_for = _checks_with(EVALUATED, index).union(finding.check for finding in index.with_status("unknown"))
+    for pattern, checks in inputs.checks_by_pattern.items():
+        is_for_other_role = inputs.run.playbook.is_role and not checks
+        if accounted_for.isdisjoint(checks) and not is_for_other_role:
+            yield verdict.gap("not_applicable", pattern=pattern)
+
+
 def _next_steps(
     tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], unresponsive: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
@@ -736,6 +757,9 @@ def _next_steps(
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
+    has_only_certain_causes = bool(causes) and all(cause["certainty"] != "possible" for cause in causes)
+    if inputs.run.options.checks and not inputs.run.playbook.is_role and not has_only_certain_causes:
+        steps.append({"why": t("next.all_checks"), "do": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
     if causes and not inputs.run.playbook.is_role:
         steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})
     for name in natural_order(unresponsive - inputs.hosts_not_awaited):

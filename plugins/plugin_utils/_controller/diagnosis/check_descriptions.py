@@ -59,6 +59,8 @@ def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
         suspect: An entry of the cause's `may_follow_from`. Its check either could not be evaluated, or failed but could not be
             linked to the cause.
     """
+    if not suspect["check"]:  # it stands for the checks that midonet_checks leaves out
+        return plain(suspect["reason"])
     was_evaluated = suspect["judged"]
     if not was_evaluated:
         return t("cause.unchecked", gap=not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"]))

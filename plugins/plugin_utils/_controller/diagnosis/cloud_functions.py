@@ -189,6 +189,8 @@ class Functions:
 
         One host is enough, except for external connectivity ("outside"), which must be seen on every serving gateway.
         """
+        if self._inputs.run.options.checks:  # an unselected check might show it broken
+            return None
         evidence_by_check = {
             check: means
             for check, means in self._checks_observing_traffic(function).items()
@@ -239,7 +241,7 @@ class Functions:
         return {check: shows[function] for check, shows in self._details.having("shows").items() if function in shows}
 
     def _assess_not_covered(self, function: Function) -> _Assessment | None:
-        """Assess a function that the cloud does not offer, or that the run lacks the layers or hosts to check.
+        """Assess a function that the cloud does not offer, or that the run lacks the layers, checks or hosts to verify.
 
         A missing server group makes the function "left_out" in a run limited to some hosts, and "unknown" in a full run.
 
@@ -249,6 +251,8 @@ class Functions:
         inputs = self._inputs
         if not self._impact.is_offered(function):
             return _Assessment("not_offered", t(f"function_absent.{function}"))
+        if inputs.run.options.checks:
+            return _Assessment("left_out", t("function_detail.selection"), fix=t("function_fix.selection"))
         checks_in_run = inputs.assertion_by_check.keys()
         skipped_roles = {role for check, role in self._needed_checks(function).items() if check not in checks_in_run} - {_OPTIONAL_ROLE}
         if skipped_roles:

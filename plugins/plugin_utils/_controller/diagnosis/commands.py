@@ -32,7 +32,7 @@ _MAX_COMMANDS = 3  # per cause
 _MAX_HOSTS_PER_COMMAND = 3
 # These values come from hosts and will be pasted into a shell.
 _SHELL_SAFE_WORD = re.compile(r"[A-Za-z0-9_/][A-Za-z0-9_./:@-]*")
-_PLAIN_VALUE = re.compile(r"[\w./:,@%+-]+")
+_PLAIN_VALUE = re.compile(r"[\w./:,@%+*-]+")
 _JINJA_MARKER = re.compile(r"\{[{%#]|#jinja2")
 _PLAYBOOK_COMMAND = re.compile(r"(ansible-playbook midonet\.diagnostics\.(?:repair|trace|connectivity))(?: -i INVENTORY)?(?= -e |`)")
 _SAFE_HOST_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import datetime
+import fnmatch
 import math
 from collections.abc import Collection, Mapping, Sequence
 
@@ -57,6 +58,7 @@ class DiagnosisInput(Struct, frozen=True):
         passing_hosts_by_check: For each check that can show a function working, the hosts on which it passed; "" is the fleet.
         connection_options: Ansible's connection options: inventory, user and privileges.
         playbook_options: The playbook options to repeat after a fix.
+        selection_option: The option that repeats midonet_checks. Without it, `playbook_options` run all checks.
         changes_source: A sentence about the source of `changes`, if they come from ZooKeeper's log.
         stale_topology_note: A note for the operator, if the VMs and changes come from a snapshot taken without a quorum.
         hosts_not_awaited: The unresponsive hosts that an interrupted run did not wait for.
@@ -85,6 +87,7 @@ class DiagnosisInput(Struct, frozen=True):
     passing_hosts_by_check: Mapping[str, Collection[str]] = field(default_factory=dict)
     connection_options: str = "-i INVENTORY"
     playbook_options: str = ""
+    selection_option: str = ""
     times: Times = field(default_factory=Times)
     timeline: Sequence[TimelineRow] = ()
     changes: Sequence[RecentChange] = ()
@@ -97,6 +100,16 @@ class DiagnosisInput(Struct, frozen=True):
     def unresponsive(self) -> set[str]:
         """The names of the hosts that returned no usable output."""
         return {host.name for host in self.hosts if not host.responded}
+
+    @property
+    def checks_by_pattern(self) -> dict[str, list[str]]:
+        """The IDs of this run's checks that each entry of midonet_checks selects."""
+        return {pattern: fnmatch.filter(self.assertion_by_check, pattern) for pattern in self.run.options.checks}
+
+    @property
+    def selected_checks(self) -> set[str]:
+        """The IDs of this run's checks that midonet_checks selects; empty without that option."""
+        return set[str]().union(*self.checks_by_pattern.values())
 
     @property
     def groups(self) -> set[str]:

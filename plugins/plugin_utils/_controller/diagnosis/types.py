@@ -120,7 +120,7 @@ class Counts(TypedDict):
 class PossibleCause(TypedDict):
     """A check that could not be evaluated, with the reason."""
 
-    check: Annotated[str, "ID of the check."]
+    check: Annotated[str, "ID of the check; empty for those that midonet_checks leaves out, which `because` names."]
     hosts: Annotated[list[str], "Where it could not be checked."]
     reason: Annotated[str, "Why it was not checked, or its message if it failed."]
     judged: Annotated[bool, "True if the check failed but could not be linked to this cause."]
@@ -324,7 +324,7 @@ class FunctionStatus(TypedDict):
     name: Annotated[Function, "Traffic between hosts, new connections, external connectivity, DHCP, metadata, or making changes."]
     state: Annotated[
         FunctionState,
-        "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers or hosts.",
+        "configured: all that it needs was checked, but no traffic showed it; left_out: by the run's layers, checks or hosts.",
     ]
     detail: Annotated[str, "The evidence that it works, the causes that break it, or why neither is known."]
     fix: Annotated[str, "How to find out whether it works; empty if that is known."]
@@ -389,7 +389,19 @@ class _WithEarlierCauses(TypedDict, total=False):
     earlier_causes: Annotated[list[EarlierCause], "What became of earlier causes; absent if there were none, or if all remain."]
 
 
-class Diagnosis(_WithOwnChecks, _WithEarlierCauses):
+class Selection(TypedDict):
+    """The checks of a partial run."""
+
+    patterns: Annotated[list[str], "The IDs and patterns in midonet_checks."]
+    checks: Annotated[list[str], "The IDs of the checks that they select."]
+    without_result: Annotated[list[str], "The selected checks that applied nowhere or could not run."]
+
+
+class _WithSelection(TypedDict, total=False):
+    selection: Annotated[Selection, "Present only in a partial run, whose verdict covers just the checks in midonet_checks."]
+
+
+class Diagnosis(_WithOwnChecks, _WithEarlierCauses, _WithSelection):
     """What is wrong in the fleet and why, what could not be checked, and how much was seen.
 
     Everything but `times` is the same each time the same record is analysed beside the same earlier one.

@@ -71,7 +71,7 @@ def gaps(
 
     Args:
         unknown: The findings of checks that could not be evaluated.
-        needed: The IDs of the checks that a cloud function needs.
+        needed: The IDs of the checks that a cloud function needs, or that midonet_checks selects.
         unresponsive: The hosts that returned no usable output.
         summaries: All hosts of the run.
 
@@ -134,7 +134,8 @@ def gap(kind: str, host_names: Collection[str] = (), **values: object) -> NotChe
 
     Args:
         kind: An AccessProblem, "root" (checks need root), "unconfirmed", "interrupted", "no_slice" (the hosts are in no slice of a sliced
-            run), "other_layers" (the hosts skipped needed commands) or "nothing" (no check was evaluated).
+            run), "other_layers" (the hosts skipped needed commands), "not_applicable" (selected checks applied nowhere) or "nothing"
+            (no check was evaluated).
         **values: Further values for the text's placeholders.
     """
     return {
@@ -169,6 +170,8 @@ def describe_function(function: FunctionStatus) -> str:
 def scope(run: Run) -> str:
     """Describe what the run skipped on purpose; empty for a full run."""
     parts = []
+    if run.options.checks:
+        parts.append(t("selection.scope", patterns=", ".join(run.options.checks)))
     if run.playbook.skips_second_round:
         parts.append(t("gap.smoke"))
     if run.slices:  # the fleet was collected in batches, not all at once
@@ -229,6 +232,9 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
         return "unknown", t("verdict.incomplete")
     if result == UNEXPLAINED:
         return "warn", t("verdict.unexplained", n=len(diagnosis["unexplained"]))
+    if selection := diagnosis.get("selection"):
+        without_result = len(selection["without_result"])
+        return "pass", t("selection.healthy", n=len(selection["checks"]) - without_result, others=without_result)
     return "pass", t("verdict.healthy")
 
 

@@ -89,6 +89,7 @@ class RecordedOptions(Struct, frozen=True):
     """The options that the verdict mentions."""
 
     layers: list[str] = []
+    checks: list[str] = []  # the IDs and patterns in midonet_checks
 
 
 class Criteria(Struct):

@@ -84,17 +84,24 @@ _NOT_FOR_REPAIR = (
 DRY_RUN = Playbook("plan", becomes_latest=False)
 
 PLAYBOOKS = (
-    Playbook("troubleshoot", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, shows_early_causes=True),
-    Playbook("smoke", options=("connectivity", "wait", "dry_run"), collects=True, shows_progress=True, skips_second_round=True),
+    Playbook(
+        "troubleshoot",
+        options=("connectivity", "minutes", "dry_run", "checks"),
+        collects=True,
+        shows_progress=True,
+        shows_early_causes=True,
+    ),
+    Playbook("smoke", options=("connectivity", "wait", "dry_run", "checks"), collects=True, shows_progress=True, skips_second_round=True),
     Playbook("watch", options=("connectivity", "minutes", "dry_run"), collects=True, shows_progress=True, watches=True),
-    Playbook("analyse", is_offline=True),
+    Playbook("analyse", options=("checks",), is_offline=True),
+    Playbook("list_checks", options=("checks",), is_offline=True),
     Playbook("report", is_offline=True),
     Playbook(
         "repair", options=("repair", "object"), diagnoses=False, shows_progress=True, becomes_latest=False, skipped_commands=_NOT_FOR_REPAIR
     ),
     Playbook("compare", options=("since",), reads_only_topology=True, becomes_latest=False),
     DRY_RUN,
-    Playbook("role", is_role=True),
+    Playbook("role", options=("checks",), is_role=True),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
     Playbook(
         "gather",
@@ -122,7 +129,7 @@ PLAYBOOKS = (
 
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
-RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run")
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks")
 
 
 def playbook_named(kind: str) -> Playbook:

@@ -7,6 +7,7 @@ Start with playbooks.py, which lists each playbook's stages in order. The stages
 pipeline.py leads from a record to its reports, through these modules:
 
 - check_config: the checks, thresholds and waivers that apply to the record
+- selection: the checks that midonet_checks selects
 - facts: the hosts' facts, and the overview of them that the diagnosis needs
 - check_results: each role's findings, cached in the record under the keys from cache_keys
 - confirmation: further rounds of collection, which confirm that two sources really disagree

@@ -52,6 +52,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
         today: The day of the run, against which waivers expire.
         findings_key: A cache key that changes with this configuration or the facts.
         facts_key: A cache key that changes with the facts.
+        unselected: The IDs of the checks that midonet_checks leaves out.
     """
 
     checks: Sequence[Check]
@@ -63,6 +64,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
     today: datetime.date
     findings_key: str
     facts_key: str
+    unselected: frozenset[str] = frozenset()
 
     @classmethod
     def of(cls, record: Record) -> CheckConfig:
@@ -96,12 +98,13 @@ class CheckConfig(Struct, frozen=True, dict=True):
             known_messages(),
             str(texts.catalogue()),
             run.checks,
+            run.options.checks,
             run.waivers,
             maintenance,
             thresholds,
             str(today),
         )
-        checks, edges = record.memo("checks", run.checks, lambda: _checks_for(record))
+        checks, edges = record.memo("checks", run.checks, lambda: with_stored_checks(run.checks, str(record.path)))
         operator_checks = checks[len(collection_checks()) :]
         return cls(
             checks=_assigned_to_roles(_applicable(checks, record), record),
@@ -113,6 +116,7 @@ class CheckConfig(Struct, frozen=True, dict=True):
             today=today,
             findings_key=cache_keys.findings_key(inputs),
             facts_key=facts_key,
+            unselected=_unselected(checks, run.options.checks),
         )
 
     def is_in_maintenance(self, host: str) -> bool:
@@ -155,8 +159,8 @@ class CheckConfig(Struct, frozen=True, dict=True):
         return replace(self, checks=quick_checks)
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
-        """Return the checks that these roles evaluate, in the order of the roles."""
-        return [check for role in wanted_roles for check in self.checks if role_of(check) == role]
+        """Return the selected checks that these roles evaluate, in the order of the roles."""
+        return [check for role in wanted_roles for check in self.checks if role_of(check) == role and check.id not in self.unselected]
 
 
 @lru_cache(maxsize=1)
@@ -237,20 +241,20 @@ def day_of(record: Record) -> datetime.date:
         return datetime.datetime.now(datetime.timezone.utc).date()
 
 
-def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
-    """Load the collection's checks plus the operator's checks stored in the manifest, and return them with their edges.
+def with_stored_checks(files: Sequence[Mapping[str, Any]], source: str) -> tuple[Sequence[Check], causes.Edges]:
+    """Load the collection's checks plus the operator's check files as a manifest stores them, and return them with their edges.
 
     The loader reads only files, so the stored checks are written to a temporary directory first.
 
     Raises:
-        CheckError: The stored checks are invalid.
+        CheckError: The stored checks are invalid. The message names their `source`.
     """
-    if not record.run.checks:
+    if not files:
         return with_own_checks([])
 
     with tempfile.TemporaryDirectory() as directory:
         paths = []
-        for number, entry in enumerate(record.run.checks, start=1):
+        for number, entry in enumerate(files, start=1):
             content = dict(entry)
             name = str(content.pop("file", None) or "checks.yml")
             path = Path(directory) / f"{number}-{safe_name(name)}"
@@ -260,7 +264,14 @@ def _checks_for(record: Record) -> tuple[Sequence[Check], causes.Edges]:
             return with_own_checks(paths)
         except FileError as error:
             message = str(error).replace(f"{directory}/", "")
-            raise CheckError(f"{record.path}: its own checks cannot be used; analyse it with midonet_rules=ours: {message}") from None
+            raise CheckError(f"{source}: its own checks cannot be used; analyse it with midonet_rules=ours: {message}") from None
+
+
+def _unselected(checks: Sequence[Check], patterns: Sequence[str]) -> frozenset[str]:
+    """Return the IDs of the checks that the patterns leave out. As with layers, the checks about the run itself are always evaluated."""
+    if not patterns:
+        return frozenset()
+    return frozenset(check.id for check in checks if check.role != _REPORT_ROLE and not check.matches(*patterns))
 
 
 def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:

@@ -26,6 +26,7 @@ from ..topology.model import group_by
 from .check_config import CheckConfig, collection_checks, unneeded_commands
 from .facts import HostOverview
 from .firewall_diff import with_firewall_differences
+from .selection import with_unselected_suspect
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
@@ -170,6 +171,8 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
+    if run.options.checks:
+        root_causes = [with_unselected_suspect(cause, check_config.edges, results.assertion_by_check) for cause in root_causes]
     suppression = _build_suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
@@ -202,8 +205,18 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         scope=scope(run),
         connection_options=login,
         playbook_options=options,
+        selection_option=_selection_option(record),
         times=times(run.started, run.finished),
     )
+
+
+def _selection_option(record: Record) -> str:
+    """Return the option that repeats the run's midonet_checks, or "" if it had none or a later analysis has replaced it."""
+    patterns = record.run.options.checks
+    if not patterns or patterns != record.original_run.options.checks:
+        return ""
+    _login, option = format_run_options({"midonet_checks": ",".join(patterns)})
+    return option
 
 
 def _needed_checks(check_config: CheckConfig, impact: Impact) -> dict[str, str]:
@@ -238,6 +251,8 @@ def command_line(record: Record) -> dict[str, Any]:
         return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
 
     options = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
+    if record.original_run.options.checks and "midonet_checks" not in record.run.given:
+        options["midonet_checks"] = []  # overrides the inventory's selection
     if "record_dir" in record.run.judged_by:
         options["midonet_record_dir"] = record.run.judged_by["record_dir"]
     inventories = options.get("inventory")

@@ -169,7 +169,7 @@ def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
     """Load a record's run; return None if it is unfinished, has no comparable diagnosis, or was limited to a different scope.
 
     Args:
-        scope: The text that describes the hosts and layers to which the current run is limited; "" if it is not.
+        scope: The text that describes the hosts, layers and checks to which the current run is limited; "" if it is not.
 
     Raises:
         RecordError: The manifest's playbook or finish time is empty. An unfinished run has the finish time None instead.
@@ -179,7 +179,7 @@ def _read_comparable_run(record: Record, scope: str) -> DiagnosedRun | None:
     if not record.run.kind or not record.run.finished:
         raise RecordError(f"{record.path} has a damaged manifest")
     diagnosis = record.read_json("diagnosis.json")
-    is_partial = record.run.left_out or set(roles_of(record)) != set(roles())
+    is_partial = record.run.left_out or record.run.options.checks or set(roles_of(record)) != set(roles())
     has_same_scope = bool(scope) and diagnosis["verdict"]["scope"] == scope
     return None if is_partial and not has_same_scope else DiagnosedRun(record, diagnosis)
 

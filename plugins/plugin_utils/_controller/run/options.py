@@ -244,6 +244,7 @@ class Options(CommandOptions, frozen=True):
     accept_neutron_changes: _Switch = False  # compare accepts changed connections that a change in Neutron explains
     require: Annotated[list[Function], _parse_list, Meta(description="a list of the functions")] = []  # these must be seen working
     layers: Annotated[list[_Layer], _parse_list, Meta(description="a list of the layers")] = []  # check only these; all by default
+    checks: _Names = []  # evaluate only these, by ID or a pattern such as bgp.*; all by default
     maintenance: _Names = []  # hosts that are out of service on purpose: names, groups, or patterns such as rack3-*
     waivers: _Path = ""  # a file of accepted findings, each with a reason and an expiry date
     check_paths: _Paths = []  # files or directories with the operator's own checks

@@ -104,6 +104,7 @@ STAGES: dict[str, Sequence[Stage]] = {
 # If the options name existing records, no host is contacted.
 OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "analyse": (records.reopen, analyse.analyse),
+    "list_checks": (check.list_checks,),
     "report": (records.open_unchanged, report.diagnose),  # the role
     "locate": (records.reopen, vms.show_status),
     "trace": (records.reopen, vms.show_trace),

@@ -165,6 +165,8 @@ class PreviousCauses:
     def _watch_gaps(self, cause: EarlierCause) -> Iterator[str]:
         """Yield the reasons why this run's watch cannot rule out an intermittent cause: it was too short, or took too few samples."""
         run = self._record.run
+        if run.options.checks:  # a watch may notice the same fault with another check
+            yield t("unchecked.partial_watch")
         if run.watch_s < cause["watch_s"]:
             yield t("unchecked.short_watch", minutes=minutes_to_watch(cause["watch_s"], run.turns))
         hosts = _hosts_involved(cause).intersection(cause["hosts"]) or self._record.hosts()

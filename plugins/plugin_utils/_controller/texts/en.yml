@@ -279,6 +279,7 @@ function_detail:
   except_idle: ["except on {hosts}, where no VM depends on it", "{detail}"]
   waived: ["{detail}; {n:failure} waived", "{detail}"]
   layers: "it needs more layers: {layers}"
+  selection: this run has only some of the checks
   no_hosts: no host of this run provides it
   one_host: this run has only one agent
   no_servers: this run has no host of the group {group}
@@ -301,6 +302,7 @@ function_fix:
   dhcp: *test
   metadata: request http://169.254.169.254/latest/meta-data/ from a VM; no run does that
   changes: *test
+  selection: run again without midonet_checks
   no_servers: add the hosts of the group {group} to the inventory and the run
   unknown: look up the failed command under "Not checked" in the report, correct it and run again
 
@@ -365,6 +367,8 @@ gap:
   interrupted_fix: run again and let it finish
   other_layers: only some layers were collected from {hosts}
   other_layers_fix: run again with all layers
+  not_applicable: "{pattern} applies to nothing in this run, so it was not checked"
+  not_applicable_fix: add the hosts or the test that it needs; the playbook list_checks shows its conditions
   nothing: no check produced a result
   nothing_fix: check the inventory, the record and the selected layers
   no_agent: No MidoNet agent is installed on {hosts}, so MidoNet was not checked there
@@ -382,6 +386,7 @@ gap:
   path: "{n:host} not queried by trace or locate"
 
 next:
+  all_checks: to run all checks
   bug: an internal error occurred
   bug_do: please report the lines under tool_errors
   after_fix: after each fix
@@ -486,6 +491,7 @@ unchecked:
   no_check: this run leaves out the check {check}
   threshold: the threshold {name} has changed
   short_watch: needs a watch with -e midonet_minutes={minutes}
+  partial_watch: needs a watch with all checks
   broken_watch: the watch sampled only {seconds} s
   waived: it is waived
   unconfirmed: its check has an unconfirmed result
@@ -1225,7 +1231,38 @@ tool:
   would: '{host}: would {action}'
   ping: ping the other hosts on the path, to measure loss and MTU
 
+# A run with midonet_checks.
+selection:
+  scope: "partial run: only {patterns}"
+  healthy:
+    - "Partial run: {n:selected check} found no fault; {others:other} did not apply."
+    - "Partial run: {n:selected check} found no fault."
+  without_result: "no result from {checks}"
+  suspect: "may be a symptom: this partial run leaves out {n:check} that could explain it"
+  because: "The results of {checks} could explain it."
+  no_match:
+    - "midonet_checks: no check matches {pattern} (did you mean {similar}?). The playbook midonet.diagnostics.list_checks lists them."
+    - "midonet_checks: no check matches {pattern}. The playbook midonet.diagnostics.list_checks lists them."
+  other_layer: "midonet_checks: {pattern} belongs to {layers}, which is not among the layers of this run"
+  no_test: "the connectivity test would not be evaluated: add connectivity.* to midonet_checks"
+
+check_list:
+  where: applies if
+  skip_when: skipped if
+  unknown_when: unknown if
+  fails_when: fails if
+  warns_when: warns if
+  info_when: info if
+  threshold: threshold
+  fix: ["fix ({status})", fix]
+  conditional: ["If {condition}: {text}", "{text}"]
+  computed_fix: The diagnosis gives a fix for the case at hand.
+  braces: Names in braces stand for a finding's values. A finding gets the first fix that applies.
+  footer: "{n:check}, each with its highest severity. For the details of one, use -e midonet_checks=ID."
+
 guard:
+  strategy: >-
+    this role cannot run with the strategy {strategy}, because it checks all of its hosts together: set `strategy: linear` on its play
   other_check: '{check} was not run: it belongs to the role {role}'
   uncollected: "Not collected: {hosts}. Nothing shows that the rest of the group {group} works. Add them to the inventory's group, the play's `hosts`
     and any --limit, and use `serial` to go one host at a time. To go ahead without them, set midonet_accept_incomplete=true."

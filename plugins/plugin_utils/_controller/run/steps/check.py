@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Summarise the findings of each layer, or of a role that is used alone."""
+"""List the checks, and summarise the findings of each layer, or of a role that is used alone."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from ...diagnosis.types import Diagnosis
 from ...model import Finding
 from ...record.commands import with_labels
 from ...record.findings import CheckResults
+from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
-from .. import layers, pipeline
+from .. import layers, pipeline, selection
 from ..check_config import CheckConfig, collection_checks, roles_of
 from ..jobs import LAYER_PLAYS, Step
 from ..state import Invocation, RunState
@@ -42,6 +43,31 @@ def show_role(run: RunState) -> None:
         run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured))
     run.outcome.tool_errors += diagnosis["tool_errors"]
     run.outcome.guard = _verdict_input(run, role, _causes_first(results.reported(), diagnosis))
+    if "selection" in diagnosis:
+        _report_selection(run, diagnosis)
+
+
+def _report_selection(run: RunState, diagnosis: Diagnosis) -> None:
+    """Print which checks midonet_checks has selected in a role, and pass those without a result on to the `verdict` task."""
+    selected = diagnosis["selection"]
+    gaps = diagnosis["verdict"]["not_checked"]
+    run.outcome.guard["gaps"] = gaps
+    run.note(t("selection.scope", patterns=", ".join(selected["checks"])))
+    if selected["without_result"]:
+        run.note(t("selection.without_result", checks=", ".join(selected["without_result"])))
+    for gap in gaps:
+        run.note(plain.plain(gap["text"]))
+
+
+def list_checks(run: RunState) -> None:
+    """Print a line for each selected check, or all details if there is only one."""
+    invocation = run.invocation
+    checks = selection.selected_checks(invocation, invocation.criteria)
+    if len(checks) == 1:
+        run.say(check_list.details(checks[0], invocation.criteria.limits, invocation.width, invocation.is_coloured))
+    else:
+        run.say(check_list.table(checks, invocation.width, invocation.is_coloured))
+    run.outcome.fails = False
 
 
 def _verdict_input(run: RunState, role: str, findings: Iterable[Finding]) -> dict[str, Any]:

@@ -36,7 +36,7 @@ from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
-from .. import layers, loaders, nova_lookup, topology_readers
+from .. import layers, loaders, nova_lookup, selection, topology_readers
 from .. import options as run_options
 from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
@@ -70,6 +70,7 @@ def create(run: RunState) -> None:
     invocation, options = run.invocation, run.options
     if invocation.playbook.vm_options:
         run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
+    selection.validate(invocation, invocation.criteria)
     commands = loaders.commands_of_run(options)
     manifest = _manifest(invocation)
     record = Record.create(_new_path(run, len(manifest["hosts"])), manifest)
@@ -105,7 +106,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "finished": None,
         "given": invocation.given,
         "question": options.question_variables(playbook),
-        "options": {"layers": options.layers, "host_deadline": options.host_deadline},
+        "options": {**structs.asdict(criteria.options), "host_deadline": options.host_deadline},
         "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
         "hosts": hosts,
         "left_out": len(invocation.left_out(invocation.hosts)),
@@ -230,10 +231,13 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.maintenance = criteria.maintenance or recorded.maintenance
         criteria.checks = criteria.checks or recorded.checks
+        if "checks" in run.invocation.playbook.options and not criteria.options.checks:
+            criteria.options = structs.replace(criteria.options, checks=recorded.options.checks)
     selects_all_layers = criteria.roles == list(layers.ROLES)  # the default
     if selects_all_layers and (run.options.rules == "record" or _has_only_its_layers(record)):
         criteria.roles = recorded.roles
-        criteria.options = recorded.options
+        criteria.options = structs.replace(criteria.options, layers=recorded.options.layers)
+    selection.validate(run.invocation, criteria)
     if differences:
         run.note(note_prefix + note)
     return criteria

@@ -1,0 +1,83 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Limit a run to the checks that midonet_checks selects.
+
+The selection narrows the layers' checks, and not what is collected, so a later analysis of the record can evaluate the others.
+"""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Collection, Sequence
+from fnmatch import fnmatchcase
+
+from msgspec.structs import replace
+
+from .. import causes
+from ..checks import Check
+from ..model import Cause, Finding, PossibleCause, Subject
+from ..record.manifest import Criteria
+from ..texts import t
+from ..texts.plain import listed
+from .check_config import role_of, roles, with_stored_checks
+from .errors import UserError
+from .state import Invocation
+
+_MAX_SUGGESTIONS = 3
+
+
+def selected_checks(invocation: Invocation, criteria: Criteria) -> list[Check]:
+    """Return the checks that the criteria select, including the operator's own.
+
+    Raises:
+        UserError: A pattern matches no check that the run could evaluate. A role that is used alone leaves the patterns of other roles to
+            them, but needs at least one check of its own.
+    """
+    known, _edges = with_stored_checks(criteria.checks, "the record")
+    in_layers = [check for check in known if check.role in (criteria.roles or roles()) or check.role not in roles()]
+    patterns = criteria.options.checks
+    if not patterns:
+        return in_layers
+    selected = [check for check in in_layers if check.matches(*patterns)]
+    for pattern in patterns:
+        owners = sorted({role_of(check) for check in known if check.matches(pattern)})
+        if not owners:
+            raise UserError(t("selection.no_match", pattern=pattern, similar=", ".join(_suggestions(pattern, known))))
+        is_left_to_other_role = invocation.playbook.is_role and bool(selected)
+        if not is_left_to_other_role and not any(check.matches(pattern) for check in selected):
+            raise UserError(t("selection.other_layer", pattern=pattern, layers=listed(owners)))
+    if invocation.tests_connectivity and not any(check.role == "connectivity" for check in selected):
+        raise UserError(t("selection.no_test"))
+    return selected
+
+
+def validate(invocation: Invocation, criteria: Criteria) -> None:
+    """Raise UserError if midonet_checks is set and selected_checks() rejects it."""
+    if criteria.options.checks:
+        selected_checks(invocation, criteria)
+
+
+def _suggestions(pattern: str, known: Sequence[Check]) -> list[str]:
+    """Return a wider pattern that has a match, or else the most similar IDs and layer patterns."""
+    check_ids = [check.id for check in known]
+    stem = pattern.lower().strip(".*")
+    for wider in (stem, f"{stem}.*", f"*{stem}*"):
+        if any(fnmatchcase(check_id, wider) for check_id in check_ids):
+            return [wider]
+    layer_patterns = sorted({check_id.partition(".")[0] + ".*" for check_id in check_ids})
+    return difflib.get_close_matches(pattern.lower(), [*check_ids, *layer_patterns], n=_MAX_SUGGESTIONS)
+
+
+def with_unselected_suspect(cause: Cause, edges: causes.Edges, evaluated: Collection[str]) -> Cause:
+    """Mark a cause as only possible if a check that was not `evaluated` could have explained it.
+
+    Dozens of checks may qualify, and nothing favours any of them, so a single suspect without a check ID stands for all.
+    """
+    root_checks = {root.check for root in cause.findings}
+    explainers = {explainer for check in root_checks for explainer in causes.possible_explainers(edges, check)}
+    unselected = sorted(explainers.difference(evaluated))
+    if not unselected:
+        return cause
+    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=t("selection.suspect", n=len(unselected)))
+    suspect = PossibleCause(finding, t("selection.because", checks=listed(unselected)))
+    return replace(cause, certainty="possible", suspects=(*cause.suspects, suspect))

@@ -1,0 +1,108 @@
+"""Listing the checks, and running some of them. In the replayed fleet, a full disk has stopped the ZooKeeper server zk2."""
+
+import json
+import shlex
+
+import pytest
+
+from .runner import ROOT
+
+DEMO = ("-i", str(ROOT / "tests/inventories/demo"))
+SITE = ("-e", f"midonet_check_paths={ROOT}/docs/examples/rules/site-checks.yml")
+
+
+def last_diagnosis(runner):
+    return json.loads((runner.records()[-1] / "diagnosis.json").read_text())
+
+
+def select(runner, patterns, *arguments):
+    """Run smoke on the ZooKeeper servers, and return its result and diagnosis."""
+    ended = runner.run("ansible-playbook", "smoke", *DEMO, "--limit", "zookeeper", "-e", f"midonet_checks={patterns}", *arguments)
+    assert ended.code in (0, 2), ended.output
+    return ended, last_diagnosis(runner)
+
+
+@pytest.mark.representative
+def test_the_list_needs_no_inventory_and_has_site_checks(ansible):
+    ended = ansible.run("ansible-playbook", "midonet.diagnostics.list_checks", *SITE, "-e", "midonet_checks=*mtu*")
+    assert (ended.code, ansible.records()) == (0, [])
+    assert "site.mtu fail The tunnel interface supports jumbo frames." in " ".join(ended.output.split())
+    assert "underlay.mtu.path" in ended.output and "site.backup" not in ended.output
+
+
+def test_one_check_is_shown_with_the_thresholds_in_effect(in_process):
+    output = in_process.read_record("list_checks", {"midonet_checks": "zookeeper.disk", "zookeeper_disk_fail_ratio": 0.9}).output
+    for expected in ("zookeeper_disk_fail_ratio = 0.9\n", "df -h {name}", "Free space on {mount}"):
+        assert expected in output
+
+
+@pytest.mark.parametrize(
+    ("playbook", "variables", "said"),
+    [
+        ("troubleshoot", {"midonet_checks": "bgp.*,zookeeper.dsk"}, "no check matches zookeeper.dsk (did you mean zookeeper.disk"),
+        ("list_checks", {"midonet_checks": "bgp"}, "did you mean bgp.*?"),
+        ("smoke", {"midonet_checks": "bgp.*", "midonet_layers": "agent"}, "not among the layers"),
+        ("connectivity", {"midonet_checks": "bgp.*"}, "add connectivity.*"),
+        ("repair", {"midonet_checks": "bgp.*"}, "midonet_checks only works with"),
+        ("compare", {"midonet_checks": "bgp.*"}, "midonet_checks only works with"),
+    ],
+)
+def test_an_unusable_selection_is_refused(in_process, playbook, variables, said):
+    assert said in in_process.refusal(playbook, variables)
+
+
+def test_a_role_without_a_selected_check_is_refused(in_process):
+    assert "belongs to bgp" in in_process.refusal("role", {"midonet_checks": "bgp.*"}, role="zookeeper")
+
+
+def test_a_pass_is_partial_and_shows_no_function_working(in_process):
+    ended = in_process.run("ansible-playbook", "smoke", *DEMO, *SITE, "-e", "midonet_checks=agent.connections.*,zookeeper.process")
+    diagnosis = last_diagnosis(in_process)
+    assert ended.code == 0 and "partial run" in ended.lines[-1], ended.output
+    assert "Partial run: " in (in_process.records()[-1] / "report.html").read_text()
+    assert [check for check in diagnosis["asserts"] if not check.startswith("meta.")] == diagnosis["selection"]["checks"]
+    assert {function["state"] for function in diagnosis["functions"]} - {"not_offered"} == {"left_out"}
+    assert "fine" not in diagnosis["vms"]
+
+
+@pytest.mark.parametrize("check", ["bgp.neigh", "underlay.resource.disk"])
+def test_a_check_that_applies_nowhere_or_cannot_run_does_not_pass(in_process, check):
+    ended, diagnosis = select(in_process, f"zookeeper.process,{check}", "-e", "midonet_skip_evidence=underlay.filesystems")
+    assert (ended.code, diagnosis["verdict"]["outcome"]) == (2, "incomplete")
+    assert diagnosis["selection"]["without_result"] == [check]
+
+
+def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_process):
+    ended, diagnosis = select(in_process, "zookeeper.serv*")
+    [cause] = diagnosis["causes"]
+    assert cause["certainty"] == "possible" and "zookeeper.disk" in cause["may_follow_from"][-1]["because"]
+    assert "may be a symptom" in ended.output and "partial run" in ended.lines[-1]
+    assert cause["confirm"][0].endswith(" -e 'midonet_checks=zookeeper.serv*'")
+    in_process.run(*shlex.split(diagnosis["next"][0]["do"]))
+    [cause] = last_diagnosis(in_process)["causes"]
+    assert (cause["findings"][0]["check"], cause["is_new"]) == ("zookeeper.disk", False)
+
+
+@pytest.mark.slow
+def test_an_unselected_fault_is_neither_fixed_nor_new(in_process):
+    select(in_process, "")
+    _ended, diagnosis = select(in_process, "zookeeper.process")
+    assert {cause["outcome"] for cause in diagnosis["earlier_causes"]} == {"unchecked"}
+    full, partial = map(str, in_process.records())
+    assert in_process.read_record("compare", {"midonet_before": partial, "midonet_after": full, "midonet_rules": "record"}).code != 4
+    causes = json.loads((in_process.records()[0] / "comparison.json").read_text())["causes"]
+    assert causes["still"] and not causes["new"]
+    assert in_process.read_record("analyse", {"midonet_record": partial}).code == 2
+    assert in_process.read_record("analyse", {"midonet_record": partial, "midonet_rules": "record"}).code == 0
+    assert in_process.read_record("analyse", {"midonet_record": full, "midonet_checks": "zookeeper.process"}).code == 0
+
+
+def test_a_role_guards_with_its_selected_checks_only(ansible):
+    def guard(patterns):
+        role = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "midonet_checks": patterns}
+        return {"hosts": "zookeeper", "gather_facts": False, "roles": [role]}
+
+    (ansible.path / "guard.yml").write_text(json.dumps([guard("zookeeper.process,bgp.*"), guard("zookeeper.watch.*")]))
+    ended = ansible.run("ansible-playbook", "guard.yml", *DEMO)
+    assert "partial run: only zookeeper.process\n" in ended.output
+    assert ended.code == 2 and "zookeeper.watch.* applies to nothing" in ended.lines[-1], ended.output
