@@ -46,6 +46,7 @@ from ..plugin_utils._controller.actions.requirements import exit_if_packages_are
 
 if not missing_packages():
     with cached_bytecode():
+        from ..plugin_utils._controller.actions.current_run import is_lockstep
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
         from ..plugin_utils._controller.report import tables
@@ -92,7 +93,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._main_pid = os.getpid()
         self._ansible_sigint_handler: Any = None  # kept while ours is installed
         self._ad_hoc_callback: Any = None  # for the ansible command, the callback that it would use without ours
-        self._results_by_table: dict[tables.Table, dict[str, tables.Result]] = {}
+        self._results_by_table: dict[tuple[str, tables.Table], dict[str, tables.Result]] = {}  # by task ID and table
+        self._is_lockstep = True
         self._output_directories: set[str] = set()
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
@@ -102,8 +104,9 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             self._ad_hoc_callback.set_options()
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
-        """Print the tables of the previous task, whose results are now complete."""
-        self._show_tables()
+        """Print the tables of the previous task. With a strategy such as free, its results are only complete when the play ends."""
+        if self._is_lockstep:
+            self._show_tables()
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Report a skipped host, but only for an ad hoc command."""
@@ -118,6 +121,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def v2_playbook_on_play_start(self, play: Any) -> None:
         """Print the tables of the previous play's last task."""
         self._show_tables()
+        self._is_lockstep = is_lockstep(play.strategy)
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         """Print any pending tables and round summary in place of Ansible's recap."""
@@ -154,14 +158,14 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if table is None or task.args.get("query") or self._display.verbosity:
             return False
         self._handle_warnings(data)
-        self._results_by_table.setdefault(table, {})[host] = data
+        self._results_by_table.setdefault((task._uuid, table), {})[host] = data
         if task.args.get("dest"):
             self._output_directories.add(plain(task.args["dest"]))
         return True
 
     def _show_tables(self) -> None:
         """Print the saved *_info results as tables, with the directories that the task wrote to, and clear them."""
-        for table, results in self._results_by_table.items():
+        for (_task, table), results in self._results_by_table.items():
             self._print(tables.render(table, results))
             for directory in sorted(self._output_directories):
                 self._print(t("table.files", directory=directory))

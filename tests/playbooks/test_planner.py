@@ -164,3 +164,10 @@ def test_a_role_that_cannot_run_once_for_its_hosts_does_not_pass(ansible, condit
     ended = ansible.run("ansible-playbook", "guard.yml", "-i", str(ROOT / "tests/inventories/demo"), ANSIBLE_STDOUT_CALLBACK="default")
     assert ended.code == 2 and said in ended.output, ended.output
     assert ("Run the host's job" in ended.output) == (strategy == "linear")
+
+
+def test_an_info_task_prints_one_table_if_hosts_do_not_wait_for_each_other(ansible):
+    play = {"hosts": "zookeeper", "gather_facts": False, "strategy": "host_pinned", "tasks": [{"midonet.diagnostics.zookeeper_info": {}}]}
+    (ansible.path / "info.yml").write_text(json.dumps([play]))
+    ended = ansible.run("ansible-playbook", "info.yml", "-i", str(ROOT / "tests/inventories/demo"), "--forks", "1")
+    assert (ended.code, ended.output.count("followers synced")) == (0, 1), ended.output

@@ -56,7 +56,8 @@ def test_a_role_without_a_selected_check_is_refused(in_process):
 
 
 def test_a_pass_is_partial_and_shows_no_function_working(in_process):
-    ended = in_process.run("ansible-playbook", "smoke", *DEMO, *SITE, "-e", "midonet_checks=agent.connections.*,zookeeper.process")
+    healthy = ("-i", str(ROOT / "tests/inventories/demo-healthy"))
+    ended = in_process.run("ansible-playbook", "troubleshoot", *healthy, *SITE, "-e", "midonet_checks=overlay.*")
     diagnosis = last_diagnosis(in_process)
     assert ended.code == 0 and "partial run" in ended.lines[-1], ended.output
     assert "Partial run: " in (in_process.records()[-1] / "report.html").read_text()
@@ -73,11 +74,11 @@ def test_a_check_that_applies_nowhere_or_cannot_run_does_not_pass(in_process, ch
 
 
 def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_process):
-    ended, diagnosis = select(in_process, "zookeeper.serv*")
+    ended, diagnosis = select(in_process, "zookeeper.mod*")
     [cause] = diagnosis["causes"]
     assert cause["certainty"] == "possible" and "zookeeper.disk" in cause["may_follow_from"][-1]["because"]
     assert "may be a symptom" in ended.output and "partial run" in ended.lines[-1]
-    assert cause["confirm"][0].endswith(" -e 'midonet_checks=zookeeper.serv*'")
+    assert cause["confirm"][0].endswith(" -e 'midonet_checks=zookeeper.mod*'")
     in_process.run(*shlex.split(diagnosis["next"][0]["do"]))
     [cause] = last_diagnosis(in_process)["causes"]
     assert (cause["findings"][0]["check"], cause["is_new"]) == ("zookeeper.disk", False)
@@ -99,7 +100,7 @@ def test_an_unselected_fault_is_neither_fixed_nor_new(in_process):
 
 def test_a_role_guards_with_its_selected_checks_only(ansible):
     def guard(patterns):
-        role = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "midonet_checks": patterns}
+        role = {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail", "vars": {"midonet_checks": patterns}}
         return {"hosts": "zookeeper", "gather_facts": False, "roles": [role]}
 
     (ansible.path / "guard.yml").write_text(json.dumps([guard("zookeeper.process,bgp.*"), guard("zookeeper.watch.*")]))
