@@ -56,7 +56,7 @@ def test_a_role_without_a_selected_check_is_refused(in_process):
 
 
 def test_a_pass_is_partial_and_shows_no_function_working(in_process):
-    healthy = ("-i", str(ROOT / "tests/inventories/demo-healthy"))
+    healthy = (*DEMO, "-e", f"midonet_replay={ROOT}/tests/inventories/demo-healthy")
     ended = in_process.run("ansible-playbook", "troubleshoot", *healthy, *SITE, "-e", "midonet_checks=overlay.*")
     diagnosis = last_diagnosis(in_process)
     assert ended.code == 0 and "partial run" in ended.lines[-1], ended.output

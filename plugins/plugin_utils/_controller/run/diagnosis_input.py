@@ -172,7 +172,7 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
 
     run = record.run
     if run.options.checks:
-        root_causes = [with_unselected_suspect(cause, check_config.edges, results.assertion_by_check) for cause in root_causes]
+        root_causes = tuple(with_unselected_suspect(cause, check_config.edges, results.assertion_by_check) for cause in root_causes)
     suppression = _build_suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)
