@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The rules for titles, and for commands that an operator is to paste."""
+"""The rules for titles and sentences, and for commands that an operator is to paste."""
 
 from __future__ import annotations
 
@@ -18,6 +18,25 @@ LOGIN = "-i hosts.ini --become"
 _ABOUT_THE_API = ("api.", "overlay.vtep.")
 _WHOLE_ID_OR_CUT = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|[0-9a-f]{32}|…")
 _SHELL_PROGRAM = re.compile(r"\$\(|\(\) \{|; (do|then) ")
+_QUOTATION_OR_COMMAND = re.compile(r'"(?:\\.|[^"\\])*"|`[^`]*`')
+_NESTED_BRACKETS = re.compile(r"\([^()]*(?:(?:\([^()]*\)[^()]*)+| \[[^()]*)\)")
+# These keys of a diagnosis hold raw facts and commands.
+_NOT_SENTENCES = ("values", "prove")
+
+
+def nested_brackets(value: object) -> Iterator[str]:
+    """Yield a message for each pair of brackets around another, in a text or anywhere in a diagnosis.
+
+    Quotations and commands are exempt.
+    """
+    if isinstance(value, str) and "(" in value:
+        for nested in _NESTED_BRACKETS.findall(_QUOTATION_OR_COMMAND.sub("", value)):
+            yield f"nests brackets: {nested}"
+    elif isinstance(value, dict):
+        yield from nested_brackets([item for key, item in value.items() if key not in _NOT_SENTENCES])
+    elif isinstance(value, list):
+        for item in value:
+            yield from nested_brackets(item)
 
 
 def nests_quotes(command: str) -> bool:
@@ -50,7 +69,7 @@ def flaws_of_fix(fix: str) -> Iterator[str]:
 
 
 def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
-    """Return a message for each rule that the titles, proofs and fixes of a diagnosis break."""
+    """Return a message for each rule that the titles, sentences, proofs and fixes of a diagnosis break."""
     titles = (entry["title"] for entry in (*diagnosis["causes"], *diagnosis["warnings"]))
     found = [f"no short title: {title}" for title in titles if len(title) > MAX_TITLE_LENGTH or _WHOLE_ID_OR_CUT.search(title)]
     for cause in diagnosis["causes"]:
@@ -58,4 +77,4 @@ def flaws(diagnosis: Mapping[str, Any]) -> list[str]:
             found += flaws_of_proof(proof, cause["findings"][0]["check"])
     for entry in (*diagnosis["causes"], *diagnosis["warnings"], *diagnosis["unexplained"]):
         found += flaws_of_fix(entry["remedy"])
-    return found + field_names.flaws(diagnosis)
+    return found + list(nested_brackets(diagnosis)) + field_names.flaws(diagnosis)

@@ -339,7 +339,7 @@ checks:
     info_when: nsdb_failure != ''
     message:
       - "{reason}"
-      - the topology comes from the API, because no host could read NSDB ({nsdb_failure})
+      - "the topology comes from the API, because no host could read NSDB: {nsdb_failure}"
     remedy:
       - when: has_broken_nodes
         text: Restore the nodes that topology.nodes names.

@@ -310,7 +310,7 @@ def _trace_mismatches(case: dict[str, Any]) -> list[str]:
     topology = recorded_cloud.from_outputs(cloud_cases.snapshot(cloud_cases.listings(case)))
     answer = real_neutron.ask(topology, asked["from"], asked["to"], asked["service"])
     said = f"{answer.summary}. {answer.round_trip.explanation.fix if answer.round_trip.explanation else ''}"
-    wrong = _wrong_words(case["expect"], said)
+    wrong = [*_wrong_words(case["expect"], said), *printed_commands.nested_brackets(said)]
     return wrong + ([said] if wrong else [])
 
 

@@ -107,7 +107,8 @@ def test_only_another_test_confirms_the_fix(in_process: InProcess) -> None:
     replay(in_process, "healthy")
     (command,) = json.loads((in_process.records()[0] / "diagnosis.json").read_text())["causes"][0]["confirm"]
     untested = in_process.play("troubleshoot")
-    assert "not checked again (needs -e midonet_connectivity=true)" in untested.output
+    assert "not checked again: " in untested.output
+    assert "; needs -e midonet_connectivity=true" in " ".join(untested.output.split())
     assert untested.lines[-1].endswith("not checked again")
     ended = in_process.run(*shlex.split(command))
     assert "fixed: " in ended.output and "not checked again" not in ended.output, ended.output

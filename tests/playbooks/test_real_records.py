@@ -35,6 +35,7 @@ def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
     assert ended.code == real.exit, ended.output
     assert [words for words in real.says if words not in screen] == [], ended.output
     assert [words for words in real.never if words in screen] == [], ended.output
+    assert list(printed_commands.nested_brackets(screen)) == []
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)
         diagnosis = json.loads((record / "diagnosis.json").read_text())

@@ -74,8 +74,8 @@ def test_a_loss_is_watched_for_more_than_two_periods(records: dict[str, Record],
 def test_a_loss_stays_open_until_a_long_watch(records: dict[str, Record], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     title = run_on(10, records["outage"], tmp_path, finished=None)["causes"][0]["title"]  # ended by Ctrl-C
     healthy = records["healthy"]
-    assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again (needs a watch with -e midonet_minutes=2): {title}"]
-    assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again (the watch sampled only 24 s): {title}"]
+    assert run_on(11, healthy, tmp_path)["history"] == [f"not checked again: {title}; needs a watch with -e midonet_minutes=2"]
+    assert run_on(12, healthy, tmp_path, watch_s=120)["history"] == [f"not checked again: {title}; the watch sampled only 24 s"]
     monkeypatch.setattr(previous_causes, "_seconds_sampled", lambda _record, _host: 110)
     assert run_on(13, healthy, tmp_path, watch_s=120)["history"] == [f"not seen in 120 s: {title}"]
 

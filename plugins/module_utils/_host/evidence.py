@@ -591,4 +591,4 @@ def _describe_first_unparsed(parsed: Parsed[Any]) -> str:
     if not parsed.unparsed:
         return ""
     first = parsed.unparsed[0]
-    return f" (line {first.line}, column {first.column}: {first_line(first.text)[:60]!r})"
+    return f" at line {first.line}, column {first.column}: {first_line(first.text)[:60]!r}"

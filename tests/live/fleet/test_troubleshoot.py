@@ -136,7 +136,7 @@ def test_a_healthy_host_is_fully_checked(first_run: TroubleshootRun, host: str) 
         assert ".midonetrc cannot be read" in unknown.pop("api")
     # The fake daemons write no logs, and one secret is planted in a configuration line that bgpd does not support.
     # These are the only gaps that may be reported.
-    known = re.compile(r"(bgp|zookeeper)\.log: no log: .*|bgp\.config was only partly understood \(line \d+, column 1: 'snmp-server .*")
+    known = re.compile(r"(bgp|zookeeper)\.log: no log: .*|bgp\.config was only partly understood at line \d+, column 1: 'snmp-server .*")
     unknown = {name: reason for name, reason in unknown.items() if not all(map(known.fullmatch, reason.split("; ")))}
     assert unknown == {}
 

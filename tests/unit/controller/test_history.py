@@ -54,7 +54,8 @@ def test_a_fault_that_has_spread_is_new(tmp_path):
 
 def test_what_a_run_could_not_see_is_neither_gone_nor_new(tmp_path):
     run(tmp_path, 10, [OUT_OF_DATAPATH])
-    assert run(tmp_path, 11, [unresponsive("compute1")])["history"][0].startswith("not checked again (compute1 did not respond): ")
+    line = run(tmp_path, 11, [unresponsive("compute1")])["history"][0]
+    assert line.startswith("not checked again: ") and line.endswith("; compute1 did not respond")
     assert ages(run(tmp_path, 12, [OUT_OF_DATAPATH])) == [""]
 
 

@@ -123,7 +123,7 @@ class _NamespaceOutput:
         parsed = with_absolute_lines(parse(section.text), section)
         if parsed.state == EMPTY and not allow_empty:
             if command_id not in _OPTIONAL_COMMANDS:
-                self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_in_brackets(self.evidence, command_id)}")
+                self.evidence.note_gap(f"{command_id}: no output for {self.name}{_error_suffix(self.evidence, command_id)}")
             return None
         return self.evidence.unwrap_optional(command_id, parsed)
 
@@ -147,9 +147,9 @@ def build(evidence: Evidence) -> Bgp:
     process_lists = _read_sections(evidence, _NAMESPACES)
     if process_lists is None:
         raise Missing(evidence.describe_gaps())
-    error = _error_in_brackets(evidence, _NAMESPACES)
+    error = _error_suffix(evidence, _NAMESPACES)
     if process_lists and error:
-        evidence.note_gap(f"{_NAMESPACES}:{error}")
+        evidence.note_gap(f"{_NAMESPACES}{error}")
     command_ids = [command_id for command_id in _NAMESPACE_COMMANDS if _should_read(evidence, command_id)]
     sections_by_command = {}
     if process_lists:
@@ -203,10 +203,10 @@ def _read_sections(evidence: Evidence, command_id: str) -> _Sections:
     return {section.name: section for section in sections(text, is_name=_is_namespace) if section.name}
 
 
-def _error_in_brackets(evidence: Evidence, command_id: str) -> str:
-    """Return the first line of a command's standard error as the message suffix " (error)", or "" if there is none."""
+def _error_suffix(evidence: Evidence, command_id: str) -> str:
+    """Return the first line of a command's standard error as the message suffix ": error", or "" if there is none."""
     error = evidence.stderr(command_id).strip().split("\n", 1)[0][:160]
-    return f" ({error})" if error else ""
+    return f": {error}" if error else ""
 
 
 # The host

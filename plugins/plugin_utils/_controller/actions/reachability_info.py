@@ -95,7 +95,7 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         return internal_error_result(facts)
     topology = facts["topology"]
     if topology is None or not topology.ports.was_read:
-        raise UserError(f"no virtual ports could be read ({facts['about']['topology']['reason']})")
+        raise UserError(f"no virtual ports could be read: {facts['about']['topology']['reason']}")
     if arguments["questions"] is None:
         record = run_options.read_one("midonet_record", task_vars, action.template)
         record_option = {"midonet_record": record} if record else {}

@@ -163,8 +163,8 @@ def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
 
 
 def describe_function(function: FunctionStatus) -> str:
-    """Format a cloud function's status, such as "DHCP: seen working (by test packets, on 3 of 3 hosts)"."""
-    return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])} ({function['detail']})"
+    """Format a cloud function's status, such as "DHCP: seen working; by test packets, on 3 of 3 hosts"."""
+    return f"{t('function.' + function['name'])}: {t('function_state.' + function['state'])}; {function['detail']}"
 
 
 def scope(run: Run) -> str:

@@ -146,7 +146,7 @@ class Client:
             raise self._error_for(path, error) from None
         except (OSError, HTTPException) as error:
             reason = getattr(error, "reason", type(error).__name__)
-            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond ({reason})") from None
+            raise ApiUnavailable(f"MidoNet's API at {self.url} does not respond: {reason}") from None
 
     def _error_for(self, path: str, response: HTTPError) -> ApiError:
         """Choose the exception for an HTTP error: ApiUnavailable for an outage, Refused for a rejected login, or else ApiError."""

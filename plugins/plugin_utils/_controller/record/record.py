@@ -620,9 +620,9 @@ def _groups_from_files(evidence_files: Iterable[str]) -> list[str]:
 
 
 def _describe_error(error: Exception) -> str:
-    """Return a short phrase for a file or parse error, such as "permission denied" or "not understood (...)"."""
+    """Return a short phrase for a file or parse error, such as "permission denied" or "not understood: ..."."""
     if isinstance(error, OSError) and error.strerror:
         return error.strerror.lower()
     message = str(error)
     detail = message.splitlines()[0][:100] if message else type(error).__name__
-    return f"not understood ({detail})"
+    return f"not understood: {detail}"

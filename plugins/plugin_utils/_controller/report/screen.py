@@ -477,7 +477,7 @@ def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[Incompl
     text = f"{t(f'collection_state.{state}')}: {hosts(entry['host'] for entry in entries)}"
     reason = entries[0]["reason"] if is_single else masked_reason
     if reason:
-        text += f" ({shorten(plain(reason), 100)})"
+        text += f": {shorten(plain(reason), 100)}"
     if is_single:
         text += f"; {witnesses(entries[0])}"
     return text

@@ -4,6 +4,8 @@
 #   {name}       a value
 #   {n:host}     a number with its noun from "nouns": 1 host, 2 hosts
 #   a list       alternative sentences: the first with no empty or zero value is used, and the last is the fallback
+#
+# Brackets never nest. A reason or other free text may have its own, so put it after a colon or semicolon.
 
 # Singular and plural, or a single form.
 nouns:
@@ -128,8 +130,8 @@ progress:
   analysing: analysing {n:host}
   looking_up: looking up {names}
   nsdb: ["reading {n} objects from NSDB", "reading ZooKeeper's files"]
-  client_stands_in: the topology was read without its past, because ZooKeeper's files could not be used ({why})
-  api_stands_in: the topology comes from the API, because no host could read NSDB ({why})
+  client_stands_in: "the topology was read without its past, because ZooKeeper's files could not be used: {why}"
+  api_stands_in: "the topology comes from the API, because no host could read NSDB: {why}"
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
   collecting: collecting
   deadline: "{seconds} s per host in each round (midonet_host_deadline)"
@@ -164,8 +166,8 @@ cause:
   unique_rule: "an {tool} rule that {n} other hosts don't have: {rule}"
   unchecked: "may be a symptom of something {gap}"
   unlinked:
-    - "may be a symptom of {check} on {hosts} ({reason}), but the evidence to link them is missing"
-    - "may be a symptom of {check} ({reason}), but the evidence to link them is missing"
+    - "may be a symptom of {check} on {hosts}, but the evidence to link them is missing: {reason}"
+    - "may be a symptom of {check}, but the evidence to link them is missing: {reason}"
   logged: ["{message}; its log says ({age} ago): {line}", "{message}; its log says: {line}"]
   restart: "{fix}. Then start the service on {host} again."
   over: "This run no longer finds what the log complains of, so start the service on {host} again. If the error returns: {fix}."
@@ -479,7 +481,7 @@ earlier:
   unseen: "not seen in {seconds} s: {title}"
   improved: "now only a warning: {title}"
   replaced: "may persist as a new cause on the same host: {title}"
-  unchecked: "not checked again ({reason}): {title}"
+  unchecked: "not checked again: {title}; {reason}"
   more: "{n:more cause} of earlier runs, {gone} of them gone: see earlier_causes in diagnosis.json"
 
 unchecked:
@@ -523,7 +525,7 @@ connectivity:
   sending: sending packets between {n:host pair}
   expiry: all this is removed at the end; if the run is cut short, it expires in {seconds} s
   not_run: "not run: {why}"
-  not_removed: "midonet-diagnostics-{run}-… is still in MidoNet ({why}); once it has expired, its timer or the next test removes it"
+  not_removed: "midonet-diagnostics-{run}-… is still in MidoNet: {why}; once it has expired, its timer or the next test removes it"
   neither: "{api_host}; on the controller: {controller}"
   no_agent: no host of this run has an agent
   no_api_host: no API host responded
@@ -995,7 +997,7 @@ locate:
     {portless}, so it has no network. If `openstack port list --device-id {vm}` shows none either, the tenant has to attach
     one; otherwise it is the operator's
   ask_for_uuid:
-    - ". No VM is known by that name ({gaps}): give the VM's UUID"
+    - ". No VM is known by that name, so give the VM's UUID. The search was incomplete: {gaps}"
     - ". No VM is known by that name: give the VM's UUID"
   not_in_part: 'this record has only the part of the topology for {names}; for {vm}, run against the cloud or use a record of troubleshoot'
   malformed: '{vm} is port {port}, which is cut or malformed in MidoNet; run troubleshoot'
@@ -1068,7 +1070,7 @@ action:
   summary: ['{action}. Reason: {reason}', '{action}']
 
 stage_text:
-  nova: ['Nova shows the VM as {status} ({detail})', 'Nova shows the VM as {status}']
+  nova: ['Nova shows the VM as {status}: {detail}', 'Nova shows the VM as {status}']
   stuck: '{state}, without progress for {time}'
   shelved: the port is not bound and no host has the VM, so it is probably shelved
   vm_state: the VM {state}
@@ -1301,7 +1303,7 @@ compare:
   before: "before {when}: {hosts:host}, {causes:cause}"
   after: "after {when}: {hosts:host}, {causes:cause}"
   same: Nothing new, nothing fixed.
-  function: "{name}: {before} before, {after} now ({detail})"
+  function: "{name}: {before} before, {after} now; {detail}"
   same_causes: no causes in either run
   verdict: ["{n:new cause} since {when}", "new or worse findings since {when}"]
   new: "new: {title}"
@@ -1484,8 +1486,8 @@ field_label:
 # What a link, file system or port is used for: {used_for:words} in a check.
 # How the format "words" writes what something is used for, and the state of a BGP session.
 terms:
-  idle_admin: idle (shut down)
-  idle_max_prefixes: idle (prefix limit)
+  idle_admin: idle after a shutdown
+  idle_max_prefixes: idle at the prefix limit
   open_confirm: OpenConfirm
   open_sent: OpenSent
   agent: the agent's data

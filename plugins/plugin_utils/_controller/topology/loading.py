@@ -136,4 +136,4 @@ def _why_incomplete(topology: Topology) -> str:
         summary = "the API returned nothing"
     hosts = list(origin.readers)[:_MAX_REASONS]
     reasons = (f"{host}: {textwrap.shorten(origin.reason_of(host), _MAX_REASON_LENGTH, placeholder=' …')}" for host in hosts)
-    return f"{summary} ({'; '.join(reasons)})"
+    return f"{summary}: {'; '.join(reasons)}"

@@ -125,7 +125,7 @@ def test_a_slow_zookeeper_is_not_read_again_from_another_host(run, capsys):
     run.fail_nsdb("a1", state="timeout", duration_ms=26_000)
     run.read()
     assert run.calls == [("a1", {NSDB}), ("a1", FROM_THE_API)]
-    assert "comes from the API, because no host could read NSDB (a1: time ran out)" in capsys.readouterr().out
+    assert "comes from the API, because no host could read NSDB: a1: time ran out" in capsys.readouterr().out
 
 
 def test_without_round_1_the_api_is_queried_for_its_lists_too(run):
@@ -233,7 +233,7 @@ def test_the_files_are_the_default_and_are_read_under_the_clients_root(run):
 
 def test_the_client_takes_over_with_one_line(run, capsys):
     run.read()
-    assert capsys.readouterr().out.count("files could not be used (z1: Permission denied)") == 1
+    assert capsys.readouterr().out.count("files could not be used: z1: Permission denied") == 1
 
 
 def test_the_files_can_be_turned_off(run):

@@ -1042,7 +1042,7 @@
 - {check: topology.pools, host: a1, item: topology.neutron_copy, at: "", expect: skipped, text: "### /neutron/ports\nHTTP/1.1 200 OK\n\n[{\"id\":\"8\",\"network_id\":\"7\",\"device_owner\":\"compute:nova\",\"fixed_ips\":[{\"ip_address\":\"10.9.0.2\"}]}]\n### /neutron/subnets\nHTTP/1.1 200 OK\n\n[{\"id\":\"9\",\"network_id\":\"7\",\"cidr\":\"10.9.0.0/24\",\"allocation_pools\":[{\"start\":\"10.9.0.2\",\"end\":null}]}]\n"}
 - {check: topology.pools, host: a1, item: topology.rest, at: "", expect: unknown}
 
-- {check: topology.coverage, host: a1, item: topology.nsdb, round: 1, at: "", expect: info, says: "could read NSDB (a1: no Python)", text: "",
+- {check: topology.coverage, host: a1, item: topology.nsdb, round: 1, at: "", expect: info, says: "could read NSDB: a1: no Python", text: "",
    output: {state: failed, exit_code: 69, stderr: no Python}, and: [{host: a1, item: topology.rules, append: ""}]}
 - {check: topology.coverage, host: a1, item: topology.rules, at: "", expect: unknown, says: "tables of 1 of 1 networks could not be read", replace: ["/mac_table", "/not_read"]}
 - {check: topology.coverage, host: a1, item: topology.rest, at: "", expect: unknown}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import field_names
+import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION, texts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Sentence
@@ -28,6 +29,20 @@ def test_every_noun_that_is_counted_is_listed() -> None:
     used = {noun for path in files for noun in re.findall(r"""(?<![\w.])count\([^,\n]+, ["']([a-z ]+)["']\)""", path.read_text())}
     used |= {*re.findall(r"{\w+:([a-z ]+)}", str(texts.catalogue()))}
     assert {"host", "command"} <= used <= texts.catalogue()["nouns"].keys()
+
+
+def test_no_template_puts_free_text_in_brackets() -> None:
+    """Such a text may have brackets of its own."""
+    files = [*COLLECTION.glob("roles/*/checks.yml"), *COLLECTION.glob("plugins/**/en.yml")]
+    bracketed = re.compile(r"\([^()\n]*\{\w*(?:why|reason|detail|failure|gaps|message|title)\}")
+    assert [found for path in files for found in bracketed.findall(path.read_text())] == []
+
+
+@pytest.mark.parametrize(
+    ("text", "is_nested"), [("a (b (c) d)", True), ("a (b [c])", True), ("(a) (b)", False), ('(a "(b)")', False), ("(`a (b)`)", False)]
+)
+def test_nested_brackets_are_noticed_outside_quotations_and_commands(text: str, is_nested: bool) -> None:
+    assert any(printed_commands.nested_brackets({"causes": [{"title": text}]})) == is_nested
 
 
 def test_every_text_that_is_used_exists() -> None:

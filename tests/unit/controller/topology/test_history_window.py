@@ -40,7 +40,7 @@ CUTS = {
     "16:29:31": (False, "before: dnat to 203.0.113.23/32, as 10.0.3.11"),
     "16:29:49": (True, "nexthop 10.0.1.99"),
     "16:30:05": (False, "after: inbound filter web-policy"),
-    "16:30:20": (False, "before: members [IP address 10.0.1.11"),
+    "16:30:20": (False, "before: members with IP address 10.0.1.11"),
     "16:30:38": (True, "before: admin state up"),
 }
 

@@ -175,7 +175,7 @@ def test_not_collected_empty_refused_and_not_understood_are_told_apart() -> None
         'underlay.ip_link: Device "x" does not exist.',
     )
     state, why = reason(with_("underlay.ip_link", stdout="\x00\x01 what?\n"))
-    assert (state, why.startswith("underlay.ip_link was not understood (line 1, column 1")) == ("unknown", True)
+    assert (state, why.startswith("underlay.ip_link was not understood at line 1, column 1")) == ("unknown", True)
     assert reason(with_("underlay.ip_link", stdout="", state="timeout", exit_code=None, reason="after 5 s")) == (
         "unknown",
         "underlay.ip_link timed out: after 5 s",

@@ -217,6 +217,6 @@ def _why_incomplete(topology: Topology) -> str | None:
         return "only the part of the topology around the chosen VMs was read"
     if missing := gaps(topology):
         where = "" if was_read_from_nsdb else " through the API, and no host could read NSDB"
-        why = f" ({origin.nsdb_failure})" if origin.nsdb_failure else ""
+        why = f": {origin.nsdb_failure}" if origin.nsdb_failure else ""
         return f"{names.listing(missing, len(missing))} could not be read{where}{why}"
     return origin.reason if was_read_from_nsdb and origin.cut_command_ids else None

@@ -471,7 +471,7 @@ def _require_topology(record: Record) -> Topology:
         return topology
     reasons = [f"{host}: {status['reason']}" for host, status in topology.origin.readers.items() if record.was_contacted(host)]
     why = "; ".join(reasons[:3]) or "no host that could read them is in the inventory and within --limit"
-    raise UserError(f"neither NSDB nor the API returned the virtual ports ({with_labels(why)})")
+    raise UserError(f"neither NSDB nor the API returned the virtual ports: {with_labels(why)}")
 
 
 def _narrow_run(run: RunState, ends: Sequence[_Ports], attachments: Sequence[Attachment], with_gateways: bool) -> None:

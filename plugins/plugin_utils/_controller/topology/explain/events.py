@@ -343,7 +343,7 @@ class TransactionDescriber(Struct, frozen=True):
             return ", ".join(f"{field_label(name)} {text}" for name, text in texts.items() if text)
         if isinstance(value, list):
             return names.listing(
-                f"[{self._format_value(element)}]" if isinstance(element, dict) else self._format_value(element) for element in value
+                f"with {self._format_value(element)}" if isinstance(element, dict) else self._format_value(element) for element in value
             )
         if isinstance(value, bool):
             return switch_state(field, value)

@@ -266,7 +266,7 @@ def protocol(number: int) -> str:
 
 
 def service(packet: Packet) -> str:
-    """Format a packet's service, such as "tcp/80", "icmp" (a ping), "icmp/3/4", "udp (later fragment)" or "ARP".
+    """Format a packet's service, such as "tcp/80", "icmp" (a ping), "icmp/3/4", "udp later fragment" or "ARP".
 
     For ICMP, the packet's port fields hold the type and code.
     """
@@ -290,7 +290,7 @@ def headers(packet: Packet) -> str:
 
 
 def _fragment_suffix(packet: Packet) -> str:
-    return f" ({packet.fragment} fragment)" if packet.fragment else ""
+    return f" {packet.fragment} fragment" if packet.fragment else ""
 
 
 def route(table_entry: Route) -> str:
@@ -337,7 +337,7 @@ def effect(topology: Topology, rule: Rule) -> str:
         targets += f", as {target.addresses}"
         if target.last_port:
             targets += f":{target.first_port}-{target.last_port}"
-    fragment_note = " (no fragments)" if rule.condition.fragments == "unfragmented" else ""
+    fragment_note = ", no fragments" if rule.condition.fragments == "unfragmented" else ""
     return f"{rule.type} {conditions(topology, rule)}{targets}{fragment_note}"
 
 

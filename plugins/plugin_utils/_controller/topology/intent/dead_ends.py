@@ -160,8 +160,8 @@ def _stopped_containers(cloud: Cloud) -> Iterator[Problem]:
         device = names.device(topology, port.device_id)
         host = names.host(topology, container.host_id) if container.host_id else None
         state = f"is in state {str(container.status).upper()} on {host}" if host else "runs on no host"
-        detail = f" ({container.message.splitlines()[0]})" if container.message and container.message.strip() else ""
-        text = f"the container for {purpose} of {device} {state}{detail}, so {effect}"
+        detail = f"; it reports: {container.message.splitlines()[0]}" if container.message and container.message.strip() else ""
+        text = f"the container for {purpose} of {device} {state}, so {effect}{detail}"
         fix = f"Search the agent's log on {host} for it." if host else "Check that a host with a container weight above 0 is alive."
         subject = names.NamedObject("container", container.id, container.id)
         with suppress(NotSimulated):
