@@ -133,7 +133,7 @@ def hosts(names: Iterable[str], most: int = 4) -> str:
     """Format host names as a short, sorted list in which three or more consecutively numbered hosts become one range.
 
     Args:
-        most: The maximum number of names and ranges to show. The remaining hosts are counted at the end, as in "compute9 (+31)".
+        most: The maximum number of names and ranges to show. The remaining hosts are counted at the end, as in "compute9 and 31 more".
     """
     runs: list[list[str]] = []
     for name in sorted(set(names), key=natural):
@@ -149,7 +149,7 @@ def hosts(names: Iterable[str], most: int = 4) -> str:
             entries.append(run)
     shown = ", ".join(map(_format_range, entries[:most]))
     omitted = sum(map(len, entries[most:]))
-    return f"{shown} (+{omitted:,})" if omitted else shown
+    return t("title.names", names=shown, n=omitted) if omitted else shown
 
 
 def _format_range(run: Sequence[str]) -> str:

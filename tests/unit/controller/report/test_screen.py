@@ -171,7 +171,7 @@ def test_plain_is_printable(text: str) -> None:
         (["a"], "a"),
         (["compute10", "compute9", "compute2", "compute1"], "compute1, compute2, compute9, compute10"),
         ([f"compute{n}" for n in (1, 2, 3, 4, 5, 6, 7, 9)], "compute1–compute7, compute9"),  # noqa: RUF001
-        ([f"c{n}" for n in range(0, 100, 2)], "c0, c2, c4, c6 (+46)"),
+        ([f"c{n}" for n in range(0, 100, 2)], "c0, c2, c4, c6 and 46 more"),
         (["node01.example", "node02.example", "node03.example"], "node01.example–node03.example"),  # noqa: RUF001
         (["a1", "b2", "c3"], "a1, b2, c3"),
     ],
