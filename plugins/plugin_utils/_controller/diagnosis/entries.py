@@ -165,6 +165,8 @@ def _name_affected(impact: ImpactEntry) -> str:
     are_few_and_named = len(vms) <= _MAX_NAMED and all(vm["server_name"] for vm in vms)
     if impact["vm_count"] == 1 or are_few_and_named:
         return names.listing((vm["name"] for vm in vms), _MAX_NAMED)
+    if projects and projects[0]["vm_count"] == impact["vm_count"]:
+        return t("cause.impact_one_project", project=names.project(projects[0]["id"], projects[0]["name"]))
     listed = [
         t("cause.impact_project", n=project["vm_count"], project=names.project(project["id"], project["name"]))
         for project in projects[:_MAX_NAMED]

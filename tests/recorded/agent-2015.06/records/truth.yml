@@ -85,4 +85,4 @@
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.1.13}
   exit: 2
-  says: [chain guard, "DROP (ethertype=2048 proto=1 ip-src=10.0.0.11/32)"]
+  says: [chain guard, 'DROP "ethertype=2048 proto=1 ip-src=10.0.0.11/32"']

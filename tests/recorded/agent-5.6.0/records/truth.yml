@@ -76,7 +76,7 @@ chain-drops-ssh:
   playbook: trace
   vars: {midonet_from: 10.0.0.11, midonet_to: 10.0.0.12, midonet_service: tcp/22}
   exit: 2
-  says: [chain guard stops it by the rule DROP (proto=6]
+  says: ['chain guard stops it by the rule DROP "proto=6']
 route-missing:
   truth: router edge has no route to 10.0.1.0/24, and the MAC table has forgotten 10.0.1.13; only the API was queried
   playbook: trace

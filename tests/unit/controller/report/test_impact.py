@@ -71,6 +71,14 @@ def test_vms_are_counted_by_project_and_all_their_ports_are_in_the_csv() -> None
     assert Counter(row["project"] for row in rows) == {"'=[x](y)": 1200, "": 1}
 
 
+def test_a_few_vms_are_named_and_more_are_counted() -> None:
+    found = finding(CUTS_OFF, "compute1", name="eth0", kind="link")
+    vms = [replace(VMS[1], port=name, name=f"acme/{name}", server_name=name, project="p", project_name="acme") for name in "abcd"]
+    for count, expected in ((3, "affects 3 VMs: acme/a, acme/b and acme/c"), (4, "affects 4 VMs: all in project acme")):
+        made = diagnosis(DiagnosisInput(hosts=[], findings=[found], causes=[Cause("no link", (found,))], impact=Impact(vms[:count])))
+        assert expected in screen(made, 100)
+
+
 def test_a_fault_of_the_topology_affects_the_ports_that_it_names() -> None:
     assert affected_by(finding("topology.sg.chains", "compute1", values={AFFECTED_PORTS: ["p3", "gone"]})) == ["db1"]
 

@@ -131,7 +131,7 @@ def _parse_steps(messages: list[str], names: Mapping[str, str]) -> Iterator[_Log
         if rule_match := _DROPPING_RULE.search(message):
             chain_id, action, condition = rule_match.groups()
             chain_name = names.get(chain_id) or logged_chain_names.get(chain_id, chain_id)
-            yield _describe_rule(chain_id, chain_name, f"{action} ({condition.strip()})", names)
+            yield _describe_rule(chain_id, chain_name, f'{action} "{condition.strip()}"', names)
             rule_is_known = True
         for log_pattern in _LOG_PATTERNS:
             match = re.search(log_pattern.pattern, message)

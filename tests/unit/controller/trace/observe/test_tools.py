@@ -194,7 +194,7 @@ def test_a_firewall_is_changed_in_neutron():
 
 def test_a_dropping_rule_is_named_once_with_its_chain():
     log = [f"Testing against Chain [name=logged id={UUID}", RULE, REFUSED]
-    assert traced(log).drop_reason == t("agent_trace.rule", chain="logged", rule="DROP (nw-proto=1)")
+    assert traced(log).drop_reason == t("agent_trace.rule", chain="logged", rule='DROP "nw-proto=1"')
     assert traced(log).fix == t("trace_fix.chain", chain=UUID)
     assert len(traced(log).lines) == 2
     port = UUID.replace("1", "2")
