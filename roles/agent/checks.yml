@@ -50,6 +50,7 @@ checks:
       warn: Check again in a minute. If both are still running, stop the older one.
     report:
       label: agents stopped
+      caption: agent stopped
       stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
@@ -105,6 +106,7 @@ checks:
     unknown_reason: the agent started minutes ago, and its log was not read
     report:
       label: agents still starting
+      caption: agent still starting
       stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof: {run: tail -n 20 /var/log/midolman/midolman.log, look_for: what it does last, output: agent.log}
@@ -140,6 +142,7 @@ checks:
     remedy: While ZooKeeper is serving, run `service midolman restart` on {host}, which interrupts the VM traffic that still flows.
     report:
       label: agents that hang in their shutdown
+      caption: agent hangs in its shutdown
       proof: {run: 'grep -i -e shutting.down -e exiting /var/log/midolman/midolman*.log | tail -n 5', output: agent.log, line: 'hutting down|exiting'}
     explains:
       - checks: [nsdb.zookeeper.session, overlay.host.alive, agent.packets.processed, agent.bindings.port_active]
@@ -163,6 +166,7 @@ checks:
     unknown_reason: the process list or midolman-env.sh was not read
     report:
       label: missing watchdogs
+      caption: watchdog missing
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}
 
   - id: agent.process.uptime
@@ -195,6 +199,7 @@ checks:
     unknown_reason: the watchdog's log was not read
     report:
       label: agents restarting
+      caption: agent restarting
       stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata]
       rate: true
@@ -257,6 +262,7 @@ checks:
       unknown: Test the agent with midonet.diagnostics.connectivity, and read the end of /var/log/midolman/midolman.log on {host}.
     report:
       label: agents that handle no packets
+      caption: agent handles no packets
       stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata]
       note: true
@@ -306,6 +312,7 @@ checks:
       unknown: Leave the agents running. Check this traffic with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
     report:
       label: flows against the topology
+      caption: flows contradict the topology
       breaks: [connections, changes]
       merges_healthy: true
       volatile: [confirmed, source, destination, actual, expected, path, changed, may_linger, sampled_at, outdated_at, traffic]
@@ -379,6 +386,7 @@ checks:
       /var/log/midolman shows what filled the heap.
     report:
       label: agents out of memory
+      caption: agent out of memory
       breaks: [connections]
       proof:
         run: grep -h OutOfMemoryError /var/log/midolman/midolman.log | tail -n 5
@@ -410,6 +418,7 @@ checks:
     unknown_reason: the host ID file was not read
     report:
       label: duplicate host IDs
+      caption: duplicate host ID
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
@@ -459,6 +468,7 @@ checks:
         traffic. The tunnel zone must list {former_id}, and not {host_id}.
     report:
       label: changed host IDs
+      caption: host ID changed
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: grep -sH host_uuid /etc/midonet_host_id.properties /etc/midolman/host_uuid.properties
@@ -518,6 +528,7 @@ checks:
     unknown_reason: the ZooKeeper servers are missing from the agent's configuration or from their own
     report:
       label: wrong ZooKeeper lists
+      caption: wrong ZooKeeper list
       proof:
         run: grep -e zookeeper_hosts -e root_key /etc/midolman/midolman.conf
         look_for: other servers or another key than on a healthy agent
@@ -600,6 +611,7 @@ checks:
         agent, which interrupts VM traffic.
     report:
       label: version mismatches
+      caption: version mismatch
       proof:
         run: dpkg-query -W midolman || rpm -q midolman
         look_for: another version than on the other agents
@@ -638,6 +650,7 @@ checks:
     report:
       label: ports bound twice
       volatile: [in_nova]
+      caption: bound twice
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
@@ -682,6 +695,7 @@ checks:
         If {stale_on} no longer has the interface, delete the old binding: `midonet-cli -e host {stale_host_id} delete binding port {key}` on an API host.
     report:
       label: bindings missing from hosts
+      caption: binding missing
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
@@ -714,6 +728,7 @@ checks:
       doesn't help, search /var/log/midolman/midolman.log for {interface}, then restart the agent, which interrupts all VM traffic.
     report:
       label: inactive ports
+      caption: port inactive
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
@@ -737,6 +752,7 @@ checks:
       keeps going down, or another program that manages the interface.
     report:
       label: flapping ports
+      caption: port flapping
       volatile: [flaps, age_s]
       proof: {run: 'grep -h {key} /var/log/midolman/midolman.log | tail', look_for: the port going up and down, output: topology.nsdb, line: '{key}'}
 

@@ -42,6 +42,7 @@ checks:
     unknown_reason: the gateway's port bindings are unknown
     report:
       label: inactive uplinks
+      caption: uplink inactive
       breaks: [outside]
       redundant: true
       proof:
@@ -100,6 +101,7 @@ checks:
     unknown_reason: the host's forwarding switch was not read
     report:
       label: hosts that do not forward
+      caption: host does not forward
       breaks: [outside]
       proof: {run: 'sysctl net.ipv4.ip_forward; ip route', output: underlay.resources, line: ip_forward}
     explains:
@@ -136,6 +138,7 @@ checks:
     unknown_reason: the host's proxy ARP settings were not read
     report:
       label: hosts without proxy ARP
+      caption: no proxy ARP
       breaks: [outside]
       proof: {run: 'grep . /proc/sys/net/ipv4/conf/*/proxy_arp; ip neigh show proxy', output: underlay.resources, line: proxy_arp}
     explains:
@@ -225,6 +228,7 @@ checks:
       info: To test it, open some connections from a VM to the outside and run again.
     report:
       label: uplinks that lose traffic
+      caption: uplink loses traffic
       rate: true
       breaks: [outside]
       shows: {outside: answered connections}
@@ -257,6 +261,7 @@ checks:
       warn: A leftover namespace is harmless. The agent on {host} removes it when it next starts.
     report:
       label: BGP namespace mismatches
+      caption: BGP namespace mismatch
       redundant: true
       breaks: [outside]
       proof:
@@ -340,6 +345,7 @@ checks:
       - Check that /etc/frr/daemons on {host} has bgpd=yes, then restart FRR or Quagga. This interrupts all of its routing protocols.
     report:
       label: BGP daemon problems
+      caption: BGP daemon problem
       redundant: true
       breaks: [outside]
       proof:
@@ -414,6 +420,7 @@ checks:
         take it.
     report:
       label: BGP links down
+      caption: BGP link down
       proof:
         run: ip netns exec {name} ip link
         look_for: an interface that is DOWN
@@ -442,6 +449,7 @@ checks:
     unknown_reason: the addresses in the namespace were not read
     report:
       label: BGP peers outside the subnet
+      caption: peer outside the subnet
       proof:
         run: ip -all netns exec ip -4 addr
         look_for: no subnet that holds {name}
@@ -473,6 +481,7 @@ checks:
     unknown_reason: the neighbour table of the namespace was not read
     report:
       label: BGP peers not answering ARP
+      caption: no ARP reply
       proof:
         # The table forgets a silent peer, so the ping makes the kernel ask. Its reply would go to the virtual router.
         run: ip netns exec {namespace} ping -qw4 {name}; ip netns exec {namespace} ip neigh show {name}
@@ -600,6 +609,7 @@ checks:
       warn: Check again in two minutes.
     report:
       label: BGP sessions down
+      caption: BGP session down
       needed_for: [outside]
       redundant: true
       proof:
@@ -662,6 +672,7 @@ checks:
     unknown_reason: the daemon did not report how often the session was lost
     report:
       label: flapping BGP sessions
+      caption: BGP session flapping
       redundant: true
       breaks: [outside]
       rate: true
@@ -715,6 +726,7 @@ checks:
       warn: *prefixes
     report:
       label: unexpected prefix counts
+      caption: unexpected prefix count
       breaks: [outside]
       redundant: true
       proof:
@@ -855,6 +867,7 @@ checks:
     unknown_reason: the BGP table was not read
     report:
       label: default routes not learned
+      caption: default route not learned
       needed_for: [outside]
       proof:
         module: bgp_info -a query=bgp.routers[].[namespace,routes.default]
@@ -920,6 +933,7 @@ checks:
       - Read the reason for the last reset on {host} and on the router {name}, and that router's log for those times.
     report:
       label: BGP sessions that drop
+      caption: BGP session drops
       rate: true
       needed_for: [outside]
       redundant: true

@@ -34,6 +34,7 @@ checks:
     report:
       stops_service: true
       label: agents that answer no ARP
+      caption: agent does not answer ARP
       breaks: [connections, dhcp]
       proof: *of_start
     causes:
@@ -75,6 +76,7 @@ checks:
     report:
       stops_service: true
       label: agents that do not forward
+      caption: agent does not forward
       needed_for: [connections]
       shows: {connections: test packets}
       proof: {run: tail -n 50 /var/log/midolman/midolman.log}
@@ -325,6 +327,7 @@ checks:
       info: Unless this uplink is a standby, check the edge router's routes through it.
     report:
       label: uplinks without replies
+      caption: no replies on the uplink
       needed_for: [outside]
       shows: {outside: test packets}
       impact: gateway
@@ -399,6 +402,7 @@ checks:
     remedy: Check the CPU load of the agents on {host} and {peer}, and look for a queue that delays tunnel packets between them.
     report:
       label: slow tunnels
+      caption: slow tunnel
       breaks: [tunnels]
       proof: *on_the_wire
       volatile: [fastest_ms, established_ms]
@@ -432,6 +436,7 @@ checks:
       Look for what drops the tunnels' UDP port or GRE between {host} and {peer} at those times, such as a firewall that is reloaded or a rate limit.
     report:
       label: intermittent tunnels
+      caption: tunnel fails at times
       rate: true
       needed_for: [tunnels]
       proof: {output: connectivity.watch}

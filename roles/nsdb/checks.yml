@@ -83,6 +83,7 @@ checks:
     remedy: Search the log of the agent or API on {host} for session errors, and the ZooKeeper logs for the address of {host}.
     report:
       label: NSDB sessions lost
+      caption: NSDB session lost
       stops_service: true
       needed_for: [connections, changes]
       proof:
@@ -151,6 +152,7 @@ checks:
     unknown_reason: the event log was not read
     report:
       label: unstable NSDB sessions
+      caption: unstable NSDB session
       rate: true
     causes:
       effect: true
@@ -200,6 +202,7 @@ checks:
     report:
       stops_service: true
       label: ZooKeeper connections that drop
+      caption: ZooKeeper connection drops
       rate: true
       needed_for: [connections, changes]
       proof: {run: 'ss -tn state established', output: underlay.watch}

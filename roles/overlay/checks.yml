@@ -67,6 +67,7 @@ checks:
     unknown_reason: the host's ID in NSDB is unknown
     report:
       label: zone membership problems
+      caption: zone membership problem
       needed_for: [tunnels]
       proof:
         module: tunnel_zone_info
@@ -146,6 +147,7 @@ checks:
         midonet-cli -e tunnel-zone {zone} add member host {host_id} address ADDRESS` on an API host.
     report:
       label: wrong zone addresses
+      caption: wrong zone address
       breaks: [tunnels]
       proof:
         module: tunnel_zone_info
@@ -186,6 +188,7 @@ checks:
       gateway service is enabled (cluster.vxgw.enabled in mn-conf).
     report:
       label: hardware VTEPs disconnected
+      caption: hardware VTEP disconnected
       stops_service: true
       proof:
         run: midonet-cli -e list vtep
@@ -240,6 +243,7 @@ checks:
     unknown_reason: the host's ID in NSDB is unknown
     report:
       label: agents dead in NSDB
+      caption: agent dead in NSDB
       stops_service: true
       breaks: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
@@ -281,6 +285,7 @@ checks:
       - Check that openvswitch is loaded and the agent is running on {host}. The agent creates the datapath at startup.
     report:
       label: missing datapaths
+      caption: datapath missing
       stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
       proof:
@@ -316,6 +321,7 @@ checks:
       - Search the agent log on {host} for {name}. The usual reasons are another program on UDP port 6677 or a missing kernel module.
     report:
       label: missing tunnel ports
+      caption: tunnel port missing
       needed_for: [tunnels]
       proof:
         run: mm-dpctl datapath --show midonet
@@ -410,6 +416,7 @@ checks:
     remedy: Find the top talkers on {host} with the flows_info module. If the traffic is legitimate, raise agent.datapath.max_flow_count for {host}.
     report:
       label: full flow tables
+      caption: flow table full
       breaks: [connections]
       proof:
         run: mm-dpctl datapath --show midonet
@@ -468,6 +475,7 @@ checks:
         that: restart it, which interrupts VM traffic.
     report:
       label: ports not in the datapath
+      caption: not in the datapath
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: mm-dpctl datapath --show midonet
@@ -504,6 +512,7 @@ checks:
         interrupts VM traffic.
     report:
       label: wrong tunnel ports
+      caption: wrong tunnel port
       breaks: [tunnels]
       proof:
         run: mn-conf get -h local agent.datapath.vxlan_overlay_udp_port
@@ -662,6 +671,7 @@ checks:
       unknown: &test_tunnels run `ansible-playbook midonet.diagnostics.connectivity`, which decides this with test packets
     report:
       label: broken tunnels
+      caption: tunnel packets lost
       rate: true
       volatile: [sample_hosts, sample_addresses]
       breaks: [tunnels]
@@ -711,6 +721,7 @@ checks:
       unknown: *test_tunnels
     report:
       label: replies dropped without flow state
+      caption: flow state lost
       rate: true
       breaks: {connections: {}, outside: {at_uplink: [true]}}
       volatile: [tunnel_works, accepted, dropped, example, sample_hosts, sample_addresses]
@@ -797,6 +808,7 @@ checks:
       {to_address}, restart its agent, which interrupts VM traffic.
     report:
       label: tunnels to the wrong host
+      caption: tunnel to the wrong host
       impact: sender
       breaks: [tunnels]
       proof:

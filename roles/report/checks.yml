@@ -28,6 +28,7 @@ checks:
     unknown_reason: the run did not record the host's collection state
     report:
       label: incomplete collections
+      caption: no response
       stops_service: true
       proof: {run: uptime}
     causes:
@@ -107,6 +108,7 @@ checks:
       unknown: Install the agent on {host}, or remove the host from the {group} group.
     report:
       label: hosts without an agent
+      caption: no agent
       needed_for: [tunnels, connections]
       impact: host
       proof: {run: dpkg -l midolman || rpm -q midolman, output: agent.packages}
@@ -135,6 +137,7 @@ checks:
     unknown_reason: NSDB does not show whether the agent is alive
     report:
       label: agents outside the inventory
+      caption: agent outside the inventory
       proof: {module: 'topology_info -a id={key}', group: api}
       impact: host
       breaks: [tunnels, connections, outside, dhcp, metadata]

@@ -19,6 +19,7 @@ checks:
       fail: "{fix:remedy}"
     report:
       label: disabled routers
+      caption: router disabled
       needed_for: [outside]
       proof:
         look_for: admin_up is false
@@ -56,6 +57,7 @@ checks:
       - "Add the upstream router as a peer: `midonet-cli -e router {key} add bgp-peer asn NUMBER address ADDRESS` on an API host."
     report:
       label: edge routers with half of BGP
+      caption: BGP only partly configured
       needed_for: [outside]
       proof: {look_for: 'no asn, or no bgp_peers'}
       volatile: [changed]
@@ -103,6 +105,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: disabled ports
+      caption: port disabled
       breaks: [outside]
       redundant: true
       proof:
@@ -134,6 +137,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: VMs on disabled ports
+      caption: port disabled
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {module: 'topology_info -a port={key}', look_for: admin_up is false, output: topology.rest, line: '{key}'}
       volatile: [changed]
@@ -166,6 +170,7 @@ checks:
         the leftover VM.
     report:
       label: wrong VM bindings
+      caption: port not bound here
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         module: topology_info -a port={key}
@@ -222,6 +227,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: objects that MidoNet lacks
+      caption: missing or incomplete in MidoNet
       breaks: &its_function {connections: {function: [connections]}, outside: {function: [outside]}, dhcp: {function: [dhcp]}}
       volatile: [changed, kind]
       proof: {output: topology.neutron_copy, line: '{key}'}
@@ -263,6 +269,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: intent violations in the topology
+      caption: traffic does not flow as intended
       needed_for: [connections, outside]
       breaks: *its_function
       volatile: [changed, kind]
@@ -369,6 +376,7 @@ checks:
       agent has given up meanwhile stay inactive until you bind them again.
     report:
       label: broken nodes in NSDB
+      caption: broken node in NSDB
       breaks: [connections]
       proof: {module: topology_info -a query=topology.broken, output: topology.nsdb, line: '{key}'}
     explains:
@@ -393,6 +401,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: differences from Neutron
+      caption: differs from Neutron
       breaks: [connections]
       proof:
         look_for: how neutron and midonets_copy differ. An empty side lacks the object

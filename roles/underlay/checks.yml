@@ -49,6 +49,7 @@ checks:
     remedy: Run `ip link set {name} up` on {host}, make it permanent, and restore its static routes.
     report:
       label: disabled links
+      caption: disabled
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
@@ -77,6 +78,7 @@ checks:
       - Check the carrier of {name} on {host}. If it is a VLAN or a bond, check the underlying interfaces too.
     report:
       label: links down
+      caption: link down
       needed_for: [tunnels]
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
@@ -251,6 +253,7 @@ checks:
       some seconds. If it stays slow, replace the cable or transceiver.
     report:
       label: slow links
+      caption: slow link
       proof: {run: 'ethtool {name}'}
     causes:
       circumstantial: true
@@ -295,6 +298,7 @@ checks:
     remedy: Replace the cable or transceiver of {name} on {host}, then try another switch port.
     report:
       label: flapping links
+      caption: flapping
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       rate: true
       proof: {run: 'ip -s -s link show {name}', output: underlay.ip_link}
@@ -338,6 +342,7 @@ checks:
       - If {name} on {host} monitors its links by ARP, check that its arp_ip_target answers. Otherwise check the cables and switch ports.
     report:
       label: degraded bonds
+      caption: degraded bond
       proof: {run: 'ip link show master {name}'}
     causes:
       circumstantial: true
@@ -369,6 +374,7 @@ checks:
       - Check the cable and switch port of {down_members} on {host}. To run on fewer links until then, run `ip link set {name} type bond min_links 1`.
     report:
       label: bonds that do not fail over
+      caption: bond does not fail over
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip link show master {name}; cat /proc/net/bonding/{name}'}
     causes:
@@ -402,6 +408,7 @@ checks:
       Put the switch ports of {name} on {host} into one port channel that matches the bond's mode, or change the mode (`cat /proc/net/bonding/{name}`).
     report:
       label: mismatched bonds
+      caption: mismatched bond
       proof: {run: 'cat /proc/net/bonding/{name}'}
     causes:
       circumstantial: true
@@ -497,6 +504,7 @@ checks:
       - Find out whether anything on {host} needs the larger MTU. Then lower it on {link} to {common_mtu}, or raise it on the other hosts.
     report:
       label: MTU mismatches
+      caption: MTU mismatch
       breaks: [tunnels]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     causes:
@@ -605,6 +613,7 @@ checks:
         midonet-cli -e tunnel-zone {zone} add member host {host_id} address ADDRESS` on an API host.
     report:
       label: missing tunnel addresses
+      caption: tunnel address missing
       breaks: [tunnels]
       proof: {run: ip addr show, output: topology.nsdb, section: TunnelZone$, line: '{name}'}
     explains:
@@ -672,6 +681,7 @@ checks:
       - Change the address on either {host} or {others}. Neighbours may keep the wrong ARP entry for a minute.
     report:
       label: duplicate addresses
+      caption: duplicate address
       breaks: {tunnels: {used_for: [tunnel]}, outside: {used_for: [uplink]}}
       proof: {run: 'ip -o addr show to {name}', output: underlay.ip_addr, line: '{name}'}
     causes:
@@ -710,6 +720,7 @@ checks:
     remedy: Change the address of {link} on {host} to {address}/{common_prefix_length} in its network configuration, and restore its routes.
     report:
       label: wrong netmasks
+      caption: wrong netmask
       proof: {run: ip addr show, output: underlay.ip_addr, line: '{name}'}
     causes:
       circumstantial: true
@@ -746,6 +757,7 @@ checks:
         - Restore the default route on {host}. If your site has none, set underlay_default_route_wanted to false.
     report:
       label: broken default routes
+      caption: broken default route
       proof: {run: ip route show default | grep . || echo no default route, output: underlay.ip_route, line: ^default}
     causes:
       settings: [default_routes]
@@ -792,6 +804,7 @@ checks:
     keeps: [purpose, usual_destination]
     report:
       label: broken routes
+      caption: broken route
       breaks: {tunnels: {purpose: [tunnel]}}
       merges_healthy: true
       proof: {run: 'ip route show to match {name}; ip route get {name}', output: underlay.ip_route, line: '^(\w+ )?{name}'}
@@ -1016,6 +1029,7 @@ checks:
       same symptoms.
     report:
       label: slow or lossy paths
+      caption: slow or lossy
       breaks: [tunnels]
       rate: true
       proof:
@@ -1102,6 +1116,7 @@ checks:
     remedy: Find what the lossy paths have in common. If it is one host, check the error counters of its NIC and switch port, and its cable.
     report:
       label: lossy paths to servers
+      caption: lossy path
       rate: true
       proof:
         run: ping -n -q -c 100 -i 0.2 {name}
@@ -1141,6 +1156,7 @@ checks:
     remedy: Compare the MTU of {host} and {peer} with the switches and routers between them. Until it is fixed, large replies from the server are lost.
     report:
       label: low MTU to servers
+      caption: low MTU
       proof:
         run: ping -n -c 3 -M do -s {payload} {name}
         output: underlay.ping_servers
@@ -1188,6 +1204,7 @@ checks:
       - Allow {key} for the cloud's own hosts ahead of that rule on {host}, then make it permanent. Don't disable the firewall.
     report:
       label: blocked ports
+      caption: blocked by the firewall
       breaks: {tunnels: {service: [tunnel]}, metadata: {service: [metadata]}}
       proof:
         run: iptables-save -c; nft list ruleset 2>/dev/null || true
@@ -1461,6 +1478,7 @@ checks:
     unknown_reason: the owners of the host's UDP ports are unknown
     report:
       label: UDP port conflicts
+      caption: UDP port conflict
       breaks: [tunnels]
       proof: {run: ss -lunp, output: underlay.sockets}
     explains:
@@ -1486,6 +1504,7 @@ checks:
       with ovs-vsctl del-port or ip link set {interface} nomaster. This interrupts any traffic that it carries there.
     report:
       label: interfaces in other bridges
+      caption: in another bridge
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
@@ -1512,6 +1531,7 @@ checks:
       run `service midolman restart`. This interrupts nothing more: without a datapath, no VM of {host} has traffic.
     report:
       label: datapaths deleted by Open vSwitch
+      caption: datapath deleted by Open vSwitch
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: pgrep -a ovs-vswitchd, output: agent.processes, line: ovs-vswitchd}
     causes:
@@ -1696,6 +1716,7 @@ checks:
       packets need no tracking.
     report:
       label: full conntrack tables
+      caption: conntrack table full
       breaks: [connections]
       proof: {run: sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max}
     explains:
@@ -1812,6 +1833,7 @@ checks:
       - Change the {what} on either {host} or {others}.
     report:
       label: shared identities
+      caption: shared identity
       proof: {run: hostname}
     causes:
       circumstantial: true
@@ -1838,6 +1860,7 @@ checks:
     unknown_reason: the lookup timed out
     report:
       label: unresolved names
+      caption: not resolved
       proof: {run: 'getent hosts {name}', output: underlay.names}
     causes:
       effect: true
@@ -1920,6 +1943,7 @@ checks:
     unknown_reason: no time daemon reported whether the clock is synchronised
     report:
       label: clocks not synchronised
+      caption: clock not synchronised
       proof:
         run: chronyc -n tracking || ntp-ctl status || ntpq -pn
         look_for: no selected source
@@ -1948,6 +1972,7 @@ checks:
     unknown_reason: no time daemon reported the offset
     report:
       label: clock offsets
+      caption: clock offset
       proof:
         run: chronyc -n tracking || ntp-ctl status || ntpq -pn
         look_for: the offset
@@ -2027,6 +2052,7 @@ checks:
       info: Read `dmesg -T` and /proc/{pid}/stack on {host} to see what it waits for.
     report:
       label: frozen processes
+      caption: frozen
       stops_service: true
       breaks: {connections: {program: [agent]}, changes: {program: [agent]}}
       proof: {run: 'ps -o pid,stat,wchan,comm -p {pid}', output: underlay.resources, section: halted, line: '{pid}'}
@@ -2144,6 +2170,7 @@ checks:
       - Free up or extend {mount} on {host}, starting with old logs. `du -xh --max-depth 2 {mount}` shows what uses the space.
     report:
       label: full disks
+      caption: short of disk space
       proof: {run: 'df -h {name}; df -i {name}', output: underlay.filesystems, line: '\b([5-9]\d|100)% +{name}$'}
     causes:
       conclusive: true
@@ -2206,6 +2233,7 @@ checks:
       - Free memory on {host} (`ps aux --sort=-rss`), for example by moving VMs away. Then restart the services that were swapped out.
     report:
       label: hosts short of memory
+      caption: short of memory
       proof: {run: vmstat 1 3}
     causes:
       circumstantial: true
@@ -2240,6 +2268,7 @@ checks:
       - Reserve CPUs for {host}, or move it to a less busy hypervisor.
     report:
       label: hosts short of CPU
+      caption: short of CPU
       rate: true
       proof: {run: vmstat 1 3}
     causes:
@@ -2289,6 +2318,7 @@ checks:
     remedy: Find the busy programs on {host} (`top -b -n 1 | head -n 20`). Move them away, or reserve CPUs for MidoNet's services.
     report:
       label: busy hosts
+      caption: high load
       proof: {run: vmstat 1 3}
     causes:
       circumstantial: true
@@ -2311,6 +2341,7 @@ checks:
       job that resets it.
     report:
       label: intermittent links
+      caption: goes down at times
       rate: true
       needed_for: [tunnels]
       proof: {run: 'ip -s -s link show {name}', output: underlay.watch}
@@ -2349,6 +2380,7 @@ checks:
     report:
       stops_service: true
       label: hosts that drop off the network
+      caption: drops off the network
       rate: true
       needed_for: [tunnels]
       proof: {run: 'systemctl --no-pager list-timers --all', output: underlay.watch}
@@ -2384,6 +2416,7 @@ checks:
       - Read the logs and counters of the switches and routers between {host} and {name} for those times.
     report:
       label: intermittent paths
+      caption: fails at times
       rate: true
       needed_for: [tunnels]
       proof: {run: 'ping -n -c 120 {name}', output: underlay.watch}
@@ -2415,6 +2448,7 @@ checks:
       - Read the log of {name} and the kernel log on {host} for those times.
     report:
       label: processes that pause or end
+      caption: pauses or ends
       stops_service: true
       rate: true
       needed_for: [connections, changes]

@@ -29,6 +29,7 @@ checks:
       info: Leave its port as it is, and check again in a few minutes.
     report:
       label: VMs stuck in a transitional state
+      caption: stuck in a transitional state
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       volatile: [seconds]
@@ -60,6 +61,7 @@ checks:
     remedy: "{fix:remedy}"
     report:
       label: VMs down or cut off
+      caption: VM down or cut off
       volatile: [outcome, party, server, text, fix]
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
@@ -92,6 +94,7 @@ checks:
     report:
       label: VMs that run twice
       volatile: [in_nova]
+      caption: VM runs twice
       proof: {run: 'virsh list; ip link show {name}', look_for: a running VM and a tap with a carrier, output: vm.libvirt, line: '"{name}"'}
 
   - id: vm.tap.name
@@ -129,6 +132,7 @@ checks:
           port on the new host.
     report:
       label: missing taps
+      caption: tap missing
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof:
         run: ip link show {name} || ip -o link show | grep :.tap
@@ -176,6 +180,7 @@ checks:
       warn: Check with `virsh list` whether the VM of port {key} is running on {host}.
     report:
       label: taps down
+      caption: tap down
       breaks: [tunnels, connections, outside, dhcp, metadata]
       proof: {run: 'ip -s link show {name}', output: underlay.ip_link, line: '^\d+: {name}[:@]'}
     explains:
@@ -219,6 +224,7 @@ checks:
     report:
       label: taps not in the datapath
       volatile: [in_nova]
+      caption: tap not in the datapath
       breaks: [tunnels, connections, outside, dhcp, metadata]
       needed_for: [connections]
       proof:

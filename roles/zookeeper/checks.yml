@@ -492,6 +492,7 @@ checks:
       clients, move version-2 out of its dataDir and dataLogDir, and start it again. It then fetches the leader's copy.
     report:
       label: ZooKeeper servers with other data
+      caption: ZooKeeper data differs
       rate: true
       breaks: [changes]
       proof:
@@ -528,6 +529,7 @@ checks:
       warn: Run again. If it still lags, compare the disk, network and garbage collection of {host} with those of the other servers.
     report:
       label: ZooKeeper servers that stand still
+      caption: ZooKeeper stalled
       rate: true
       breaks: [changes]
       proof:
@@ -595,6 +597,7 @@ checks:
     unknown_reason: the servers' clients or the host's addresses are unknown
     report:
       label: agents not connected
+      caption: not connected to ZooKeeper
 
   - id: zookeeper.latency
     asserts: ZooKeeper responds quickly.
@@ -846,6 +849,7 @@ checks:
     remedy: On {host}, look for long garbage collections, slow writes to the transaction log, swapping, snapshots of the machine or restarts at those times.
     report:
       label: ZooKeeper servers that pause
+      caption: ZooKeeper pauses
       rate: true
       needed_for: [changes]
       redundant: true
@@ -876,6 +880,7 @@ checks:
       - Read ZooKeeper's log on {host} and on the leader for those times, to see which server left the quorum first.
     report:
       label: ZooKeeper servers that lose the quorum
+      caption: loses the quorum at times
       rate: true
       needed_for: [changes]
       redundant: true

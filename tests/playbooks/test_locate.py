@@ -68,7 +68,7 @@ def test_the_whole_real_cloud(name, vm, code, action, stage, reason, in_process)
     assert (ended, verdict[: len(action)]) == (code, action), verdict
     assert stage in stages
     assert reason in verdict
-    assert "r-alpha" in (record / "locate.html").read_text("utf-8")
+    assert "r-alpha" in (record / "locate.html").read_text("utf-8").partition("</section>")[0].partition('class="drawing"')[2]
 
 
 @pytest.mark.sweep

@@ -3,6 +3,6 @@
 """Render diagnoses, comparisons, traces and the reachability matrix for people and CI systems.
 
 Start with screen.py (the terminal report) or html.py (report.html, from templates/). markdown.py, junit.py and spreadsheet.py produce the
-other formats. Screens are built on terminal_page.py. pictures.py, timeline.py and project_drawing.py prepare the data for drawings, and
-evidence_quotes.py selects the output to quote. The wording is in texts/en.yml.
+other formats. Screens are built on terminal_page.py. cause_diagram.py, pictures.py, timeline.py and project_drawing.py prepare the data for
+drawings, and evidence_quotes.py selects the output to quote. The wording is in texts/en.yml.
 """

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -15,7 +15,7 @@ from ..texts import t
 from ..topology.explain import names
 from ..topology.model import Topology
 from ..topology.relations import shared_filters
-from .project_drawing import Broken, Drawing, Drawings
+from .project_drawing import Drawing, Drawings
 
 # These limits keep the report small. affected.csv lists all affected ports.
 _MAX_PROJECTS = 20
@@ -28,19 +28,38 @@ class AffectedProjects(Struct, frozen=True):
     Attributes:
         drawings: One for each project that is shown, starting with the project that has the most affected ports.
         undrawn: The number of affected projects that were left out to keep the report small.
+        excerpts: For the causes that are in the virtual topology, by number: the part of a project that shows the fault.
     """
 
     drawings: Sequence[Drawing]
     undrawn: int
+    excerpts: Mapping[int, Drawing]
 
 
 def affected_projects(topology: Topology, causes: Sequence[NumberedCause]) -> AffectedProjects:
     """Draw the projects with the most ports affected by these causes, marking the faulty and the affected objects."""
+    projects = _most_affected_first(topology, causes)
+    drawn = _projects_within_limits(topology, projects)
+    drawings = list(map(_marked_drawings(topology, causes).draw_project, drawn))
+    virtual = [cause for cause in causes if not any(finding["subject"]["host"] for finding in cause["findings"])]
+    excerpts = {cause["number"]: excerpt for cause in virtual[:_MAX_PROJECTS] if (excerpt := _excerpt(topology, cause))}
+    return AffectedProjects(drawings, len(projects) - len(drawn), excerpts)
+
+
+def _most_affected_first(topology: Topology, causes: Sequence[NumberedCause]) -> list[str]:
+    """Return the IDs of the affected projects, ordered by their number of affected ports."""
     ports = {port for cause in causes for port in affected_ports(cause) if port in topology.ports}
-    affected_counts = Counter(topology.ports[port].project or "" for port in ports)
-    drawn = _projects_within_limits(topology, sorted(affected_counts, key=lambda project: (-affected_counts[project], project)))
-    drawings = Drawings(topology, _cause_labels_by_uuid(topology, causes))
-    return AffectedProjects(list(map(drawings.draw_project, drawn)), len(affected_counts) - len(drawn))
+    counts = Counter(topology.ports[port].project or "" for port in ports)
+    return sorted(counts, key=lambda project: (-counts[project], project))
+
+
+def _excerpt(topology: Topology, cause: NumberedCause) -> Drawing | None:
+    """Draw a cause's faulty objects and a few VMs of its most affected project, or return None if it is not about a virtual object."""
+    projects = _most_affected_first(topology, [cause])
+    at_fault = list(filter(None, _objects_at_fault(topology, cause)))
+    if not projects or not at_fault:
+        return None
+    return _marked_drawings(topology, [cause]).draw_project(projects[0]).excerpt([*at_fault, *affected_ports(cause)])
 
 
 def _projects_within_limits(topology: Topology, projects: Sequence[str]) -> list[str]:
@@ -55,28 +74,38 @@ def _projects_within_limits(topology: Topology, projects: Sequence[str]) -> list
     return fitting[:_MAX_PROJECTS]
 
 
-def _cause_labels_by_uuid(topology: Topology, causes: Sequence[NumberedCause]) -> Broken:
-    """Return a label for each faulty object and affected port, by UUID, that refers to the relevant causes by number."""
-    texts = defaultdict(list)
+def _marked_drawings(topology: Topology, causes: Sequence[NumberedCause]) -> Drawings:
+    """Return a builder of drawings in which the faulty objects and affected ports refer to these causes by number."""
+    faults, effects = defaultdict(list), defaultdict(list)
     for cause in causes:
         at_fault = set(_objects_at_fault(topology, cause))
-        for uuid in at_fault.union(affected_ports(cause)):
-            texts[uuid].append(t("drawing.cause" if uuid in at_fault else "drawing.affected", n=cause["number"]))
-    return {uuid: names.listing(labels) for uuid, labels in texts.items()}
+        for uuid in at_fault:
+            faults[uuid].append(t("drawing.possible_cause" if cause["certainty"] == "possible" else "drawing.cause", n=cause["number"]))
+        for uuid in set(affected_ports(cause)) - at_fault:
+            effects[uuid].append(t("drawing.affected", n=cause["number"]))
+    return Drawings(
+        topology,
+        broken={uuid: names.listing(labels) for uuid, labels in faults.items()},
+        affected={uuid: names.listing(labels) for uuid, labels in effects.items()},
+    )
 
 
 def _objects_at_fault(topology: Topology, cause: NumberedCause) -> Iterator[str]:
     """Yield the keys, such as UUIDs, of the objects that a cause's findings are about.
 
-    Routes and rules do not appear in drawings, so the routers that use them are yielded as well.
+    Floating IPs, routes and rules have no box of their own, so the ports and devices that use them are yielded as well.
     """
     subjects = [finding["subject"] for finding in cause["findings"]]
     yield from (subject["key"] for subject in subjects)
     objects = {subject["key"] for subject in subjects if subject["kind"] == "object"}
     if not objects:
         return
+    for floating in topology.neutron.floating_ips.values():
+        if floating.id in objects and floating.port_id:
+            yield floating.port_id
     for router in topology.routers.values():
-        routes = [route.id for route in router.routes.known]
-        rules = [rule.id for rule in topology.rules_reached(shared_filters(topology, router.id))]
-        if objects.intersection([*routes, *rules]):
+        if any(route.id in objects for route in router.routes.known):
             yield router.id
+    for device in (*topology.routers, *topology.bridges):
+        if any(rule.id in objects for rule in topology.rules_reached(shared_filters(topology, device))):
+            yield device

@@ -28,9 +28,10 @@ from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding
 from ..record.names import safe_name
 from ..texts import catalogue, count, t
-from ..texts.plain import hosts, moment, plain, value_text, with_commands
+from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_short_ids
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
+from .cause_diagram import DiagramBuilder
 from .evidence_quotes import Quote, key_lines, quotes_of
 from .path_screen import Notes, describe_endpoint, packets_pass_step
 
@@ -72,7 +73,13 @@ def html(
     max_lines_per_list = min(_MAX_LIST_LENGTH, 1 + _MAX_LINES // (1 + list_count))
 
     shown_causes = [
-        {**cause, "tree": pictures.tree(cause), "key_lines": key_lines(cause, quote, details) if quote else None} for cause in causes
+        {
+            **cause,
+            "diagram": DiagramBuilder(diagnosis, cause, labels, picture_data).build(),
+            "tree": pictures.tree(cause),
+            "key_lines": key_lines(cause, quote, details) if quote else None,
+        }
+        for cause in causes
     ]
 
     def link(host: str) -> str:
@@ -161,7 +168,7 @@ def _environment(own_checks: str) -> jinja2.Environment:
     environment.filters.update(plain=plain, why=why, words=value_text, moment=moment, url=_url)
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
     environment.filters.update(anchor=_anchor, files=_host_files_url, with_commands=with_commands, at_fault=hosts_at_fault)
-    environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of)
+    environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of, with_short_ids=with_short_ids)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.globals.update(t=lambda key, **values: plain(t(key, **values)), count=count, most=_MAX_LIST_LENGTH, statuses=STATUSES)
     environment.globals.update(host_states=pictures.HOST_STATES, tunnel_states=pictures.TUNNEL_STATES, verdict=verdict, texts=catalogue())

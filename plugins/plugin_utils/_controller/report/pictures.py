@@ -11,9 +11,10 @@ from itertools import chain
 from typing import Any
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import symptoms_of, unresponsive_hosts
+from ..diagnosis.entries import findings_of, subject_of, symptoms_of, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.types import Diagnosis, FindingEntry, NumberedCause
 from ..model import STATUSES, Finding, Status
@@ -132,10 +133,10 @@ def draw(diagnosis: Diagnosis, findings: Iterable[Finding], labels: Labels) -> d
         "states": states,
         "rows": host_rows(labels, states),
         "tunnels": matrix(tunnels(by_picture["tunnels"], details), labels),
-        "bgp": _bgp_neighbours_by_gateway(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels),
-        "zookeeper": _worst_first(_zookeeper_node(finding) for finding in by_picture["voters"]),
+        "bgp": _bgp_neighbours_by_gateway(by_picture["bgp_sessions"], by_picture["bgp_prefixes"], labels, diagnosis["causes"]),
+        "zookeeper": worst_first(_zookeeper_node(finding) for finding in by_picture["voters"]),
         "quorum": next(quorum_statuses, ""),
-        "cassandra": _worst_first(_cassandra_node(finding) for finding in by_picture["ring"]),
+        "cassandra": worst_first(_cassandra_node(finding) for finding in by_picture["ring"]),
         "clocks": _clock_histogram(by_picture["clocks"]),
     }
 
@@ -305,24 +306,31 @@ def _node_for_finding(finding: Finding, name: str, detail: str) -> Node:
     return Node(name or t("word.unknown"), finding.subject.host, finding.status, detail)
 
 
-def _worst_first(nodes: Iterable[Node]) -> list[Node]:
+def worst_first(nodes: Iterable[Node]) -> list[Node]:
+    """Sort boxes by status, and then by name."""
     return sorted(nodes, key=lambda node: (STATUSES.index(node.status), natural(node.name)))
 
 
-def _bgp_neighbours_by_gateway(sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels) -> list[tuple[str, list[Node]]]:
+def _bgp_neighbours_by_gateway(
+    sessions: Sequence[Finding], prefixes: Iterable[Finding], labels: Labels, causes: Sequence[NumberedCause]
+) -> list[tuple[str, list[Node]]]:
     """Return (gateway, boxes for its BGP neighbours) for each gateway: first gateways without neighbours, then the worst.
 
     Args:
         sessions: The findings about each BGP session's state. Without any, the result is empty.
         prefixes: The findings about the prefixes received in each session.
         labels: Each host's labels, whose "role" identifies the gateways.
+        causes: A session that is part of one is not drawn as healthy. It stays established until its hold time expires.
     """
     if not sessions:
         return []
     prefixes_of = {finding.subject: finding for finding in prefixes if finding.status not in ("unknown", "error")}
     neighbours: dict[str, list[Node]] = {host: [] for host in labels if "gateway" in labels[host].get("role", "")}
+    cause_of = {subject_of(finding): cause["number"] for cause in reversed(causes) for finding in findings_of(cause)}
     for session in sessions:
         node = _bgp_neighbour(session, prefixes_of.get(session.subject, session))
+        if node.status == "pass" and session.subject in cause_of:
+            node = replace(node, status="warn", detail=t("picture.contradicted", state=node.detail, n=cause_of[session.subject]))
         neighbours.setdefault(session.subject.host, []).append(node)
 
     def worst_first_key(host: str) -> tuple[int, str]:
@@ -330,7 +338,7 @@ def _bgp_neighbours_by_gateway(sessions: Sequence[Finding], prefixes: Iterable[F
         worst = min((STATUSES.index(node.status) for node in neighbours[host]), default=-1)
         return worst, natural(host)
 
-    return [(host, _worst_first(neighbours[host])) for host in sorted(neighbours, key=worst_first_key) if host]
+    return [(host, worst_first(neighbours[host])) for host in sorted(neighbours, key=worst_first_key) if host]
 
 
 def _bgp_neighbour(session: Finding, prefixes: Finding) -> Node:

@@ -24,12 +24,13 @@ Kind = Literal["network", "router", "balancer", "vm", "port"]
 Broken = Mapping[str, str]  # a description of each fault, by the UUID of a port, VM, network, router or floating IP
 
 _MAX_DEPTH = 8  # levels of devices in one tree; a deeper device starts a new tree
+_MAX_EXCERPT_NODES = 4  # not counting the devices that lead to them
 
 
 class Mark(Struct, frozen=True, array_like=True):
-    """A note on a node. The status "fail" is a fault; "off" means that the node carries no traffic, which may be intended."""
+    """A note on a node: it has a fault ("fail"), is "affected" by one elsewhere, or carries no traffic, which may be intended ("off")."""
 
-    status: Literal["fail", "off"]
+    status: Literal["fail", "affected", "off"]
     text: str
 
 
@@ -58,7 +59,7 @@ class Node(Struct, frozen=True):
 
     @property
     def is_broken(self) -> bool:
-        return any(mark.status == "fail" for mark in self.marks)
+        return any(mark.status != "off" for mark in self.marks)
 
 
 class Drawing(Struct, frozen=True):
@@ -85,14 +86,27 @@ class Drawing(Struct, frozen=True):
             pending += [*node.ports, *node.children]
             yield node
 
+    def excerpt(self, uuids: Sequence[str]) -> Drawing:
+        """Reduce the drawing to the first few of these objects and of its broken routers, with the devices that lead to them."""
+        drawn = {node.id for node in self.nodes()}
+        wanted = [uuid for uuid in dict.fromkeys(uuids) if uuid in drawn][:_MAX_EXCERPT_NODES]
+        wanted += [node.id for node in self.nodes() if node.kind == "router" and node.is_broken][:_MAX_EXCERPT_NODES]
+
+        def prune(nodes: Iterable[Node]) -> list[Node]:
+            pruned = (replace(node, details=(), ports=prune(node.ports), children=prune(node.children)) for node in nodes)
+            return [node for node in pruned if node.id in wanted or node.ports or node.children]
+
+        return replace(self, trees=prune(self.trees), unused_floating=(), is_partial=False)
+
 
 class Drawings:
     """A builder of project drawings for one topology. It draws whatever was read, and never raises."""
 
-    def __init__(self, topology: Topology, broken: Broken) -> None:
-        """Index the topology once for all drawings; `broken` gives the fault label to show for each object, by UUID."""
+    def __init__(self, topology: Topology, broken: Broken, affected: Broken | None = None) -> None:
+        """Index the topology once for all drawings. `broken` has the labels of faulty objects, and `affected` those of affected ports."""
         self._topology = topology
         self._fault_by_uuid = broken
+        self._effect_by_port = affected or {}
         devices: list[Router | Bridge] = [*topology.routers.with_stubs(), *topology.bridges.with_stubs()]
         self._devices = {device.id: device for device in devices}
         self._devices_by_project = group_by(self._devices.values(), _project_of)
@@ -261,6 +275,8 @@ class Drawings:
         details = sorted({t("drawing.also_on", network=names.device(topology, other.device_id).name) for other in siblings})
         floating = topology.neutron.floating_ips_by_port.get(port.id, ())
         marks = [*self._fault_marks(port.id, port.server, *(address.id for address in floating)), *self._port_state_marks(port)]
+        if port.id in self._effect_by_port:
+            marks.append(Mark("affected", self._effect_by_port[port.id]))
         kind: Kind = "vm" if port.server or port.is_bound else "port"
         return Node(kind, port.id, self._port_name(port), marks, self._addresses(port), details, [address.address for address in floating])
 

@@ -55,12 +55,22 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
     if history:
         sections.append((t("past.title"), [Row(label=when, status="", text=text) for when, text in history]))
     first = ports[0]
-    drawing = None
-    if first["kind"] == "vm" and first["port"]:
-        drawing = Drawings(topology, _fault_labels(ports)).draw_project(first["project"])
     chosen = [port["port"] for port in ports]  # highlighted in the drawing
+    drawing = excerpt = None
+    if first["kind"] == "vm" and first["port"]:
+        faults = _fault_labels(ports)
+        drawing = Drawings(topology, faults).draw_project(first["project"])
+        excerpt = drawing.excerpt([*faults, *chosen])
     return render(
-        "locate", CheckDetails(), title=first["asked"], date=date, answer=answer, sections=sections, drawing=drawing, chosen=chosen
+        "locate",
+        CheckDetails(),
+        title=first["asked"],
+        date=date,
+        answer=answer,
+        sections=sections,
+        drawing=drawing,
+        excerpt=excerpt,
+        chosen=chosen,
     )
 
 

@@ -571,7 +571,6 @@ page:
   unexplained: Unexplained messages
   changes: Changed in the topology in the last hour
   changes_limits: NSDB keeps only the last write to each object. A deleted object shows only as a change to the one that listed it.
-  no_symptoms: no symptoms found
   tool_failed: Internal errors
   tool_failed_why: The diagnosis is incomplete because of errors in the diagnostics themselves.
   more: … and {n} more in {file}
@@ -585,7 +584,9 @@ page:
   copied: copied
   cause: cause {n}
   follows: symptom of cause {n}
-  graph: Effects of cause {n}
+  unknown: "{n:check} could not be completed"
+  details: Details
+  notes: Notes and statistics
   findings: All findings for cause {n}
   incomplete: Hosts with incomplete data
   missing: "Missing: {commands}"
@@ -606,6 +607,33 @@ column:
   {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change,
    function: function, state: state, detail: detail}
 
+# The diagram under a cause.
+diagram:
+  label: Diagram of cause {n}
+  where: Where it is
+  where_possibly: Where it may be
+  who: Who is affected
+  fault: fault
+  possible: possible cause
+  effect: effect
+  cloud: The cloud as a whole
+  topology: Virtual topology
+  impact: Impact on
+  hosts: ["{n:host} in {rack}", "{n:host}"]
+  rest: ["{incomplete} not fully checked", "{names}"]
+  names: ["{names} and {more} more", "{names}"]
+  more: and {n} more
+  on_some: "{text} ({n:host})"
+  bgp_peer: BGP peer
+  bgp_session: BGP session
+  session: "{host} to {peer}"
+  bgp: BGP sessions of other gateways
+  zookeeper: ZooKeeper ensemble
+  cassandra: Cassandra ring
+  project: project {name}
+  other_projects: ["{n:more project}", no known project]
+diagram_role: {zookeeper: ZooKeeper, cassandra: Cassandra, api: API}
+
 picture:
   hosts: Hosts
   other: other
@@ -618,6 +646,7 @@ picture:
   cut: "Not shown: {n} more, none of them worse."
   some: An outlined cell means that fewer than half of its tunnels are affected.
   bgp: BGP sessions
+  contradicted: "{state}, but see cause {n}"
   no_sessions: no sessions found
   session: ["{state}, {n:prefix}", "{state}"]
   zookeeper: ZooKeeper
@@ -1397,7 +1426,9 @@ drawing:
   vm: VM
   port: port without a VM
   floating: floating IP
-  fail: broken or affected
+  fail: broken
+  excerpt: "{project}, in part"
+  whole: "The whole network: {project}"
   "off": disabled or not running
   foreign: another project's, upstream or shared
   port_id: "port {id}"
@@ -1409,6 +1440,7 @@ drawing:
   inactive: port inactive
   unbound: not bound to a host
   cause: "cause {n}"
+  possible_cause: "possible cause {n}"
   affected: "affected by cause {n}"
   unloadable: a chain or group that it needs is missing
   agent_down: "agent on {host} is down"

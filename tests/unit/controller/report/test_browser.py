@@ -15,7 +15,10 @@ from pathlib import Path
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.comparison import Side, comparison
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html, html
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from real_records import real_records
 from report_cases import broken_fleet, healthy_fleet
 from test_html import EVIL, LABELS, PROBES, evil, quote
 
@@ -33,6 +36,9 @@ async function look(frame) {
   seen.narrow = [...page.querySelectorAll("td, dd, li, .node")].filter(narrow).length;
   const first = (one) => one.getBoundingClientRect().bottom < SCREEN;
   seen.first = [...page.querySelectorAll("h1, h2, dt, .verdict")].filter(first).map((one) => one.textContent);
+  seen.height = page.documentElement.scrollHeight;
+  seen.diagrams = [...page.querySelectorAll(".diagram")].map((one) => one.getBoundingClientRect().bottom);
+  seen.visible = page.body.innerText;
   seen.images = page.images.length;
   if (frame.contentWindow.axe) {
     const result = await frame.contentWindow.axe.run(page);
@@ -54,7 +60,10 @@ def side(inputs: DiagnosisInput) -> Side:
 @pytest.mark.slow
 @pytest.mark.skipif(not CHROMIUM, reason="there is no Chromium")
 def test_what_a_person_sees(tmp_path: Path) -> None:
+    demo = Record.open(real_records()["demo-broken"].unpack(tmp_path))
+    pipeline.render(demo, pipeline.diagnose(demo))
     pages = {
+        "demo": demo.read_text("report.html"),
         "broken": html(diagnosis(broken_fleet()), quote, LABELS, PROBES),
         "evil": html(diagnosis(evil()), lambda _host, _command_id: (EVIL, EVIL * 3), LABELS, PROBES),
         "changed": comparison_html(comparison(side(healthy_fleet()), side(broken_fleet()))),
@@ -80,6 +89,13 @@ def test_what_a_person_sees(tmp_path: Path) -> None:
     assert {name: one["width"] for name, one in seen.items()} == {f"{name} {width}": width for name in pages for width in WIDTHS}
     assert [name for name, one in seen.items() if one["narrow"] or one["images"]] == []
     assert [violation for one in seen.values() for violation in one.get("axe", ())] == []
+    desktop = seen["demo 1400"]
+    assert desktop["height"] <= 3000
+    assert 0 < desktop["diagrams"][0] <= 1000
+    for shown in ("eth1: disabled", "ip -s link show eth1", "ip link set eth1 up", "mm-ctl --bind-port", "but see cause 1"):
+        assert shown in desktop["visible"]
+    for folded in ("joined NSDB", "Replayed", "the run itself"):
+        assert folded in pages["demo"] and folded not in desktop["visible"]
     assert {"Diagnosis", "2 causes", "ZooKeeper has no quorum: zk2 and zk3 do not serve", "prove", "fix", "confirm"} <= {
         *seen["broken 360"]["first"]
     }

@@ -34,7 +34,15 @@ def outline(node: Node) -> str:
 
 def page_of(drawing: Drawing, *chosen: str) -> str:
     return render(
-        "locate", CheckDetails(), title="title", date="", answer=Row("verdict", "pass", ""), sections=[], drawing=drawing, chosen=chosen
+        "locate",
+        CheckDetails(),
+        title="title",
+        date="",
+        answer=Row("verdict", "pass", ""),
+        sections=[],
+        drawing=drawing,
+        excerpt=None,
+        chosen=chosen,
     )
 
 
@@ -94,9 +102,18 @@ def test_the_report_draws_the_projects_that_are_affected(tmp_path):
     record = cloud_cases.write_record(case, tmp_path / "record")
     assert pipeline.render(record, pipeline.diagnose(record)) == []
     page = (record.path / "report.html").read_text()
-    marks = dict(re.findall(r'<b>([^<]+)</b>(?: <span[^<]+</span>)* <span class="mark-fail">([^<]+)', page))
-    assert (marks["edge"], marks["web1"]) == ("cause 1", "affected by cause 1")
-    assert page.count('class="drawing"') == 3
+    diagram, rest = page.split("</figure>")
+    for part, drawings in ((diagram, 1), (rest, 3)):
+        marks = dict(re.findall(r'<b>([^<]+)</b>(?: <span[^<]+</span>)* <span class="mark-(\w+">[^<]+)', part))
+        assert (marks["edge"], marks["web1"]) == ('fail">cause 1', 'affected">affected by cause 1')
+        assert part.count('class="drawing"') == drawings
+
+
+def test_an_excerpt_has_a_few_objects_and_the_way_to_them():
+    topology = CLOUDS["5.6.0"]()
+    drawing = Drawings(topology, {}).draw_project(topology.ports[WEB1].project)
+    assert outline(*drawing.excerpt(["elsewhere", WEB1]).trees) == "edge (public (r-alpha (alpha-web (web1))))"
+    assert sum(len(node.ports) for node in drawing.excerpt(list(topology.ports)).nodes()) == 4
 
 
 def test_a_router_is_marked_for_its_route_and_for_its_rule():
@@ -104,7 +121,12 @@ def test_a_router_is_marked_for_its_route_and_for_its_rule():
     router = topology.routers[uuid("router:r-alpha")]
     impact = {"losses": [{"ports": [WEB1]}]}
     causes = [
-        {"number": number, "impact": impact, "findings": [{"subject": {"kind": "object", "key": part.id}}]}
+        {
+            "number": number,
+            "certainty": "inferred",
+            "impact": impact,
+            "findings": [{"subject": {"kind": "object", "host": "", "key": part.id}}],
+        }
         for number, part in enumerate((router.routes.known[0], topology.rules_of(router.in_filter).known[0]), 1)
     ]
     [drawing] = affected_projects(topology, causes).drawings
