@@ -50,7 +50,7 @@ checks:
       warn: Check again in a minute. If both are still running, stop the older one.
     report:
       label: agents stopped
-      caption: agent stopped
+      caption: agent not running properly
       stops_service: true
       needed_for: [tunnels, connections, outside, dhcp, metadata, changes]
       proof: {run: 'pgrep -lf [M]idolman || echo stopped', output: agent.processes}

@@ -298,6 +298,7 @@ checks:
       - Check that {target} answers others, then the edge router's routes and filters, and that the upstream routers have a route to {address}.
     report:
       label: no external connectivity
+      caption: external connections fail
       needed_for: [outside]
       shows: {outside: test packets}
       volatile: [lost, paths]

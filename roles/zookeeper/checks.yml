@@ -145,6 +145,7 @@ checks:
       - "Restore the quorum first: the ZooKeeper log on {host} shows which servers it misses."
     report:
       label: ZooKeeper not serving
+      caption: not serving in the ensemble
       needed_for: [changes]
       redundant: true
       proof:

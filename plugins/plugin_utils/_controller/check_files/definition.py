@@ -154,7 +154,7 @@ class Reporting(Strict, frozen=True):
     """How a check's findings are reported."""
 
     label: Text = ""  # a short name for its failures, such as "full disks"
-    caption: Text = ""  # marks one failed subject in a diagram, such as "agent stopped"; default: `label`
+    caption: Text = ""  # marks one failed subject in a diagram, such as "tap missing"; default: `label`
     proof: Proof = Proof()
     impact: Literal["host", "sender", "server", "gateway", "outside"] = "host"  # decides which VMs a failure affects
     needed_for: list[Function] = []  # the cloud functions whose state is unknown if the check has no result

@@ -283,8 +283,8 @@ class DiagramBuilder:
         """Return a node for each server of a role, the faulty ones first. These have failed even if they still serve."""
         servers = list(self._pictures[role])
         members = {host for host, labels in self._labels.items() if role in labels.get("role", "").split("+")}
-        for host in sorted(members - {server.host for server in servers}, key=natural):
-            servers.append(Node(host, host, "unknown", t("status.unknown")))
+        unchecked = members - {server.host for server in servers}
+        servers += [Node(host, host, "unknown", t("status.unknown")) for host in sorted(unchecked)]
         at_fault = {root.subject.host for root in self._roots if root.role == role} - {""}
         faulty = [replace(server, status="fail", detail=t("host.cause")) for server in servers if server.host in at_fault]
         return faulty + worst_first(server for server in servers if server.host not in at_fault)
@@ -308,7 +308,8 @@ def _failures_of(cause: NumberedCause, details: CheckDetails) -> Iterator[_Failu
     for position, finding in enumerate((*cause["findings"], *symptoms_of(cause))):
         check = finding["check"]
         state: State = "fault" if position < len(cause["findings"]) else "effect"
-        yield _Failure(subject_of(finding), check.partition(".")[0], details[check].caption or details.label(check), state)
+        caption = details[check].caption if finding["status"] == "fail" else ""  # it would overstate a warning
+        yield _Failure(subject_of(finding), check.partition(".")[0], caption or details.label(check), state)
 
 
 def _direction(site: Collection[str], paths: Iterable[_Failure]) -> Direction:

@@ -39,6 +39,8 @@ nouns:
   floating IP: ["# floating IP", "# floating IPs"]
   other: ["# other", "# others"]
   request: ["# request", "# requests"]
+  other host: ["# other host", "# other hosts"]
+  path: ["# path", "# paths"]
   other kind: ["# other kind", "# other kinds"]
   other reason: ["# other reason", "# other reasons"]
   server: ["# server", "# servers"]
@@ -1427,7 +1429,7 @@ drawing:
   port: port without a VM
   floating: floating IP
   fail: broken
-  excerpt: "{project}, in part"
+  excerpt: "{project}, partial view"
   whole: "The whole network: {project}"
   "off": disabled or not running
   foreign: another project's, upstream or shared

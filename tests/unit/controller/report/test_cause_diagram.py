@@ -61,6 +61,11 @@ def test_a_failed_path_blames_an_end_only_if_the_cause_does(pairs, group, state,
     assert (diagram.sites[0].box.state, links_of(diagram)) == (state, links)
 
 
+def test_a_warning_does_not_get_the_caption_of_a_failure():
+    diagram = diagram_of([finding("meta.host.answered", "c1")], [finding("meta.host.answered", "c2", "warn")])
+    assert [box.parts[0].text for box in (diagram.sites[0].box, diagram.others[0])] == ["no response", "incomplete collections"]
+
+
 def test_a_faulty_host_is_not_drawn_again_among_its_peers():
     diagram = diagram_of([finding("underlay.addr.unique", host) for host in ("c1", "c2")], [ping("c1", "c2"), ping("c1", "c3")])
     assert links_of(diagram) == [("2 hosts in rack0", "effect", "outward", "c3", "1 path")]
