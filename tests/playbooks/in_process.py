@@ -30,7 +30,11 @@ from ansible.utils.display import Display
 from ansible.vars.manager import VariableManager
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import collect, display, plan, settings, verdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.assignments import PlannerReply, RunInfo
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import keep_result, save_outcome
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.current_run import (
+    keep_result,
+    load_outcome,
+    save_outcome,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import LAYER_PLAYS, Result, Step
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.playbooks import steps_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.state import Invocation, RunState
@@ -44,6 +48,7 @@ class InProcess(AnsibleRunner):
     """A stand-in for ansible-playbook with our playbooks. Hosts are replayed, or are this machine, and run one after the other."""
 
     steps: list[Step]  # of the last run
+    result: Any  # of the last run, as the callback json prints it
 
     def run(self, program: str, *arguments: str, **environment: str) -> RunResult:
         """Run a playbook. The output is that of the callback quiet, without the lines for rounds and layers."""
@@ -90,6 +95,7 @@ class InProcess(AnsibleRunner):
             patch.setattr(display, "_COLOURED", False)
             patch.setattr(Display(), "verbosity", given.verbosity)
             yield executor
+            self.result = load_outcome().result
 
 
 def _parse(arguments: Sequence[str]) -> argparse.Namespace:

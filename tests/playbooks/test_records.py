@@ -99,11 +99,17 @@ def test_analyse_repeats_the_question(in_process, records, playbook, question):
     original = replay(in_process, TRACE.unpack(in_process.path), playbook, question, f"midonet_replay={TRACE.archive}")
     Record.open(records / "latest").update_manifest({"given": {}})
     page = records / f"latest/{playbook}.html"
-    answer = page.read_text()
+    answer, verdict = page.read_text(), in_process.result["verdict"]
     page.unlink()
     repeated = in_process.read_record("analyse", {"midonet_vm": "other"})
     assert f"repeating {playbook} with {question}" in repeated.output
-    assert (repeated.code, page.read_text()) == (original.code, answer)
+    assert (repeated.code, page.read_text(), in_process.result["verdict"]) == (original.code, answer, verdict)
+
+
+def test_the_list_of_checks_is_a_result_without_a_record(in_process, records):
+    in_process.read_record("list_checks", {"midonet_checks": "zookeeper.disk"})
+    assert [(check["id"], check["severity"]) for check in in_process.result["checks"]] == [("zookeeper.disk", "fail")]
+    assert not records.exists()
 
 
 def test_an_archive_of_an_older_trace_keeps_its_report(in_process, records):

@@ -75,16 +75,22 @@ def fixes(check: Check) -> Iterator[Fix]:
             yield Fix(status, _one_line(sentence.when), t("check_list.computed_fix") if _ONLY_A_VALUE.fullmatch(text) else text)
 
 
+def entries(checks: Sequence[Check]) -> list[dict[str, str]]:
+    """Return each check's ID, severity and assertion as plain data, sorted by ID."""
+    by_id = sorted(checks, key=lambda check: check.id)
+    return [{"id": check.id, "severity": severity(check), "assertion": _one_line(check.assertion)} for check in by_id]
+
+
 def table(checks: Sequence[Check], width: int, colour: bool) -> str:
     """Render each check's ID, severity and assertion for a terminal, sorted by ID."""
     page = TerminalPage(width, colour)
     id_width = max(len(check.id) for check in checks)
-    for check in sorted(checks, key=lambda check: check.id):
-        lead = f"{check.id:<{id_width}}  {severity(check)}  "
+    for entry in entries(checks):
+        lead = f"{entry['id']:<{id_width}}  {entry['severity']}  "
         if page.width - len(lead) < _MIN_ASSERTION_WIDTH:
             page.line("", lead)
             lead = "    "
-        page.put(lead, _one_line(check.assertion))
+        page.put(lead, entry["assertion"])
     page.blank()
     page.put("", t("check_list.footer", n=len(checks)), "dim")
     return page.text()

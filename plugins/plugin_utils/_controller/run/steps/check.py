@@ -67,6 +67,7 @@ def list_checks(run: RunState) -> None:
         run.say(check_list.details(checks[0], invocation.criteria.limits, invocation.width, invocation.is_coloured))
     else:
         run.say(check_list.table(checks, invocation.width, invocation.is_coloured))
+    run.outcome.result = {"checks": check_list.entries(checks)}
     run.outcome.fails = False
 
 
