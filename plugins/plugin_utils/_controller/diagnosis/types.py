@@ -455,6 +455,15 @@ class ConnectionDestination(ConnectionEnd):
     services: Annotated[list[str], "The changed services that concern this destination."]
 
 
+class ConnectionBlock(TypedDict):
+    """A part of the changed connections, as a row of a report's table."""
+
+    sources: list[str]
+    destinations: Annotated[list[str], "Names, with the address unless that is the VM's only fixed one."]
+    services: list[str]
+    uniform: Annotated[bool, "It holds for each source, each destination but itself, and each service. Otherwise for some of each."]
+
+
 class ConnectionChange(TypedDict):
     """Connections that changed in the same way between two records."""
 
@@ -466,6 +475,7 @@ class ConnectionChange(TypedDict):
     destinations: list[ConnectionDestination]
     services: Annotated[list[str], "Such as icmp, tcp/22 or udp/5000-5100. Fragments and ICMP's types only if nothing else changed."]
     uniform: Annotated[bool, "It holds for each source, each destination but itself, and each service. Otherwise for some of each."]
+    blocks: Annotated[list[ConnectionBlock], "The connections in parts that are uniform where possible, largest first."]
     on_some_paths: Annotated[bool, "They pass in both records, but in one only by some uplinks, routes or pool members."]
     reason: Annotated[str, "What changed, or else what stops the connection on the side where it does not work."]
     object: Annotated[str, "UUID of the object that changed; empty if none was found."]

@@ -12,14 +12,26 @@ from ..diagnosis.check_descriptions import label
 from ..diagnosis.check_details import CheckDetails
 from ..texts import count, t
 from ..texts.plain import hosts, listed, moment, plain, shorten, value_text
+from .change_tables import ChangeTable, Row, change_tables, count_by_status, shown_and_omitted
 from .terminal_page import TerminalPage
 
+_MAX_TABLES = 3
+_MAX_TITLES = 10  # of further changes
+_MAX_ROWS = 4  # of a change
+_MAX_NAMES = 2  # in a cell
+_MAX_SERVICES = 4  # in a cell
 _MAX_CAUSES = 5  # of each kind
 _MAX_FINDINGS = 3  # findings per cause
 _MAX_OTHERS = 4  # kinds of findings, and of values
 _COLLECTION_STATES = ("complete", "partial", "not_reached", "failed")
 # The (line prefix, style) for each kind of change, in display order.
-_CONNECTION_MARKS = {"lost": (" !  ", "red"), "opened": (" !  ", "red"), "unknown": (" ?  ", "yellow"), "gained": (" ~  ", "")}
+_CONNECTION_MARKS = {
+    "lost": (" !  ", "red"),
+    "opened": (" !  ", "red"),
+    "unknown": (" ?  ", "yellow"),
+    "gained": (" ~  ", ""),
+    "suppressed": (" ~  ", "dim"),
+}
 _FINDING_MARKS = {
     "appeared": (" +  ", "yellow"),
     "worse": (" +  ", "yellow"),
@@ -45,9 +57,7 @@ class _Comparison(TerminalPage):
         """
         self._add_heading(comparison)
         connections = comparison["connections"]
-        self._add_connections(connections["changes"])
-        if connections["counts"]:
-            self.fix(t("connections.fix"))
+        self._add_changes(change_tables(connections["changes"]))
         causes = comparison["causes"]
         self._add_causes(" +  ", "new", causes["new"], "red")
         self._add_causes(" =  ", "still", causes["still"], "yellow")
@@ -71,30 +81,41 @@ class _Comparison(TerminalPage):
             self.put(" ok ", t("compare.same"), "green")
         return self.text()
 
-    def _add_connections(self, changes: Sequence[Mapping[str, Any]]) -> None:
-        """Add the first few changed connections of each kind (lost, opened, unknown, gained), and count the rest."""
-        for kind, (prefix, style) in _CONNECTION_MARKS.items():
-            matching = _distinct_reasons_first([change for change in changes if change["kind"] == kind])
-            matching.sort(key=lambda change: bool(_suppression_reason(change)))  # waived and accepted ones last
-            if matching:
-                self.blank()
-            for change in matching[:_MAX_CAUSES]:
-                self._add_connection(prefix, change, style, is_first=change is matching[0])
-            self.more(prefix, matching[_MAX_CAUSES:], style)
+    def _add_changes(self, tables: Sequence[ChangeTable]) -> None:
+        """Add tables for the worst changes to the topology, a line for each of the next few, and the number of the others."""
+        # Trace commands are long, so only one is shown. The HTML page has them all.
+        traced = next((table for table in tables if table.fails and table.changes[0]["command"]), None)
+        for table in tables[:_MAX_TABLES]:
+            self._add_change(table)
+            if table is traced:
+                self.line("    ", table.changes[0]["command"], "dim")
+        self.blank()
+        shown, omitted = shown_and_omitted(tables[_MAX_TABLES:], _MAX_TITLES)
+        if shown:
+            self.put("    ", t("connections.without_tables", n=len(shown) + len(omitted)))
+        for table in shown:
+            prefix, style = _CONNECTION_MARKS[table.status]
+            effects = ", ".join(t(f"connection_effect.{status}") for status in count_by_status([table]))
+            self.put(prefix, f"{effects}: {plain(table.title)}", style, max_lines=2)
+        if omitted:
+            prefix, style = _CONNECTION_MARKS[omitted[0].status]
+            self.put(prefix, t("connections.more_changes", n=len(omitted), statuses=_format_counts(count_by_status(omitted))), style)
+        if any(table.fails for table in tables):
+            self.fix(t("connections.fix"))
 
-    def _add_connection(self, prefix: str, change: Mapping[str, Any], style: str, is_first: bool) -> None:
-        """Add one changed connection and the NSDB writes behind it, dimmed if the change is waived or accepted.
-
-        Trace commands are long, so at most the first change of a kind (`is_first`) shows one. The HTML page has them all.
-        """
-        suppression = _suppression_reason(change)
-        self.put(prefix, plain(change["text"]), "dim" if suppression else style, max_lines=6)
-        for event in change["events"]:
-            self.put("      ", plain(event["text"]), max_lines=4)
-        if suppression:
-            self.put("    ", plain(suppression), "dim", max_lines=1)
-        elif is_first and change["command"] and change["kind"] != "gained":
-            self.line("    ", change["command"], "dim")
+    def _add_change(self, table: ChangeTable) -> None:
+        """Add one change to the topology, the NSDB writes behind it, and who lost or gained what."""
+        prefix, style = _CONNECTION_MARKS[table.status]
+        self.blank()
+        self.put(prefix, plain(table.title), style, max_lines=4)
+        for note in (*table.events, *table.suppressions):
+            self.put("    ", plain(note), max_lines=4)
+        shown, omitted = shown_and_omitted(table.rows, _MAX_ROWS)
+        headings = [t(f"column.{name}") for name in ("effect", "from", "to", "services")]
+        self.table("    ", headings, list(map(_cells, shown)))
+        if omitted:
+            statuses = _format_counts(Counter(row.status for row in omitted))
+            self.put("    ", t("connections.more_rows", n=len(omitted), statuses=statuses), "dim")
 
     def _add_connection_coverage(self, connections: Mapping[str, Any], is_otherwise_healthy: bool) -> None:
         """Add lines about the VMs and connections that could not be compared, and a line if no connection changed.
@@ -211,20 +232,17 @@ class _Comparison(TerminalPage):
         )
 
 
-def _distinct_reasons_first(changes: Sequence[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
-    """Reorder changed connections so that the first change for each distinct reason comes before all the others.
-
-    One edit to the topology can produce up to three changes, which would otherwise push another edit off the screen.
-    """
-    first_by_reason = {change["reason"]: change for change in reversed(changes)}
-    return sorted(changes, key=lambda change: change is not first_by_reason[change["reason"]])
+def _format_counts(counts: Mapping[str, int]) -> str:
+    return ", ".join(f"{number:,} {t(f'connection_effect.{status}')}" for status, number in counts.items())
 
 
-def _suppression_reason(change: Mapping[str, Any]) -> str:
-    """Return a note that a changed connection is waived or accepted, or "" if it is neither."""
-    if change["waiver"]:
-        return t("connections.waived", **change["waiver"])
-    return t("connections.accepted") if change["accepted"] else ""
+def _cells(row: Row) -> list[str]:
+    return [row.effect, _first(row.sources, _MAX_NAMES), _first(row.destinations, _MAX_NAMES), _first(row.services, _MAX_SERVICES)]
+
+
+def _first(names: Sequence[str], most: int) -> str:
+    """Join the first `most` names, and count the others."""
+    return t("connections.and_more", some=plain(", ".join(names[:most])), n=len(names[most:]))
 
 
 def _format_change(name: str, change: Mapping[str, Any]) -> str:

@@ -32,6 +32,7 @@ from ..texts.plain import hosts, moment, plain, value_text, with_commands, with_
 from . import pictures, timeline
 from .affected_projects import AffectedProjects
 from .cause_diagram import DiagramBuilder
+from .change_tables import change_tables, count_by_status, shown_and_omitted
 from .evidence_quotes import Quote, key_lines, quotes_of
 from .path_screen import Notes, describe_endpoint, packets_pass_step
 
@@ -107,7 +108,9 @@ def html(
 
 def comparison_html(comparison: Mapping[str, Any]) -> str:
     """Render the content of comparison.json as a complete HTML document."""
-    return render("comparison", CheckDetails.of(comparison), d=comparison)
+    tables = change_tables(comparison["connections"]["changes"])
+    values = {"tables": tables, "change_counts": count_by_status(tables), "shown_and_omitted": shown_and_omitted}
+    return render("comparison", CheckDetails.of(comparison), d=comparison, **values)
 
 
 def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes: Iterable[NumberedCause], notes: Notes) -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import json
 import zlib
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypedDict
 
@@ -15,9 +16,13 @@ from msgspec import to_builtins
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.commands import trace_options
 from ..texts import count, t
-from ..texts.plain import natural, plain
+from ..texts.plain import natural, plain, with_short_ids
 from ..topology.matrix import Matrix
-from ..topology.model import Topology
+from ..topology.matrix.receivers import THE_OUTSIDE
+from ..topology.model import Topology, group_by
+from ..topology.model.gaps import gaps
+from ..topology.symbolic import OUTSIDE
+from .exposure import exposure_of, vm_list
 from .html import render
 from .project_drawing import Drawing, Drawings, Mark, Node
 
@@ -30,6 +35,7 @@ class _Project(TypedDict):
     id: str
     name: str
     title: str
+    label: str  # the name, or else a short ID
     size: str
     broken: int  # how many of the project's own nodes are marked as broken
 
@@ -47,11 +53,21 @@ class _Endpoint(TypedDict):
     marks: list[Mark]
 
 
+class _Member(TypedDict):
+    """A VM or the internet, as a source and destination in the page's grid."""
+
+    name: str
+    project: str
+    ports: list[str]
+    is_simulated: bool  # false if a port is unbound or has no known address, or the cloud has no uplink
+    has_unknown: bool  # it may reach more than the matrix lists
+
+
 def matrix_html(topology: Topology, matrix: Matrix, date: str, run_options: Mapping[str, Any]) -> str:
     """Render the reachability matrix and a network drawing of each project as a complete HTML document.
 
-    Three blocks of data are embedded for the page's scripts: "index" (projects and searchable endpoints), "open" (destinations reachable
-    from outside) and "matrix" (all two-way connections).
+    Two blocks of data are embedded for the page's scripts: "index" (projects and searchable endpoints) and "matrix" (all two-way
+    connections).
 
     Args:
         date: When the topology was read, in ISO 8601.
@@ -60,22 +76,21 @@ def matrix_html(topology: Topology, matrix: Matrix, date: str, run_options: Mapp
     builder = Drawings(topology, _unloadable_devices(topology))
     drawings = list(map(builder.draw_project, builder.projects()))
     projects = [_project_summary(topology, drawing) for drawing in drawings]
-    projects.sort(key=lambda project: (not project["broken"], natural(project["title"])))
+    projects.sort(key=lambda project: (not project["broken"], not project["name"], natural(project["title"])))
+    endpoints = _endpoints(topology, matrix, drawings)
     blocks = {
-        "index": {"projects": projects, "ends": _endpoints(topology, matrix, drawings), "traceOptions": trace_options(run_options)},
-        "open": {
-            "destinations": _destinations(matrix, ["from_outside"]),
-            "not_outside": matrix["not_outside"],
-            "private_networks": matrix["private_networks"],
-        },
+        "index": {"projects": projects, "ends": endpoints, "traceOptions": trace_options(run_options)},
         "matrix": {
             **matrix,
-            "destinations": _destinations(matrix, _SOURCES),
+            "destinations": _destinations(matrix),
+            "members": _members(topology, matrix, endpoints),
             "transits": [{**transit, "senders": _two_way(transit["senders"])} for transit in matrix["transits"]],
         },
     }
     values = {"d": matrix, "date": date, "drawings": drawings, "blocks": blocks, "packed": _packed}
-    return render("matrix", CheckDetails(), ("connections.js", "matrix.js"), **values)
+    return render(
+        "matrix", CheckDetails(), ("connections.js", "grid.js", "matrix.js"), exposure=exposure_of(matrix), vm_list=vm_list, **values
+    )
 
 
 def _packed(data: object) -> str:
@@ -92,15 +107,38 @@ def _unloadable_devices(topology: Topology) -> dict[str, str]:
     return {device: t("drawing.unloadable") for device in devices if topology.missing_chains(device) or topology.missing_groups(device)}
 
 
-def _destinations(matrix: Mapping[str, Any], sources: Sequence[str]) -> list[dict[str, Any]]:
-    """Return the destinations that have two-way traffic from these kinds of source, with only the fields that connections.js reads.
+def _members(topology: Topology, matrix: Matrix, endpoints: Sequence[_Endpoint]) -> list[_Member]:
+    """List the internet and then every VM, those of the largest project first."""
+    senders = {vm["port"] for vm in matrix["vms"]}
+    in_matrix = senders | {destination["id"] for destination in matrix["destinations"] if destination["kind"] == "vm"}
+    unknown_sources = {name for entry in matrix["not_simulated"] for name in entry["sources"]}
+    unknown_ports = {vm["port"] for vm in matrix["vms"] if vm["name"] in unknown_sources}
+    # An object that could not be read might let anything pass.
+    has_gaps = any(gaps(topology)) or any(topology.all_broken())
+    vm_ports = (endpoint for endpoint in endpoints if endpoint["vm_id"] or endpoint["id"] in in_matrix)
+    vms = [
+        _Member(
+            name=ports[0]["name"],
+            project=ports[0]["project"] or "",
+            ports=[port["id"] for port in ports],
+            is_simulated=all(port["id"] in senders for port in ports),
+            has_unknown=has_gaps or any(port["id"] in unknown_ports for port in ports),
+        )
+        for ports in group_by(vm_ports, lambda port: port["vm_id"] or port["id"]).values()
+    ]
+    sizes = Counter(vm["project"] for vm in vms)
+    vms.sort(key=lambda vm: (-sizes[vm["project"]], vm["project"], natural(vm["name"])))
+    internet = _Member(
+        name="", project="", ports=[OUTSIDE], is_simulated=bool(topology.uplinks), has_unknown=has_gaps or THE_OUTSIDE in unknown_sources
+    )
+    return [internet, *vms]
 
-    Args:
-        sources: Any of "from_outside", "from_vms" and "from_transits".
-    """
+
+def _destinations(matrix: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the destinations that have two-way traffic, with only the fields that connections.js reads."""
     reached = []
     for destination in matrix["destinations"]:
-        entries = {source: _two_way(destination[source]) for source in sources}
+        entries = {source: _two_way(destination[source]) for source in _SOURCES}
         if any(entries.values()):
             reached.append({field: destination[field] for field in ("id", "addresses", "excepted", "routers")} | entries)
     return reached
@@ -115,9 +153,11 @@ def _project_summary(topology: Topology, drawing: Drawing) -> _Project:
     """Summarise a project's drawing for the project list, counting a VM with several ports once and ignoring other projects' nodes."""
     project_nodes = [node for node in drawing.nodes() if not node.is_foreign]
     vms = {topology.owner(node.id).server or node.id for node in project_nodes if node.kind == "vm"}
+    name = plain(topology.directory.owner(None, drawing.project).project_name or "")
     return _Project(
         id=drawing.project,
-        name=plain(topology.directory.owner(None, drawing.project).project_name or ""),
+        name=name,
+        label=name or with_short_ids(plain(drawing.project or drawing.title)),
         title=plain(drawing.title),
         size=count(len(vms), "VM"),
         broken=sum(node.is_broken for node in project_nodes),

@@ -33,6 +33,9 @@ class Table(Struct, frozen=True):
     columns: str
 
 
+_EXPOSURE = Table("matrix", "service public restricted")  # its rows are computed from the matrix
+_MAX_SERVICES = 10
+
 # The layouts by module name. If a module has several, the keys in its result select one.
 TABLES: Mapping[str, Sequence[Table]] = {
     "bgp_info": [Table("bgp.routers.peers", "namespace address remote_as state uptime_s prefixes_received prefixes_sent")],
@@ -45,7 +48,7 @@ TABLES: Mapping[str, Sequence[Table]] = {
     "ping_info": [Table("probes.ping probes.ping_full_size", "peer payload_bytes sent received rtt_avg_ms path_mtu error")],
     "reachability_info": [
         Table("questions.answers", "source to service verdict summary"),
-        Table("matrix", "vms destinations transits not_simulated"),
+        _EXPOSURE,
     ],
     "topology_info": [Table("topology", "origin.source hosts zones routers bridges ports chains broken")],
     "tunnel_zone_info": [Table("tunnel_zones.members", "name type host address alive")],
@@ -70,6 +73,10 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
 
     A host without entries still gets a row.
     """
+    if table == _EXPOSURE:
+        # All hosts of a cloud read the same topology, so equal summaries are printed once.
+        summaries = dict.fromkeys("\n".join(_exposure_lines(results[host]["matrix"])) for host in natural_order(results))
+        return "\n".join([*summaries, *_gaps(results)])
     columns = table.columns.split()
     rows = [[t("table.host"), *map(_heading, columns)]]
     for host in natural_order(results):
@@ -77,6 +84,21 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
             cells = [_cell(_value(entry, column), column) for column in columns]
             rows.append([plain(host), *cells])
     return "\n".join([*_aligned(rows), *_gaps(results)])
+
+
+def _exposure_lines(matrix: Result) -> Iterator[str]:
+    """Yield how many VMs the internet reaches, and a table of the first few services."""
+    # The callback imports this module in every run, and should not load the simulator each time.
+    from .exposure import exposure_of, vm_list  # noqa: PLC0415
+
+    exposure = exposure_of(matrix)
+    yield exposure.headline
+    empty = "-" if exposure.is_complete else "?"
+    rows = [[row.label, vm_list(row.public) or empty, vm_list(row.restricted) or empty] for row in exposure.services[:_MAX_SERVICES]]
+    if rows:
+        yield from _aligned([[t(f"exposure.{column}") for column in _EXPOSURE.columns.split()], *rows])
+    if exposure.service_count > len(rows):
+        yield t("word.more", n=exposure.service_count - len(rows))
 
 
 def _entries_or_parent(result: Result, paths: Sequence[str], unknown_cells: Result) -> list[Result]:

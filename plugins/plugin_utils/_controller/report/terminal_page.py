@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence, Sized
+from itertools import zip_longest
 
-from rich.cells import cell_len
+from rich.cells import cell_len, set_cell_size
 from rich.style import Style
 
 from ..texts import t
@@ -76,6 +77,18 @@ class TerminalPage:
         self.line(lead, lines[0], style, right)
         for line in lines[1:]:
             self.line(" " * cell_len(lead), line, style)
+
+    def table(self, lead: str, headings: Sequence[str], rows: Sequence[Sequence[str]]) -> None:
+        """Add aligned columns under dimmed headings. If they do not fit, the widest columns are wrapped."""
+        gap = "  "
+        texts = [headings, *(row if self.is_verbose else list(map(with_short_ids, row)) for row in rows)]
+        widths = [min(max(map(cell_len, column)), self.width) for column in zip(*texts, strict=True)]
+        available = self.width - cell_len(lead) - len(gap) * (len(widths) - 1)
+        while sum(widths) > available:
+            widths[widths.index(max(widths))] -= 1
+        for row in texts:
+            for cells in zip_longest(*map(wrap, row, widths), fillvalue=""):
+                self.line(lead, gap.join(map(set_cell_size, cells, widths)).rstrip(), "dim" if row is headings else "")
 
     def more(self, lead: str, omitted: Sized, style: str = "dim", text_key: str = "word.more") -> None:
         """Add a line that counts the omitted entries, if there are any, worded by the catalogue entry `text_key`."""

@@ -13,7 +13,7 @@ from msgspec import Struct
 from ..diagnosis.commands import with_record
 from ..diagnosis.comparison import not_compared, without_topology
 from ..diagnosis.entries import change_entry
-from ..diagnosis.types import ConnectionChange, ConnectionChanges, ConnectionEnd
+from ..diagnosis.types import ConnectionBlock, ConnectionChange, ConnectionChanges, ConnectionEnd
 from ..fleet.topology.problems import coverage_of
 from ..inventory.nova_vms import NovaState
 from ..model import Finding, Subject, Waiver
@@ -22,7 +22,6 @@ from ..texts import t
 from ..texts.plain import natural
 from ..topology import diff
 from ..topology.diff import Cause, Edit, NamedEndpoint
-from ..topology.diff.change import Block
 from ..topology.diff.history_window import HistoryWindow
 from ..topology.explain import names
 from ..topology.model import Topology
@@ -146,7 +145,7 @@ def _unbound_vm_changes(window: HistoryWindow, context: _Context) -> Iterator[Co
         if state and state.status.startswith("SHELVED"):
             continue
         may_be_shelved = bool(vm_id) and not state
-        reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound")
+        reason = t("past.unbound_or_shelved" if may_be_shelved else "past.unbound", vm=vm.name)
         change = _all_connections_lost([NamedEndpoint.of_vm(vm)], Edit(vm.port_id, reason), context, window.at_start)
         yield {**change, "events": list(map(change_entry, window.unbinding_of(vm.port_id)))}
 
@@ -155,8 +154,10 @@ def _all_connections_lost(vms: list[NamedEndpoint], edit: Edit, context: _Contex
     """Build a change stating that these VMs lost every connection; `edit` gives the responsible object and the reason."""
     anywhere = NamedEndpoint.of_addresses(EVERY_ADDRESS, (ALL,), "anywhere")
     entry = _describe_change(diff.Change("lost", vms, [anywhere], (ALL,), Cause(edit, example="")), context, topology)
+    [outbound] = entry["blocks"]
     return {
         **entry,
+        "blocks": [outbound, {**outbound, "sources": outbound["destinations"], "destinations": outbound["sources"]}],
         "text": t("connections.all_lost", sources=_short_list(endpoint["name"] for endpoint in entry["sources"]), reason=edit.text),
     }
 
@@ -168,13 +169,15 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
     is_problem = change.kind in WAIVABLE
     waiver = _find_waiver(WAIVABLE[change.kind], change, context.check_config, topology) if is_problem else None
     events = context.history_window.events_behind(edit, change.cause.question) if context.history_window else []
+    blocks = list(_blocks(change))
     return ConnectionChange(
         kind=change.kind,
-        text=f"{'; '.join(_statements(change))}: {edit.text}",
+        text=f"{'; '.join(_statements(change, blocks))}: {edit.text}",
         sources=list(map(_endpoint_entry, sources)),
         destinations=[{**_endpoint_entry(endpoint), "services": list(endpoint.services)} for endpoint in destinations],
         services=list(change.services),
         uniform=change.is_uniform,
+        blocks=blocks,
         on_some_paths=change.on_some_paths,
         reason=edit.text,
         object=edit.object_id,
@@ -187,23 +190,36 @@ def _describe_change(change: diff.Change, context: _Context, topology: Topology)
     )
 
 
-def _statements(change: diff.Change) -> Iterator[str]:
-    """Yield clauses that state which sources lost or gained which services to which destinations.
+def _blocks(change: diff.Change) -> Iterator[ConnectionBlock]:
+    """Split a change into parts in which every combination of source, destination and service is affected, and one for any rest."""
+    for block in change.blocks:
+        yield ConnectionBlock(
+            sources=_labels(block.sources), destinations=_labels(block.destinations), services=list(block.services), uniform=True
+        )
+    rest = change.other_sources if change.blocks else change.sources
+    if rest:
+        yield ConnectionBlock(
+            sources=_labels(rest), destinations=_labels(change.destinations), services=list(change.services), uniform=change.is_uniform
+        )
 
-    A change may affect only some combinations of its sources, destinations and services. It is then described by its largest "blocks":
-    subsets in which every combination is affected. A clause therefore holds for everything that it names, unless it says "some".
-    """
-    blocks = change.blocks[:_MAX_BLOCKS] or [Block(change.sources, change.destinations, change.services)]
-    for block in blocks:
-        sources = _short_list(endpoint.label for endpoint in _sorted_endpoints(block.sources))
-        destinations = _short_list(endpoint.label for endpoint in _sorted_endpoints(block.destinations))
-        yield t(f"connections.{_text_key(change)}", sources=sources, destinations=destinations, services=_short_list(block.services))
-    if len(change.blocks) > _MAX_BLOCKS:
+
+def _labels(endpoints: Iterable[NamedEndpoint]) -> list[str]:
+    """Return the endpoints' labels in display order. Different VMs with the same name are all kept, so that they can be counted."""
+    distinct = {(endpoint.id, endpoint.label): endpoint.label for endpoint in _sorted_endpoints(endpoints)}
+    return list(distinct.values())
+
+
+def _statements(change: diff.Change, blocks: list[ConnectionBlock]) -> Iterator[str]:
+    """Yield a clause for each of the first few blocks. It holds for everything that it names, unless it says "some"."""
+    for block in blocks[:_MAX_BLOCKS]:
+        sources, destinations, services = map(_short_list, (block["sources"], block["destinations"], block["services"]))
+        yield t(f"connections.{_text_key(change, block)}", sources=sources, destinations=destinations, services=services)
+    if len(blocks) > _MAX_BLOCKS:
         yield t("connections.others")
 
 
-def _text_key(change: diff.Change) -> str:
-    """Return the key under `connections` in en.yml for the sentence that describes a change.
+def _text_key(change: diff.Change, block: ConnectionBlock) -> str:
+    """Return the key under `connections` in en.yml for the sentence that describes a block of a change.
 
     The suffix "_paths" means that only some uplinks, routes or pool members are affected, and "_some" that only some combinations of
     source, destination and service are.
@@ -213,7 +229,7 @@ def _text_key(change: diff.Change) -> str:
     verb = "lost" if change.kind == "lost" else "gained"
     if change.on_some_paths:
         return f"{verb}_paths"
-    return verb if change.is_uniform or change.blocks else f"{verb}_some"
+    return verb if block["uniform"] else f"{verb}_some"
 
 
 def _sorted_endpoints(endpoints: Iterable[NamedEndpoint]) -> list[NamedEndpoint]:

@@ -607,7 +607,7 @@ page:
 
 column:
   {reason: reason, hosts: hosts, checks: checks, check: check, layer: layer, finding: finding, until: until, setting: setting, change: change,
-   function: function, state: state, detail: detail}
+   function: function, state: state, detail: detail, effect: effect, from: from, to: to, services: services}
 
 # The diagram under a cause.
 diagram:
@@ -1366,8 +1366,8 @@ past:
   reach: ZooKeeper's files on {host} reach back to {oldest}
   reach_at_least: ZooKeeper's files on {host} reach back at least to {oldest}
   perhaps: "perhaps (one of {n} writes to that object): {change}"
-  unbound: its port is no longer bound to a host
-  unbound_or_shelved: its port is no longer bound to a host; without a response from Nova, it is unknown whether it was shelved
+  unbound: the port of {vm} is no longer bound to a host
+  unbound_or_shelved: the port of {vm} is no longer bound to a host; without a response from Nova, it is unknown whether it was shelved
   compared: Only the virtual topology was compared, not the hosts. {reach}.
   no_history:
     - "the past is not known: {why}"
@@ -1394,23 +1394,35 @@ connections:
   gained_some: "some connections from {sources} to {destinations} on {services} are new"
   others: likewise for other connections
   fix: >-
-    If these changes were not intended, undo them; each trace command shows where its connection now ends.
-    To accept what tenants change through Neutron, add `-e midonet_accept_neutron_changes=true`.
+    Undo the changes that were not intended. To accept all that were made through Neutron, add
+    `-e midonet_accept_neutron_changes=true`.
+  unattributed: "no changed object was found: {reason}"
+  without_tables: "The report shows who is affected by {n:more change}:"
+  more_changes: "… and {n} more: {statuses}"
+  more_rows: "… and {n:more row} in the report: {statuses}"
+  more_names: "and {n} more"
+  other_rows: "{n:more row}"
+  by_neutron: made through Neutron
+  details: Details
+  object: "ID of the changed object:"
+  example: "For example: {example}"
+  partly: A row that says "partly" holds only for some combinations of its sources, destinations and services.
+  scope: >-
+    Connections were simulated in the virtual topology, and no packet was sent. If several objects on a connection's path have changed,
+    it is listed under the most likely one.
   unknown: "whether {sources} can reach {destinations} on {services} can no longer be simulated"
   and_more: ["{some} and {n} more", "{some}"]
   waived: "waived until {until}: {reason}"
   same: No VM has lost or gained a connection.
   same_as_far: In the virtual topology, none of the connections that were compared has changed.
   accepted: "accepted: it was changed through Neutron"
-  example: "For example: {example}"
   not_computed: "connections were not compared: {reason}"
   contradicted: "not all connections were compared: two computations disagree about {example}; please report this as a bug"
   cut_before: "not all connections were compared: in the earlier run, {reason}"
   cut_after: "not all connections were compared: in the later run, {reason}"
   host_failed: the agent on {host} is no longer alive
   all_lost: "all connections of {sources} are lost: {reason}"
-  verdict: "connections changed since {when}"
-  count: "{n:changed connection}"
+  verdict: "{n:change} affected connections since {when}"
   came: "VMs that run only in the later run: {vms}"
   went: "VMs that ran only in the earlier run: {vms}"
   not_simulated: "not simulated: some connections of {n:sender}; reachability_info lists them"
@@ -1449,6 +1461,27 @@ drawing:
   unused_floating: "Floating IPs that are not associated: {addresses}"
   more: ["and {n} more, {marked} of them marked", "and {n} more"]
 
+# The first column of a change's table.
+connection_effect:
+  lost: lost
+  opened: exposed
+  unknown: unknown
+  gained: gained
+  suppressed: accepted
+  lost_paths: lost on some paths
+  opened_paths: exposed on all paths
+  gained_paths: gained on all paths
+  partly: partly {effect}
+  waived: "{effect}, waived"
+  accepted: "{effect}, accepted"
+
+change_count:
+  lost: "{n:change} cut connections"
+  opened: "{n:change} opened access from outside"
+  unknown: "{n:change} with unknown effects"
+  gained: "{n:change} allowed new connections"
+  suppressed: "{n:change} accepted"
+
 matrix:
   title: Who can reach whom
   date: "Topology of {date}"
@@ -1457,6 +1490,7 @@ matrix:
   scope: >-
     Computed from the virtual topology for IPv4, each request with its reply. No packet was sent, and neither hosts nor VMs were
     checked: troubleshoot and locate do that. The files also have fragments and all types of ICMP.
+  back: ← Back to the whole cloud
   transit: "transit {id}"
   incomplete: Not everything could be simulated, so more may pass than is listed
   assumed_up: "Computed as if these were up: {outages}"
@@ -1472,8 +1506,45 @@ matrix:
   some_unknown: some connections were not simulated
   unknown: "not simulated: some connections of {sources}, because {reason}"
 
+exposure:
+  title: Open to the internet
+  complete: ["The internet can reach {n} of {total:VM}.", The internet cannot reach any VM.]
+  incomplete: ["The internet can reach at least {n} of {total:simulated VM}.", It is unknown whether the internet can reach any VM.]
+  all_ports: all {protocol} ports
+  service: service
+  public: open to anyone
+  restricted: restricted
+  restriction: Restricted means only from some addresses, or without a reply.
+  devices: The internet reaches {n} of the routers and service ports.
+  all: List all addresses
+
 # For matrix.js, which fills in only {n}.
 matrix_view:
+  grid: Allowed connections
+  from: from ↓
+  to: to →
+  internet: Internet
+  vms: "{n} VMs"
+  of_vms: "of {n}"
+  other_vms: "{n} other VMs"
+  other_projects: "{n} other projects"
+  more_services: "+{n} more"
+  short_services: {tcp: all tcp, udp: all udp, sctp: all sctp, other protocols: others}
+  closed: blocked
+  unknown: unknown
+  states:
+    exposed: open to the internet
+    direct: open at a fixed IP
+    indirect: open only at a public or virtual IP
+    closed: blocked
+    unknown: not fully simulated, so it may be open
+  counts: A number counts the column's VMs that can be reached or, under Internet, the row's VMs that can get out.
+  groups: A row of several VMs shows what at least one of them reaches.
+  limited: A service with * works only for some addresses, client ports or paths, or gets no reply.
+  uncertain: A cell with +? was not fully simulated, so more may be open.
+  swipe: Scroll sideways for more columns.
+  choose_cell: Choose a cell for details.
+  between: "Connections ({n})"
   open: "Open to the internet ({n})"
   incoming: "Who reaches it ({n})"
   outgoing: "Whom it reaches ({n})"
@@ -1486,7 +1557,7 @@ matrix_view:
   nothing: None found.
   nothing_known: None in what could be read and simulated; see the note at the top.
   filter: Filter by name, address or tcp/22
-  choose_service: Choose a service for its trace command, and add your inventory or record. A plain tcp or udp means all ports.
+  choose_service: Choose a service for its trace command. A plain tcp or udp means all ports.
   any_address: any address
   on_some_paths: "on some paths:"
   without_reply: "arrives without a reply:"

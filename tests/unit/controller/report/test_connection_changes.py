@@ -15,12 +15,15 @@ import cloud_cases
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.change_tables import change_tables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import connection_changes, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space
+from markupsafe import Markup
 from oxidd.util import DDMemoryError
 from recorded_cloud import uuid
 
@@ -38,13 +41,61 @@ def compared(tmp_path: Path, before: dict[str, Any], after: dict[str, Any], *wai
     return pipeline.compare(*records)
 
 
-def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(tmp_path):
-    comparison = compared(tmp_path, {}, NO_POSTGRES)
-    sentence = f"web1, web2 can no longer reach db1 on tcp/5432: rule {POSTGRES} of security group db is gone"
-    assert comparison_screen(comparison, 200).splitlines()[2] == f" !  {sentence}".replace(POSTGRES, POSTGRES[:8])
+@pytest.fixture(name="deleted_rule", scope="module")
+def compared_without_postgres(tmp_path_factory) -> dict[str, Any]:
+    return compared(tmp_path_factory.mktemp("records"), {}, NO_POSTGRES)
+
+
+def with_changes(comparison: dict[str, Any], *variants: dict[str, Any]) -> dict[str, Any]:
+    [change] = comparison["connections"]["changes"]
+    return comparison | {"connections": comparison["connections"] | {"changes": [change | variant for variant in variants]}}
+
+
+def test_only_connections_with_the_same_changed_object_share_a_table(deleted_rule):
+    unexplained = ({"object": "", "events": [{"text": text}]} for text in ("one write", "another write"))
+    comparison = with_changes(deleted_rule, {"accepted": True}, {"kind": "opened"}, {"object": "a namesake"}, *unexplained)
+    tables = change_tables(comparison["connections"]["changes"])
+    assert [[row.effect for row in table.rows] for table in tables] == [["lost"], ["lost"], ["lost"], ["exposed", "lost, accepted"]]
+    assert [table.title.startswith("no changed object was found") for table in tables] == [False, True, True, False]
+    assert tables[-1].fails
+
+
+def test_whatever_is_cut_is_counted_and_losses_do_not_hide_an_exposure(deleted_rule):
+    block = {"sources": [f"<vm{n}>\x1b" for n in range(9)], "destinations": ["db1"], "services": ["tcp/22"], "uniform": True}
+    losses = ({"object": str(n), "command": ""} for n in range(120))
+    exposure = {"kind": "opened", "object": "door", "reason": "a door is open"}
+    comparison = with_changes(deleted_rule, {"blocks": [block] * 7, "command": ""}, *losses, exposure)
+    screen, page = comparison_screen(comparison), comparison_html(comparison)
+    for words in ("and 7 more", "3 more rows", "119 more changes", "108 more: 108 lost", "exposed: a door is open"):
+        assert words in screen
+    assert len(screen.splitlines()) <= 40
+    assert max(len(line) for line in comparison_screen(comparison, 50).splitlines()) <= 50
+    assert "a door is open" in page and "121 changes cut connections" in page
+    assert "<vm" not in page and "\x1b" not in screen + page
+
+
+def test_sources_beyond_the_limit_still_get_a_row(tmp_path, monkeypatch):
+    monkeypatch.setattr(diff.change, "_MAX_SOURCE_GROUPS", 1)
+    changes = compared(tmp_path, {}, {"variant": "rule-missing"})["connections"]["changes"]
+    [table] = change_tables(changes)
+    vms = {source["name"] for change in changes for source in change["sources"] if source["id"]}
+    assert vms <= {source for row in table.rows for source in row.sources}
+    assert {row.effect for row in table.rows} == {"lost", "partly lost"}
+
+
+def test_a_deleted_rule_is_the_first_thing_on_the_screen_and_on_the_page(deleted_rule):
+    comparison = deleted_rule
+    title = f"rule {POSTGRES[:8]} of security group db is gone"
+    assert comparison_screen(comparison, 200).splitlines()[2:5] == [
+        f" !  {title}",
+        "    effect  from        to   services",
+        "    lost    web1, web2  db1  tcp/5432",
+    ]
     assert comparison_screen(comparison).count(f"-e midonet_to=10.0.2.11@{uuid('port:db1')} -e midonet_service=tcp/5432") == 1
     assert "Nothing new" not in comparison_screen(comparison)
-    assert sentence in (tmp_path / "after/comparison.html").read_text()
+    page = Markup(Path(comparison["after"]["record"], "comparison.html").read_text()).striptags()
+    assert title in page and POSTGRES in page and "lost web1, web2 db1 tcp/5432" in page
+    assert "no causes in either run" not in page
     assert comparison["verdict"]["exceeded"]
 
 
@@ -121,6 +172,7 @@ def test_the_vms_of_a_failed_host_have_lost_their_connections(tmp_path):
     connections = compared(tmp_path, {}, {"changes": [dead]})["connections"]
     assert connections["went"] == []
     assert connections["changes"][0]["text"].startswith("all connections of app2, db1, tool1, web2 are lost: the agent on")
+    assert [row.sources[0] for row in change_tables(connections["changes"])[0].rows] == ["app2", "anywhere"]
 
 
 def described(**names: str) -> Matrix:

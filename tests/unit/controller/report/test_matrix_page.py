@@ -77,7 +77,8 @@ def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
     shop, database = uuid("port:web1"), uuid("port:db1")
     browser.resize(360)
     open_page(browser, named_cloud(), tmp_path)
-    assert browser.texts("h2")[0].startswith("Open to the internet")
+    assert browser.texts("h2")[:2] == ["Allowed connections", "Open to the internet"]
+    assert not browser.overflows()
     assert "2026-11-22 03:14 UTC" in browser.one("header").text
 
     browser.one("#find").send_keys("ACME")
@@ -115,11 +116,57 @@ def test_search_choose_and_follow_a_link_on_a_phone(browser, tmp_path):
 
 def test_the_page_says_what_was_not_simulated(browser, tmp_path):
     open_page(browser, CLOUDS["real Neutron"](), tmp_path)
+    assert browser.texts("td.reach-unknown") and not browser.texts("td.reach-closed")
+    assert "at least" in browser.one("#exposure .reach-unknown").text
     browser.one("#gaps summary").click()
     assert "1 VM without a known IPv4 address: six1" in browser.one("#gaps").text
     browser.one("#find").send_keys("six1")
     browser.one("#found a").click()
     assert "what it reaches was not computed" in browser.one("#port").text
+
+
+def grid_of(browser: Browser) -> dict[tuple[str, str], str]:
+    """Return the text of each cell in the grid, by source and destination."""
+    pairs = product(browser.texts("[scope=row] b"), browser.texts("[scope=col] b"))
+    return dict(zip(pairs, browser.texts(".reach tbody td"), strict=True))
+
+
+def test_the_page_opens_on_a_grid_whose_cells_lead_to_their_connections(browser, tmp_path):
+    open_page(browser, recorded_cloud.topology(), tmp_path)
+    cells = grid_of(browser)
+    assert "tcp/5432" in cells["web1", "db1"] and "tcp/80" in cells["Internet", "web1"]
+    assert cells["Internet", "db1"] == "blocked"
+    browser.find_element("xpath", "//tr[th/b='web1']//a[span='tcp/5432']").click()
+    assert "tcp/5432" in browser.one("#between .services").text
+    assert set(browser.texts("#between b")) == {"web1", "db1"}
+
+
+@pytest.mark.parametrize("gap", ["no uplink", "unread chains", "unbound VM"])
+def test_a_gap_is_never_shown_as_blocked(gap, browser, tmp_path):
+    topology = CLOUDS["5.6.0"]()
+    if gap == "no uplink":
+        topology.uplinks.clear()
+    elif gap == "unread chains":
+        topology.chains.is_whole = False
+    else:
+        topology.ports[uuid("port:db1")].host_id = None
+    open_page(browser, topology, tmp_path)
+    assert grid_of(browser)["Internet", "db1"] == "unknown"
+    assert browser.texts("#exposure .reach-unknown")
+
+
+def assert_groups_count_their_vms(browser: Browser, rows: list[dict[str, str]]) -> None:
+    """Compare the grid's counts for two halves of the cloud with the single connections."""
+    script = """
+    const halves = [0, 1].map((half) => grid.vms.filter((vm) => vm.at % 2 === half));
+    const many = Array.from({ length: 100 }, (_none, at) => ({ project: at % 20 }));
+    const counts = halves.flatMap((half) => grid.row(half, halves).map((cell) => cell.count ?? 0));
+    return [halves.map((half) => [...portsOf(half)]), counts, split(many).map((group) => group.length)];
+    """
+    halves, counts, sizes = browser.execute_script(script)
+    pairs = {(row["sender"], row["receiver"]) for row in rows if row["sender"] != row["receiver"]}
+    assert counts == [len({to for _from, to in pairs.intersection(product(*ends))}) for ends in product(halves, halves)]
+    assert sizes == [5] * 7 + [65]
 
 
 def holds(text: str, address: str) -> bool:
@@ -131,7 +178,9 @@ def holds(text: str, address: str) -> bool:
 def test_the_page_has_each_real_connection_and_no_other(name, has_transits, browser, tmp_path, monkeypatch):
     monkeypatch.setattr(builder, "_is_crowded", lambda _senders, _receivers: has_transits)
     topology = whole_cloud(name, tmp_path)
-    rows = [row for row in rows_of(browser, topology, tmp_path) if row["result"] == "answered"]
+    all_rows = rows_of(browser, topology, tmp_path)
+    assert_groups_count_their_vms(browser, all_rows)
+    rows = [row for row in all_rows if row["result"] == "answered"]
     names = {port.id: port.name for port in topology.neutron.ports.values()}
     hosts_outside = {"outside": "100.64.9.9", "office": "100.64.7.7"}
 

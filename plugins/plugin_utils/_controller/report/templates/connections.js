@@ -138,7 +138,7 @@ function narrowed(end, spans) {
 }
 
 class Matrix {
-  constructor({ vms = [], transits = [], destinations, not_outside, private_networks }) {
+  constructor({ vms, transits, destinations, not_outside, private_networks }) {
     this.vms = vms;
     this.destinations = destinations;
     this.transits = transits;
@@ -166,10 +166,16 @@ class Matrix {
     return this.#between(this.vms.filter((vm) => vm.port === port), this.destinations);
   }
 
-  #between(vms, destinations) {
+  // A function that yields the connections of these VMs to a destination one by one, so that its caller can stop early.
+  reachOf(vms) {
     const senders = new Map(vms.map((vm) => [vm.name, vm]));
     const sendings = new Map(this.transits.map((transit) => [transit.id, sendingsTo(transit, senders)]));
-    return destinations.flatMap((destination) => merged([...this.#direct(senders, destination), ...inTransit(sendings, destination)]));
+    return (destination) => chained(this.#direct(senders, destination), inTransit(sendings, destination));
+  }
+
+  #between(vms, destinations) {
+    const reach = this.reachOf(vms);
+    return destinations.flatMap((destination) => merged(reach(destination)));
   }
 
   *#direct(senders, destination) {
@@ -191,24 +197,39 @@ class Matrix {
 
 const senderEnd = (vm) => endAt(vm.port, { addresses: [vm.address], excepted: [] });
 
+function* chained(...iterables) {
+  for (const iterable of iterables) yield* iterable;
+}
+
 function sendingsTo(transit, senders) {
-  const sendings = transit.senders.flatMap((sent) => sent.vms.map((name, at) => ({ sent, vm: senders.get(name), seenAs: sent.seen_as[at] })));
-  return sendings.filter((sending) => sending.vm);
+  const clientsOf = (sent) =>
+    sent.vms.flatMap((name, at) => (senders.has(name) ? { vm: senders.get(name), seenAs: addressNumber(sent.seen_as[at]) } : []));
+  return transit.senders.map((sent) => ({ sent, clients: clientsOf(sent) })).filter(({ clients }) => clients.length);
 }
 
 // A connection passes if its sender gets it to the transit, and its destination takes it from there.
 function* inTransit(sendings, destination) {
   const receiver = endAt(destination.id, destination);
   for (const taken of destination.from_transits) {
-    for (const { sent, vm, seenAs } of sendings.get(taken.transit)) {
-      if (!has(spansOf(taken), addressNumber(seenAs))) continue;
-      const to = narrowed(receiver, spansOf(sent));
-      if (!to.spans().length) continue;
-      const services = commonServices(servicesOf(taken), servicesOf(sent));
-      const result = sent.result === "answered" ? taken.result : sent.result;
-      if (services.length) yield { from: senderEnd(vm), to, result, services };
+    for (const { sent, clients } of sendings.get(taken.transit)) {
+      let passing; // the same for all clients, and only computed if one is admitted
+      for (const { vm, seenAs } of clients) {
+        if (!has(spansOf(taken), seenAs)) continue;
+        passing ??= throughTransit(sent, taken, receiver);
+        if (!passing) break;
+        yield { from: senderEnd(vm), ...passing };
+      }
     }
   }
+}
+
+const commonByWords = {};
+
+function throughTransit(sent, taken, receiver) {
+  const to = narrowed(receiver, spansOf(sent));
+  if (!to.spans().length) return null;
+  const services = (commonByWords[`${taken.services};${sent.services}`] ??= commonServices(servicesOf(taken), servicesOf(sent)));
+  return services.length ? { to, services, result: sent.result === "answered" ? taken.result : sent.result } : null;
 }
 
 // The entries of one destination add up.

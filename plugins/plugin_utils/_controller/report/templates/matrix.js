@@ -4,13 +4,13 @@
 const FIRST_ROWS = 12;
 const FURTHER_ROWS = 200;
 const MAX_UNFOLDED = 3;
+const MAX_CELL_LINES = 5;
 const view = document.getElementById("view");
 const finder = document.getElementById("find");
 const texts = JSON.parse(document.getElementById("texts").textContent);
-const collator = new Intl.Collator("en", { numeric: true });
 const unpacked = {};
 let projects, ends; // by ID; matrix_page.py has their fields
-let traceOptions;
+let traceOptions, grid;
 
 // A block is unpacked only when a view needs it, so that a large page opens quickly.
 function unpack(id) {
@@ -87,7 +87,7 @@ function connectionRow(connection, home) {
 
 // tcp/22 also finds tcp and tcp/1-1024, and an address the networks that hold it.
 function matches({ from, to, services }, word) {
-  const isService = /^(icmp|(tcp|udp|sctp)(\/\d+)?)$/.test(word);
+  const isService = /^(icmp|(tcp|udp|sctp)(\/\d+(-\d+)?)?)$/.test(word);
   if (isService) return commonServices(services, [parseService(word)]).length > 0;
   const isAddress = /^\d+(\.\d+){3}$/.test(word);
   if (isAddress) return [from, to].some((end) => has(end.spans(), addressNumber(word)) || ends.get(end.id).addresses.includes(word));
@@ -104,26 +104,24 @@ function distance(id, home) {
 // Connections that differ only in their far end are folded behind the first of them. far: "from" or "to".
 function connectionList(connections, far, home) {
   const near = far === "from" ? "to" : "from";
-  const groups = new Map();
-  for (const connection of connections) {
-    const key = [distance(connection[far].id, home), connection[near].text, connection.result, connection.services.map(serviceText)].join();
-    if (!groups.has(key)) groups.set(key, []);
-    groups.get(key).push(connection);
-  }
+  const groups = groupBy(connections, (connection) =>
+    [distance(connection[far].id, home), connection[near].text, connection.result, connection.services.map(serviceText)].join(),
+  );
   const rowOf = (connection) => connectionRow(connection, home);
   const groupRow = (group) => element("li", {}, list(group, rowOf, group.length > MAX_UNFOLDED ? 1 : MAX_UNFOLDED, "alike"));
   return list([...groups.values()], groupRow, FIRST_ROWS, "unlike");
 }
 
-function connectionPanel(id, connections, far, home) {
+function connectionPanel(id, connections, far, home, value = "") {
   const ordered = sorted(connections, (connection) => distance(connection[far].id, home));
-  const found = element("div", {}, connectionList(ordered, far, home));
-  const filter = element("input", { type: "search", placeholder: texts.filter, ariaLabel: texts.filter });
-  filter.hidden = ordered.length <= FIRST_ROWS;
+  const found = element("div", {});
+  const filter = element("input", { type: "search", value, placeholder: texts.filter, ariaLabel: texts.filter });
+  filter.hidden = ordered.length <= FIRST_ROWS && !value;
   filter.oninput = () => {
     const wanted = wordsOf(filter.value);
     found.replaceChildren(connectionList(ordered.filter((connection) => wanted.every((word) => matches(connection, word))), far, home));
   };
+  filter.oninput();
   return panel(id, say(id, ordered.length), ordered.length ? note(texts.choose_service) : "", filter, found);
 }
 
@@ -133,18 +131,85 @@ function peerPanel(id, connections, far, home) {
 }
 
 // Of one project, or of all. What everybody reaches comes first, and among that what has the most open ports.
-async function openPanel(home) {
-  const matrix = new Matrix(await unpack("open-data"));
+function openPanel(home, filter) {
+  const { matrix } = grid;
   const destinations = matrix.destinations.filter((destination) => home === undefined || ends.get(destination.id).project === home);
   const widestFirst = sorted(matrix.fromOutside(destinations), ({ services }) => -openPorts(services));
-  return connectionPanel("open", sorted(widestFirst, ({ from }) => !from.text.startsWith("all")), "to", home);
+  return connectionPanel("open", sorted(widestFirst, ({ from }) => !from.text.startsWith("all")), "to", home, filter);
+}
+
+// The grid
+
+const fromTemplate = (id) => document.getElementById(id).content.cloneNode(true);
+
+// A group's name, linked to its view if it has one, and a second line.
+function groupLabel(group) {
+  const [first] = group;
+  if (isInternet(first)) return [texts.internet, ""];
+  const project = projects.get(first.project);
+  if (group.length === 1) return [link("port", first.ports[0], first.name), project?.label ?? ""];
+  const projectCount = new Set(group.map((member) => member.project)).size;
+  const vmCount = say("vms", group.length);
+  if (projectCount > 1) return [say("other_projects", projectCount), vmCount];
+  const isWhole = group.length === grid.vms.filter((member) => member.project === first.project).length;
+  return [link("project", first.project, project?.label ?? first.project), isWhole ? vmCount : say("other_vms", group.length)];
+}
+
+function gridHeading(group, scope) {
+  const [name, detail] = groupLabel(group);
+  const title = `${name.textContent ?? name} ${detail}`;
+  return element("th", { scope, title }, element("b", {}, name), element("bdi", {}, detail));
+}
+
+function cellLines({ state, services, count, total }) {
+  if (count) return [element("b", {}, count.toLocaleString("en")), say("of_vms", total)];
+  if (!services) return [texts[state]];
+  const lines = services.map(({ text, isLimited }) => (texts.short_services[text] ?? text) + (isLimited ? "*" : ""));
+  if (lines.length <= MAX_CELL_LINES) return lines;
+  return [...lines.slice(0, MAX_CELL_LINES - 1), say("more_services", lines.length - MAX_CELL_LINES + 1)];
+}
+
+function gridCell(cell, sources, targets) {
+  const className = `reach-${cell.state}`;
+  if (cell.state === "same") return element("td", { className });
+  const href = `#${new URLSearchParams({ from: groupText(sources), to: groupText(targets) })}`;
+  const lines = cellLines(cell).map((line) => element("span", {}, line));
+  const caveat = cell.isUncertain ? element("i", { className: "reach-unknown", title: texts.uncertain }, "+?") : "";
+  return element("td", { className }, element("a", { href, title: texts.states[cell.state] }, ...lines, caveat));
+}
+
+function gridPanel(rows, columns) {
+  const cells = rows.map((sources) => grid.row(sources, columns));
+  const rowOf = (sources, row) =>
+    element("tr", {}, gridHeading(sources, "row"), ...columns.map((targets, column) => gridCell(cells[row][column], sources, targets)));
+  const corner = element("td", {}, element("span", {}, texts.to), element("span", {}, texts.from));
+  const head = element("thead", {}, element("tr", {}, corner, ...columns.map((targets) => gridHeading(targets, "col"))));
+  const table = element("table", { className: "reach" }, head, element("tbody", {}, ...rows.map(rowOf)));
+  const scrolling = element("div", { className: "scroll", tabIndex: 0 }, table);
+  const hint = element("p", { className: "small soft swipe" }, texts.swipe);
+  return panel("grid", texts.grid, hint, scrolling, ...gridLegend(cells.flat(), rows));
+}
+
+// Only what occurs in the grid is explained.
+function gridLegend(cells, rows) {
+  const states = Object.keys(texts.states).filter((state) => cells.some((cell) => cell.state === state));
+  const keys = states.map((state) => element("span", {}, element("i", { className: `swatch reach-${state}` }), texts.states[state]));
+  const notes = [
+    cells.some((cell) => cell.count) && texts.counts,
+    rows.some((sources) => sources.length > 1) && texts.groups,
+    cells.some((cell) => cell.services?.some((service) => service.isLimited)) && texts.limited,
+    cells.some((cell) => cell.isUncertain) && texts.uncertain,
+    texts.choose_cell,
+  ];
+  return [element("div", { className: "legend small" }, ...keys), note(notes.filter(Boolean).join(" "))];
 }
 
 // Projects
 
 function projectRow(project) {
+  const name = element("b", {}, link("project", project.id, project.label));
   const marks = project.broken ? element("span", { className: "mark-fail" }, say("broken", project.broken)) : "";
-  return element("li", {}, element("b", {}, projectLink(project.id)), " ", element("span", { className: "soft" }, project.size), " ", marks);
+  return element("li", {}, name, " ", element("span", { className: "soft" }, project.size), " ", marks);
 }
 
 async function drawingPanel(project, chosenPort) {
@@ -153,13 +218,25 @@ async function drawingPanel(project, chosenPort) {
   chosen?.classList.add("chosen");
   chosen?.closest("details")?.toggleAttribute("open");
   const facts = note([project.size, project.name && project.id].filter(Boolean).join(" · "));
-  return panel("drawing", project.title, facts, drawing, document.getElementById("legend").content.cloneNode(true));
+  return panel("drawing", project.title, facts, drawing, fromTemplate("legend"));
 }
 
 // Views. Each is a list of panels.
 
-async function startView() {
-  return [await openPanel(), panel("projects", say("projects", projects.size), list([...projects.values()], projectRow))];
+function startView() {
+  const groups = [[grid.internet], ...split(grid.vms)];
+  return [
+    element("div", { className: "beside" }, gridPanel(groups, groups), fromTemplate("exposure-panel")),
+    panel("projects", say("projects", projects.size), list([...projects.values()], projectRow)),
+  ];
+}
+
+// What lies behind a cell: a finer grid, or the connections once either side is a single VM or the internet.
+function cellView(sources, targets) {
+  if (!sources.length || !targets.length) return startView();
+  const title = element("h2", {}, groupLabel(sources)[0], " → ", groupLabel(targets)[0]);
+  if (sources.length > 1 && targets.length > 1) return [title, gridPanel(split(sources), split(targets))];
+  return [title, peerPanel("between", grid.connections(sources, targets), sources.length > 1 ? "from" : "to")];
 }
 
 function searchView(asked) {
@@ -179,12 +256,15 @@ function searchView(asked) {
 }
 
 async function projectView(project) {
-  return [await drawingPanel(project), await openPanel(project.id)];
+  const own = grid.vms.filter((member) => member.project === project.id);
+  const others = grid.vms.filter((member) => member.project !== project.id);
+  const groups = [[grid.internet], ...split(own), others].filter((group) => group.length);
+  return [await drawingPanel(project), own.length ? gridPanel(groups, groups) : "", openPanel(project.id)];
 }
 
 async function portView(port) {
   const data = await unpack("matrix-data");
-  const matrix = new Matrix(data);
+  const { matrix } = grid;
   const senders = data.vms.filter((vm) => vm.port === port.id);
   const unknown = data.not_simulated.filter((entry) => senders.some((vm) => entry.sources.includes(vm.name)));
   const caveats = unknown.map((entry) => `${texts.not_simulated} ${entry.connections.join("; ")}: ${entry.reason}`);
@@ -218,6 +298,9 @@ async function viewOf(asked) {
   traceOptions = index.traceOptions;
   projects ??= new Map(index.projects.map((project) => [project.id, project]));
   ends ??= new Map(index.ends.map((end) => [end.id, end]));
+  grid ??= new Grid(await unpack("matrix-data"));
+  if (asked.has("from") && asked.has("to")) return cellView(grid.group(asked.get("from")), grid.group(asked.get("to")));
+  if (asked.has("open")) return [openPanel(undefined, asked.get("open"))];
   if (ends.get(asked.get("port"))?.is_port) return portView(ends.get(asked.get("port")));
   if (projects.has(asked.get("project"))) return projectView(projects.get(asked.get("project")));
   // A bookmark of something that is gone becomes a search that finds nothing.
@@ -232,6 +315,7 @@ async function show() {
   const panels = await viewOf(parameters(hash)).catch((error) => [element("p", { className: "card" }, `${texts.failed} ${error}`)]);
   if (hash !== location.hash) return; // the reader has gone on meanwhile
   view.replaceChildren(...panels);
+  document.getElementById("back").hidden = Boolean(document.getElementById("exposure"));
   view.ariaBusy = false;
   scrollTo(0, 0);
 }

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...record.record import Record
+from ...report.change_tables import change_tables
 from ...report.comparison_screen import comparison_screen
 from ...texts import t
 from ...texts.plain import moment
@@ -68,7 +69,7 @@ def _failure_summary(comparison: Mapping[str, Any]) -> str:
     new_causes = comparison["causes"]["new"]
     gaps = comparison["verdict"]["gaps"]
     if not new_causes and comparison["connections"]["counts"]:
-        return t("connections.verdict", when=when)
+        return t("connections.verdict", n=len(change_tables(comparison["connections"]["changes"])), when=when)
     if not new_causes and gaps:
         return t("verdict.line_incomplete", reason=gaps[0], more=len(gaps) - 1)
     return t("compare.verdict", n=len(new_causes), when=when)

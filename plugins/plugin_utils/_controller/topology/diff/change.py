@@ -74,7 +74,8 @@ class Change(Struct, frozen=True):
         kind: "lost", "gained", "opened" (gained from outside the cloud) or "unknown" (can no longer be computed).
         is_uniform: Whether every combination of source, destination and service changed, except from a VM to itself.
         on_some_paths: Whether the connections pass in both snapshots, but in one only by some uplinks, routes or pool members.
-        blocks: The uniform parts of a change that is not uniform, largest first. The list is incomplete for a large change.
+        blocks: The uniform parts of a change that is not uniform, largest first.
+        other_sources: The sources of a large change that the blocks do not cover.
     """
 
     kind: Kind
@@ -85,6 +86,7 @@ class Change(Struct, frozen=True):
     is_uniform: bool = True
     on_some_paths: bool = False
     blocks: Sequence[Block] = ()
+    other_sources: Sequence[NamedEndpoint] = ()
 
 
 class Describer:
@@ -175,8 +177,12 @@ class Describer:
         else:
             sources, are_sources_alike = self._vm_sources(by_sender, all_changed)
         is_uniform = are_sources_alike and all(endpoint.services == services for endpoint in destinations)
-        blocks = [] if is_uniform else self._blocks(self._group_sources(by_sender))
-        return Change(kind, sources, destinations, services, parts[0].cause, is_uniform, blocks=blocks)
+        change = Change(kind, sources, destinations, services, parts[0].cause, is_uniform)
+        if is_uniform:
+            return change
+        largest_first = sorted(self._group_sources(by_sender).items(), key=lambda group: -len(group[1]))
+        other_sources = [source for _connections, group in largest_first[_MAX_SOURCE_GROUPS:] for source in group]
+        return replace(change, blocks=self._blocks(dict(largest_first[:_MAX_SOURCE_GROUPS])), other_sources=other_sources)
 
     def _group_sources(self, by_sender: dict[RunningVm | None, Connections]) -> dict[Connections, list[NamedEndpoint]]:
         """Group the sources for which the same connections changed, as {changed connections: sources}.
@@ -213,12 +219,12 @@ class Describer:
         """Split a change into blocks of destinations that have the same sources and services, largest block first.
 
         Args:
-            source_groups: The sources, grouped by their changed connections. Only the _MAX_SOURCE_GROUPS largest groups are used.
+            source_groups: The sources, grouped by their changed connections.
         """
         sources_by_destination: dict[NamedEndpoint, list[NamedEndpoint]] = defaultdict(list)
-        for connections in sorted(source_groups, key=lambda connections: -len(source_groups[connections]))[:_MAX_SOURCE_GROUPS]:
+        for connections, group in source_groups.items():
             for destination in self._destinations(connections):
-                sources_by_destination[destination] += source_groups[connections]
+                sources_by_destination[destination] += group
         grouped = group_by(sources_by_destination, lambda destination: (tuple(sources_by_destination[destination]), destination.services))
         blocks = [Block(sources, destinations, services) for (sources, services), destinations in grouped.items()]
         return sorted(blocks, key=lambda block: -len(block.sources) * len(block.destinations))

@@ -1,0 +1,47 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Test the summary of what is open to the internet, as an ad hoc command prints it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import tables
+
+
+def vm(name: str, *services: str, clients: str = "all", result: str = "answered") -> dict[str, Any]:
+    entry = {"addresses": [clients], "result": result, "services": services}
+    return {"name": name, "id": f"port of {name} for {services}", "server": name, "kind": "vm", "from_outside": [entry]}
+
+
+def printed(*destinations: dict[str, Any], **gaps: Any) -> list[str]:
+    result = {"matrix": {"vms": [], "destinations": destinations, "not_simulated": [], "left_out": [], "unaddressed": [], **gaps}}
+    text = tables.render(tables.table_for("reachability_info", result), {"api1": result, "api2": result})
+    return [" ".join(line.split()) for line in text.splitlines()]
+
+
+def test_a_vm_counts_once_and_for_every_service_in_its_ranges():
+    assert printed(
+        vm("web", "tcp/22", clients="192.0.2.0/24"),
+        vm("web", "tcp/80 from port 53"),
+        vm("wide", "tcp"),
+        vm("mute", "tcp/22", result="without_reply"),
+        vm("db", "icmp/3/4", result="one_way"),
+    ) == [
+        "The internet can reach 3 of 4 VMs.",
+        "service open to anyone restricted",
+        "all tcp ports wide -",
+        "tcp/22 wide mute, web",
+        "tcp/80 web, wide -",
+    ]
+
+
+def test_omitted_services_are_counted():
+    assert printed(vm("web", *(f"tcp/{port}" for port in range(1, 121))))[-1] == "… and 110 more"
+
+
+@pytest.mark.parametrize("gap", [{"left_out": ["no uplink"]}, {"unaddressed": ["db"]}, {"not_simulated": [{"sources": ["the outside"]}]}])
+def test_a_gap_gives_no_all_clear(gap):
+    assert printed() == ["The internet cannot reach any VM."]
+    assert printed(**gap) == ["It is unknown whether the internet can reach any VM."]
