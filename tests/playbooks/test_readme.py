@@ -18,11 +18,11 @@ EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", 
 ANSWERS = {
     "troubleshoot": (2, "is bound to compute1"),
     "smoke": (2, "faults: 2 causes"),
-    "compare": (2, "on tcp/5432: rule c2965990 of security group db is gone"),
+    "compare": (2, "db is gone effect from to services lost acme/web1, acme/web2 acme/db1, acme/db2 tcp/5432"),
     "locate": (2, "runs on gw1, but its port is bound to compute1"),
     "trace": (2, "lets tcp/22 in from 10.0.1.11"),
     "bgp_info": (0, "gw1 bgp-0413b6b 198.51.100.1 64513 established"),
-    "reachability_info": (0, "not simulated controller 6 23 0 0 ? controller: Computed as if these were up: uplinks (eth1 on gw1)"),
+    "reachability_info": (0, "The internet can reach 3 of 6 VMs. service open to anyone restricted"),
 }
 
 
@@ -51,6 +51,8 @@ def test_example(ansible: AnsibleRunner, name: str) -> None:
     if name == "trace":
         assert len(ended.output.splitlines()) <= 24
     if name == "compare":
+        assert ended.output.count("floating IP 203.0.113.22") == 1
+        assert ended.lines[-1].startswith("2 changes affected connections since")
         traced = run(ansible, next(line for line in ended.lines if "diagnostics.trace" in line))
         assert (traced.code, "cannot reach" in " ".join(traced.output.split())) == (2, True), traced.output
 

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, zip_longest
 from typing import TypeVar
 
 from msgspec import Struct
@@ -92,11 +93,13 @@ def shown_and_omitted(entries: Sequence[_Entry], most: int) -> tuple[list[_Entry
 
 def _table(changes: Sequence[ConnectionChange]) -> ChangeTable:
     first = changes[0]
+    # Each entry covers one direction: inbound, outbound or internal. They take turns, so that the first rows show all directions.
+    interleaved = chain.from_iterable(zip_longest(*map(_rows, changes)))
     return ChangeTable(
         title=first["reason"] if first["object"] else t("connections.unattributed", reason=first["reason"]),
         events=list(dict.fromkeys(event["text"] for change in changes for event in change["events"])),
         suppressions=list(dict.fromkeys(filter(None, map(_suppression, changes)))),
-        rows=sorted((row for change in changes for row in _rows(change)), key=_row_order),
+        rows=sorted(filter(None, interleaved), key=_row_order),
         changes=changes,
     )
 

@@ -1508,7 +1508,7 @@ matrix:
 
 exposure:
   title: Open to the internet
-  complete: ["The internet can reach {n} of {total:VM}.", The internet cannot reach any VM.]
+  complete: ["The internet can reach {n} of {total:VM}.", The internet cannot reach any VM over IPv4.]
   incomplete: ["The internet can reach at least {n} of {total:simulated VM}.", It is unknown whether the internet can reach any VM.]
   all_ports: all {protocol} ports
   service: service

@@ -74,6 +74,15 @@ def test_whatever_is_cut_is_counted_and_losses_do_not_hide_an_exposure(deleted_r
     assert "<vm" not in page and "\x1b" not in screen + page
 
 
+def test_the_first_rows_show_each_direction_and_pings_come_last(deleted_rule):
+    def direction(*services: str) -> dict[str, Any]:
+        return {"blocks": [{"sources": ["a"], "destinations": ["b"], "services": [service], "uniform": True} for service in services]}
+
+    comparison = with_changes(deleted_rule, direction("tcp/1", "icmp", "tcp/2"), direction("udp"))
+    [table] = change_tables(comparison["connections"]["changes"])
+    assert [row.services[0] for row in table.rows] == ["tcp/1", "udp", "tcp/2", "icmp"]
+
+
 def test_sources_beyond_the_limit_still_get_a_row(tmp_path, monkeypatch):
     monkeypatch.setattr(diff.change, "_MAX_SOURCE_GROUPS", 1)
     changes = compared(tmp_path, {}, {"variant": "rule-missing"})["connections"]["changes"]

@@ -15,8 +15,9 @@ def vm(name: str, *services: str, clients: str = "all", result: str = "answered"
     return {"name": name, "id": f"port of {name} for {services}", "server": name, "kind": "vm", "from_outside": [entry]}
 
 
-def printed(*destinations: dict[str, Any], **gaps: Any) -> list[str]:
+def printed(*destinations: dict[str, Any], about: dict[str, str] | None = None, **gaps: Any) -> list[str]:
     result = {"matrix": {"vms": [], "destinations": destinations, "not_simulated": [], "left_out": [], "unaddressed": [], **gaps}}
+    result["about"] = about
     text = tables.render(tables.table_for("reachability_info", result), {"api1": result, "api2": result})
     return [" ".join(line.split()) for line in text.splitlines()]
 
@@ -37,11 +38,15 @@ def test_a_vm_counts_once_and_for_every_service_in_its_ranges():
     ]
 
 
+def test_caveats_follow_the_summary():
+    assert printed(about={"state": "partial", "reason": "an uplink is down"})[-1].endswith(": an uplink is down")
+
+
 def test_omitted_services_are_counted():
     assert printed(vm("web", *(f"tcp/{port}" for port in range(1, 121))))[-1] == "… and 110 more"
 
 
 @pytest.mark.parametrize("gap", [{"left_out": ["no uplink"]}, {"unaddressed": ["db"]}, {"not_simulated": [{"sources": ["the outside"]}]}])
 def test_a_gap_gives_no_all_clear(gap):
-    assert printed() == ["The internet cannot reach any VM."]
+    assert printed() == ["The internet cannot reach any VM over IPv4."]
     assert printed(**gap) == ["It is unknown whether the internet can reach any VM."]

@@ -135,23 +135,26 @@ def test_the_page_opens_on_a_grid_whose_cells_lead_to_their_connections(browser,
     open_page(browser, recorded_cloud.topology(), tmp_path)
     cells = grid_of(browser)
     assert "tcp/5432" in cells["web1", "db1"] and "tcp/80" in cells["Internet", "web1"]
-    assert cells["Internet", "db1"] == "blocked"
+    assert cells["Internet", "app2"] == "blocked"
     browser.find_element("xpath", "//tr[th/b='web1']//a[span='tcp/5432']").click()
     assert "tcp/5432" in browser.one("#between .services").text
     assert set(browser.texts("#between b")) == {"web1", "db1"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("gap", ["no uplink", "unread chains", "unbound VM"])
 def test_a_gap_is_never_shown_as_blocked(gap, browser, tmp_path):
     topology = CLOUDS["5.6.0"]()
     if gap == "no uplink":
+        for uplink in topology.uplinks:
+            topology.ports[uplink].host_id = None
         topology.uplinks.clear()
     elif gap == "unread chains":
         topology.chains.is_whole = False
     else:
-        topology.ports[uuid("port:db1")].host_id = None
+        topology.ports[uuid("port:app2")].host_id = None
     open_page(browser, topology, tmp_path)
-    assert grid_of(browser)["Internet", "db1"] == "unknown"
+    assert grid_of(browser)["Internet", "app2"] == "unknown"
     assert browser.texts("#exposure .reach-unknown")
 
 

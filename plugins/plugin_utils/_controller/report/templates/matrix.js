@@ -11,6 +11,7 @@ const texts = JSON.parse(document.getElementById("texts").textContent);
 const unpacked = {};
 let projects, ends; // by ID; matrix_page.py has their fields
 let traceOptions, grid;
+let wholeCloud; // the first grid, which takes seconds for a large cloud
 
 // A block is unpacked only when a view needs it, so that a large page opens quickly.
 function unpack(id) {
@@ -117,12 +118,15 @@ function connectionPanel(id, connections, far, home, value = "") {
   const found = element("div", {});
   const filter = element("input", { type: "search", value, placeholder: texts.filter, ariaLabel: texts.filter });
   filter.hidden = ordered.length <= FIRST_ROWS && !value;
+  const title = element("span", {});
   filter.oninput = () => {
     const wanted = wordsOf(filter.value);
-    found.replaceChildren(connectionList(ordered.filter((connection) => wanted.every((word) => matches(connection, word))), far, home));
+    const matching = ordered.filter((connection) => wanted.every((word) => matches(connection, word)));
+    title.textContent = say(id, matching.length);
+    found.replaceChildren(connectionList(matching, far, home));
   };
   filter.oninput();
-  return panel(id, say(id, ordered.length), ordered.length ? note(texts.choose_service) : "", filter, found);
+  return panel(id, title, ordered.length ? note(texts.choose_service) : "", filter, found);
 }
 
 function peerPanel(id, connections, far, home) {
@@ -225,8 +229,9 @@ async function drawingPanel(project, chosenPort) {
 
 function startView() {
   const groups = [[grid.internet], ...split(grid.vms)];
+  wholeCloud ??= gridPanel(groups, groups);
   return [
-    element("div", { className: "beside" }, gridPanel(groups, groups), fromTemplate("exposure-panel")),
+    element("div", { className: "beside" }, wholeCloud, fromTemplate("exposure-panel")),
     panel("projects", say("projects", projects.size), list([...projects.values()], projectRow)),
   ];
 }
