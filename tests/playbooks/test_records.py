@@ -104,6 +104,8 @@ def test_analyse_repeats_the_question(in_process, records, playbook, question):
     repeated = in_process.read_record("analyse", {"midonet_vm": "other"})
     assert f"repeating {playbook} with {question}" in repeated.output
     assert (repeated.code, page.read_text(), in_process.result["verdict"]) == (original.code, answer, verdict)
+    in_process.read_record("analyse", {"midonet_checks": "underlay.link.admin_up"})
+    assert in_process.result["selection"]["checks"] == ["underlay.link.admin_up"]
 
 
 def test_the_list_of_checks_is_a_result_without_a_record(in_process, records):

@@ -73,6 +73,13 @@ def test_a_check_that_applies_nowhere_or_cannot_run_does_not_pass(in_process, ch
     assert diagnosis["selection"]["without_result"] == [check]
 
 
+def test_the_findings_of_a_selected_info_check_are_shown(in_process):
+    check = {"id": "site.link", "asserts": "No link exists.", "subjects": "facts.links", "subject": {"kind": "link", "name": "name"}}
+    (in_process.path / "site.yml").write_text(json.dumps({"checks": [{**check, "info_when": "mtu > 0", "message": "{name} is a link"}]}))
+    ended, _diagnosis = select(in_process, "site.link", "-e", "midonet_check_paths=site.yml")
+    assert "is a link" in ended.output
+
+
 def test_a_symptom_is_only_possible_and_the_next_command_finds_its_cause(in_process):
     ended, diagnosis = select(in_process, "zookeeper.mod*")
     [cause] = diagnosis["causes"]

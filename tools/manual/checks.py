@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache
+from itertools import groupby
 from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check
@@ -56,9 +57,7 @@ def section(check: Check) -> Iterator[str]:
     yield f"(check-{check.id})=\n## {check.id}"
     yield f"{_to_markdown(check.assertion)} Highest severity: **{check_list.severity(check)}**."
     yield _fixes(check)
-    names = check_list.thresholds(check)
-    for role in roles():
-        yield from (f"**Threshold** `{one.name}` = `{one.default}`. {one.describes}" for one in role.thresholds if one.name in names)
+    yield from _thresholds(check)
     yield "<details><summary>Proof, conditions and symptoms</summary>"
     yield "\n".join(_details(check))
     yield "</details>"
@@ -69,6 +68,15 @@ def _fixes(check: Check) -> str:
     if len(texts) > 1:
         return "**Fix**, depending on the case:\n" + "".join(f"\n{number}. {text}" for number, text in enumerate(texts, 1))
     return f"**Fix:** {texts[0]}" if texts else ""
+
+
+def _thresholds(check: Check) -> Iterator[str]:
+    """Yield a paragraph for each threshold, or for several that share a description."""
+    names = check_list.thresholds(check)
+    thresholds = (one for role in roles() for one in role.thresholds if one.name in names)
+    for description, group in groupby(thresholds, lambda one: one.describes):
+        defaults = ", ".join(f"`{one.name}` = `{one.default}`" for one in group)
+        yield f"**Threshold:** {defaults}. {description}"
 
 
 def _details(check: Check) -> Iterator[str]:

@@ -21,7 +21,6 @@ from ..texts.plain import hosts as host_list
 from ..texts.plain import natural, natural_order
 from ..topology.model import group_by
 from . import verdict
-from .check_details import CheckDetails
 from .cloud_functions import Functions
 from .commands import look_for, on_hosts, prove, rerun, trace, waiver_for
 from .entries import absent_hosts, finding_key, fix_with_former_value
@@ -106,7 +105,7 @@ def diagnosis(inputs: DiagnosisInput, with_age: _AddAge = lambda cause: cause) -
         "waived": list(map(finding_dict, index.waived)),
         "waived_causes": [_cause_entry(cause, inputs) for cause in inputs.waived_causes],
         "unknown": _unknown_groups(index.with_status("unknown"), unresponsive),
-        "notes": [*_note_on_stale_topology(inputs), *_notes(index.with_status("info"), inputs.details)],
+        "notes": [*_note_on_stale_topology(inputs), *_notes(index.with_status("info"), inputs)],
         "vms": {state: len(vms[state]) for state in sorted(vms)},
         "out_of_service": list(inputs.out_of_service),
         "ignored_waivers": [_note(info) for info in index.with_status("info") if info.subject.kind == "waiver"],
@@ -148,11 +147,11 @@ def finding_dict(finding: Finding, with_evidence: bool = True) -> FindingEntry:
     }
 
 
-def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
+def _notes(infos: Sequence[Finding], inputs: DiagnosisInput) -> list[Note]:
     """Select the info findings to show as notes.
 
     The notes cover changes during the run, hosts without an agent, fleet-wide findings, and the first few findings of each check that sets
-    `note`.
+    `note` or that midonet_checks selects.
     """
     notes = _provisional_notes(infos)
     infos = [info for info in infos if not info.is_provisional]
@@ -161,7 +160,7 @@ def _notes(infos: Sequence[Finding], details: CheckDetails) -> list[Note]:
         notes.append({"check": "meta.inventory.agent", "message": t("gap.no_agent", hosts=host_list(without_agent)), "remedy": ""})
     fleet_wide = [info for info in infos if info.subject.kind == "fleet"]
     notes += map(_note, fleet_wide)
-    for check in details.having("note"):
+    for check in dict.fromkeys([*inputs.details.having("note"), *sorted(inputs.selected_checks)]):
         host_infos = [info for info in infos if info.check == check and info.subject.kind != "fleet"]
         notes += map(_note, host_infos[:_NOTES_PER_CHECK])
     return notes

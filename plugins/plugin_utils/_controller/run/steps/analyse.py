@@ -17,7 +17,8 @@ from . import report, vms
 
 def analyse(run: RunState) -> None:
     """Repeat the question of a record of locate or trace, and diagnose any other record."""
-    if not _restore_question(run):
+    is_partial = bool(run.record.run.options.checks)  # only all checks can show that a VM works
+    if is_partial or not _restore_question(run):
         report.diagnose(run)
     elif run.options.vm:
         vms.show_status(run)
