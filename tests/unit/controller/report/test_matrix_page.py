@@ -146,8 +146,8 @@ def test_the_page_opens_on_a_grid_whose_cells_lead_to_their_connections(browser,
 def test_a_gap_is_never_shown_as_blocked(gap, browser, tmp_path):
     topology = CLOUDS["5.6.0"]()
     if gap == "no uplink":
-        for uplink in topology.uplinks:
-            topology.ports[uplink].host_id = None
+        for uplink in [port for port in topology.ports.values() if port.is_uplink]:
+            uplink.host_id = None
         topology.uplinks.clear()
     elif gap == "unread chains":
         topology.chains.is_whole = False
