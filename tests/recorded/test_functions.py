@@ -129,7 +129,7 @@ def test_compare_does_not_pass_a_function_that_has_become_unknown(accepted, tmp_
     after = without(opened("healthy-readme", tmp_path, accept_incomplete=accepted), "gw1", "bgp.routes")
     comparison = pipeline.compare(opened("healthy", tmp_path), after)
     assert comparison["verdict"]["exceeded"] is not accepted
-    assert "external connectivity: configured before, unknown now" in comparison_screen(comparison)
+    assert "external connectivity: not tested before, unknown now" in comparison_screen(comparison)
     assert " ok " not in comparison_screen(comparison)
 
 
