@@ -30,6 +30,7 @@ build_ignore:
   - changelogs/fragments
   - findings
   - ansible.cfg
+  - inventories/healthy.yml
   - inventories/real.yml
   - molecule
   - pyproject.toml

@@ -9,33 +9,48 @@ import shlex
 import shutil
 
 import pytest
+import terminal_picture
+import yaml
 from real_records import unpack_demo
 
 from .runner import ROOT, AnsibleRunner, RunResult
 
-EXAMPLES = re.findall(r"(?m)^ansible.* \S*(?:inventories/real|records/demo).*", (ROOT / "README.md").read_text())
+README = (ROOT / "README.md").read_text()
+EXAMPLES = re.findall(r"(?m)^ansible(?:-playbook)? .*", README)
 # Playbook or module → the expected exit code, and a part of the output.
 ANSWERS = {
     "troubleshoot": (2, "is bound to compute1"),
-    "smoke": (2, "faults: 2 causes"),
-    "compare": (2, "db is gone effect from to services lost acme/web1, acme/web2 acme/db1, acme/db2 tcp/5432"),
     "locate": (2, "runs on gw1, but its port is bound to compute1"),
     "trace": (2, "lets tcp/22 in from 10.0.1.11"),
+    "compare": (2, "db is gone effect from to services lost acme/web1, acme/web2 acme/db1, acme/db2 tcp/5432"),
+    "smoke": (0, "healthy"),
     "bgp_info": (0, "gw1 bgp-0413b6b 198.51.100.1 64513 established"),
     "reachability_info": (0, "The internet can reach 3 of 6 VMs. service open to anyone restricted"),
+    "list_checks": (0, "underlay.mtu.path"),
 }
 
 
 def run(ansible: AnsibleRunner, command: str) -> RunResult:
     if not (ansible.path / "records").exists():
         unpack_demo(ansible.path / "records/demo")
-        (ansible.path / "inventories").mkdir()
-        shutil.copy(ROOT / "inventories/real.yml", ansible.path / "inventories")
+        shutil.copytree(ROOT / "inventories", ansible.path / "inventories")
     return ansible.run(*shlex.split(command), ANSIBLE_CONFIG=str(ROOT / "ansible.cfg"), COLUMNS="100")
 
 
 def test_each_example_has_an_answer() -> None:
     assert [re.findall(r"diagnostics\.(\w+)", example)[0] for example in EXAMPLES] == list(ANSWERS)
+
+
+def test_the_sample_inventory_has_every_group_of_the_healthy_cloud() -> None:
+    healthy = yaml.safe_load((ROOT / "inventories/healthy.yml").read_text())
+    assert re.findall(r"(?m)^\[(\w+)\]$", README) == list(healthy["all"]["children"])
+
+
+def test_the_picture_shows_the_first_example_and_loads_nothing() -> None:
+    assert EXAMPLES[0] == terminal_picture.COMMAND
+    picture = terminal_picture.draw("\x1b[31mfaults\x1b[0m")
+    assert ">faults</text>" in picture
+    assert "https:" not in picture
 
 
 @pytest.mark.newest_only

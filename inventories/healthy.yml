@@ -1,0 +1,12 @@
+---
+# A recording of the cloud of real.yml while it was healthy. No host is contacted.
+all:
+  vars:
+    ansible_connection: local
+    midonet_replay: "{{ inventory_dir }}/../records/demo/before"
+  children:
+    compute: {hosts: {compute1: {}, gw1: {}}}
+    gateway: {hosts: {gw1: {}}}
+    zookeeper: {hosts: {controller: {}}}
+    cassandra: {hosts: {controller: {}}}
+    api: {hosts: {controller: {}}}
