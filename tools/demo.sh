@@ -11,8 +11,7 @@ fi
 code=$?
 case $code in
 2)
-    echo
-    echo "make demo: the diagnosis above comes from a recorded fleet with two faults, so exit code 2 is expected."
+    echo "make demo: this is a recording of a cloud with two faults, so exit code 2 is expected."
     exit 0
     ;;
 0)

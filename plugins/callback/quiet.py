@@ -7,15 +7,15 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: quiet
 type: stdout
-short_description: Progress in a few lines, then the diagnosis
+short_description: One line of progress, then the diagnosis
 version_added: 1.0.0
 author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 description:
-  - Intended for this collection's playbooks. Prints one line per round, layer and error, followed by the diagnosis. There are no task
-    banners and no recap.
-  - During collection, a counter shows how many hosts have responded and which ones the run is waiting for. Without a terminal it is
-    printed every ten seconds.
+  - Intended for this collection's playbooks. Prints progress and errors, followed by the diagnosis. There are no task banners and no recap.
+  - On a terminal, progress is one line that is redrawn. During collection it shows how many hosts have responded and which ones the run is
+    waiting for. A log gets that line after 15 seconds, and then at intervals that grow to a minute.
+  - With C(-v) each round and each layer gets a line of counts, and the diagnosis has all its details.
   - Ctrl-C ends C(troubleshoot), C(smoke) and C(watch) with the diagnosis of what was collected so far, and exit
     code 2. A second Ctrl-C ends the run at once.
   - The C(*_info) modules show one table for all hosts, unless they have a C(query). The C(ansible) command uses this callback only with
@@ -46,6 +46,7 @@ from ..plugin_utils._controller.actions.requirements import exit_if_packages_are
 
 if not missing_packages():
     with cached_bytecode():
+        from ..plugin_utils._controller.actions import display as terminal
         from ..plugin_utils._controller.actions.current_run import is_lockstep
         from ..plugin_utils._controller.actions.progress import Progress
         from ..plugin_utils._controller.record.playbooks import playbook_named
@@ -180,6 +181,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         action supplies the closing line.
         """
         data, host, task = self._count_and_unpack(result)
+        if _runs_module(task, "plan") and terminal.has_status_line():
+            terminal.draw_status(data["ansible_facts"]["midonet_step"]["title"])
         if _runs_module(task, "plan") and data.get("counter"):
             self._begin_round(data["counter"])
         if _runs_module(task, "plan") and data.get("is_final"):
@@ -238,7 +241,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def _begin_round(self, round_info: dict[str, Any]) -> None:
         """Start tracking a collection round, with a progress counter if the playbook shows one.
 
-        The first round of a run also prints a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
+        In a log, the first round also gets a heading. In a playbook that ends with a diagnosis, Ctrl-C is intercepted from now on, so
         that an interrupted run is still diagnosed.
 
         Args:
@@ -251,15 +254,14 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         playbook = playbook_named(round_info["playbook"])
         if not playbook.shows_progress:
             return
-        if round_info["record"] != self._record_directory:
-            self._record_directory = round_info["record"]
-            deadline = t("progress.deadline", seconds=round(round_info["deadline_s"]))
-            self._print(_progress_line(t("progress.collecting"), len(self._pending_hosts), deadline))
+        is_first_round = round_info["record"] != self._record_directory
+        self._record_directory = round_info["record"]
+        if is_first_round and not terminal.has_status_line():
+            self._print(t("progress.collecting", n=len(self._pending_hosts), seconds=round(round_info["deadline_s"])))
         if playbook.diagnoses and self._ansible_sigint_handler is None:
             self._ansible_sigint_handler = signal.signal(signal.SIGINT, self._handle_sigint)
-        self._progress = Progress(
-            len(self._pending_hosts), round_info["watch_s"] or round_info["deadline_s"], watches=bool(round_info["watch_s"])
-        )
+        watch_s = round_info["watch_s"]
+        self._progress = Progress(self._round_label, len(self._pending_hosts), watch_s or round_info["deadline_s"], watches=bool(watch_s))
 
     def _release_sigint(self) -> None:
         """Restore Ansible's own Ctrl-C handler, if ours is installed."""
@@ -291,18 +293,19 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         os.execve(sys.executable, command, {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(Path(__file__).parents[5])})
 
     def _print(self, line: str, colour: str | None = None) -> None:
-        """Print a line, after erasing the progress counter so that the two do not mix."""
-        if self._progress:
-            self._progress.erase()
         self._display.display(line, color=colour)
 
     def _end_round(self) -> None:
-        """Stop the progress counter, and print how many hosts ended the collection round in each state."""
+        """Stop the progress counter, and print how many hosts ended the collection round in each state.
+
+        If all of them are complete, that is only printed with -v.
+        """
         self._pending_hosts.clear()
         if self._progress:
             self._progress.stop()
             self._progress = None
-        if self._state_counts:
+        is_complete = set(self._state_counts) == {"complete"}
+        if self._state_counts and (self._display.verbosity or not is_complete):
             host_count = sum(self._state_counts.values())
             coverage = ", ".join(t(f"coverage.{state}", n=self._state_counts[state]) for state in _STATES if self._state_counts[state])
             self._display.display(_progress_line(self._round_label, host_count, coverage))

@@ -362,6 +362,7 @@ checks:
       - "Replayed {replayed} of {installed} flows: {agreeing} agree with the topology, {undecided} undecided, {replayed - agreeing - undecided} suspected"
     report:
       label: replayed flows
+      statistics: true
       volatile: [installed, replayed, agreeing, undecided]
 
   - id: agent.jvm.memory

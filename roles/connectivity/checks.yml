@@ -386,6 +386,7 @@ checks:
       label: gateways tested
       volatile: [paths]
       note: true
+      statistics: true
 
   - id: connectivity.tunnel.delay
     asserts: The first packet of a flow is answered promptly.
@@ -421,6 +422,7 @@ checks:
       label: times of the test
       volatile: [steps]
       note: true
+      statistics: true
 
   - id: connectivity.watch.tunnel
     asserts: Test packets get through each tunnel throughout a watch.

@@ -23,7 +23,7 @@ all:
 """
 # The recorded hosts ran no time daemon.
 WAIVERS = [{"check": "underlay.time.synced", "reason": "no NTP", "until": "2999-01-01"}]
-TESTED = "seen working: traffic between hosts, new connections, DHCP, making changes"
+TESTED = "4 functions seen working"
 
 
 def replay(ansible: AnsibleRunner, name: str) -> Path:

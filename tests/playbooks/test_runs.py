@@ -126,7 +126,7 @@ def test_the_printed_command_confirms_a_fix(in_process):
     shutil.copytree(ROOT / "tests/inventories/demo-record", cloud)
     options = f"midonet_replay={cloud} midonet_record_dir=elsewhere underlay_time_offset_fail_s=0.9"
     ended = in_process.run(
-        "ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options
+        "ansible-playbook", "midonet.diagnostics.troubleshoot", "-i", str(ROOT / "tests/inventories/demo"), "-e", options, "-v"
     )
     (again,) = re.findall(r"^next    after each fix: (.*)$", ended.output, re.MULTILINE)
     assert "-e underlay_time_offset_fail_s=0.9" in again
@@ -171,12 +171,13 @@ def test_the_screen_comes_again_after_the_recap(ansible, existing_record):
 def test_a_limit_and_tags(ansible):
     """Only a host that the verdict concerns is marked as failed."""
     replayed = ("-e", f"midonet_replay={ROOT / 'tests/inventories/demo-record'}", "-i", str(ROOT / "tests/inventories/demo"))
-    limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay")
+    limit = ("--limit", "compute1,compute2,compute3", "--tags", "underlay", "-v")
     ended = ansible.run(
         "ansible-playbook", "midonet.diagnostics.smoke", *replayed, *limit, ANSIBLE_STDOUT_CALLBACK="default", ANSIBLE_NOCOLOR="1"
     )
     assert ended.code == 2
     assert re.findall(r"^(\w+) .*(?:failed|unreachable)=1", ended.output, re.MULTILINE) == ["compute2"], ended.output
+    assert re.search(r"^underlay +3 hosts .* passed$", ended.output, re.MULTILINE), ended.output
     (record,) = ansible.records()
     manifest = json.loads((record / "manifest.json").read_text())
     assert list(manifest["hosts"]) == ["compute1", "compute2", "compute3"]
@@ -233,7 +234,7 @@ def test_a_role_alone(ansible):
     findings = json.loads((ansible.path / "findings.json").read_text())
     assert {finding["host"] for finding in findings} == {"zk2", ""}
     assert any(finding["status"] == "fail" for finding in findings)
-    assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix Free space on", ended.output, re.MULTILINE), ended.output
+    assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix +Free space on", ended.output, re.MULTILINE), ended.output
     ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
     assert ended.code == 2, ended.output
     assert "; fix: " in ended.output

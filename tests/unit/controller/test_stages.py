@@ -84,7 +84,7 @@ def test_a_cause_is_shown_once_and_before_the_intents(fault, tmp_path, screen):
     record = generated(tmp_path, fault)
     pipeline.plan(record, say=screen.append)
     (cause,) = pipeline.diagnose(run_live(record, screen))["causes"]
-    assert screen == [f"found      {cause['title']}", VERIFYING]
+    assert screen == [f"found   {cause['title']}", VERIFYING]
 
 
 def test_a_waived_host_is_not_shown(tmp_path, screen):

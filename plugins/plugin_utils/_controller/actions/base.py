@@ -10,6 +10,8 @@ from __future__ import annotations
 
 import contextlib
 import importlib
+import re
+import time
 from collections.abc import Mapping
 from typing import Any
 
@@ -30,16 +32,20 @@ from .current_run import is_lockstep, load_outcome, save_outcome
 from .requirements import missing_packages
 
 _PACKAGE = __name__.rpartition(".")[0]
+_LOG_INTERVAL_S = 30.0  # between two progress lines of one activity in a log
 
 display = Display()
 
-terminal.ignore_broken_pipes()
+terminal.guard_output()
 
 
 class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     """An action that never raises: any error ends the run with exit code 4."""
 
     _templar: Any  # set by ActionBase
+    _status = ""  # the text that this task has on the terminal's status line
+    _logged_activity = ""
+    _logged_at = 0.0
 
     TRANSFERS_FILES = False
     _supports_check_mode = True
@@ -64,7 +70,7 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
                 raise errors.UserError(str(error)) from error
             result.update(changed=False)
             self.validate(variables)
-            with progress.shown_by(self.say):
+            with progress.shown_by(self.show_progress):
                 result.update(self.act(dict(self._task.args), variables))
             return result
         except errors.UserError as error:
@@ -73,6 +79,9 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
         except (Exception, SystemExit) as error:
             display.vvv(errors.full_text(error))
             return self.on_crash(error, variables)
+        finally:
+            if self._status:
+                self.show_status("")
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Perform the action with the task's arguments, and return the task result. Subclasses must implement this."""
@@ -120,6 +129,26 @@ class BaseAction(ActionBase):  # type: ignore[misc]  # Ansible has no types
     def say(self, text: str) -> None:
         """Print text, regardless of the callback in use."""
         display.display(text)
+        if self._status:
+            self.show_status(self._status)
+
+    def show_status(self, text: str) -> None:
+        """Show text on the terminal's status line until the task ends. A log does not get it."""
+        if terminal.has_status_line():
+            self._status = text
+            display.display(terminal.status_line(text), screen_only=True, newline=False)
+
+    def show_progress(self, text: str) -> None:
+        """Show progress on the status line, or else print it. A log rarely gets a line in which only the numbers have changed."""
+        if terminal.has_status_line():
+            self.show_status(text)
+            return
+        activity = re.sub(r"[\d,]+", "", text)
+        now = time.monotonic()
+        if activity != self._logged_activity or now - self._logged_at >= _LOG_INTERVAL_S:
+            self._logged_activity = activity
+            self._logged_at = now
+            self.say(text)
 
     def note(self, text: str, label: str = "note") -> None:
         """Print a line with a label in front. `label` is a key under `word` in texts/en.yml."""

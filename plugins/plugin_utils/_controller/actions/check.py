@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .base import FleetAction
+from .base import FleetAction, display
 from .current_run import load_outcome
 
 
@@ -15,8 +15,9 @@ class ActionModule(FleetAction):
     """The `check` action, which runs once for all hosts of a layer."""
 
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Print the line that counts the findings of the role in arguments["role"], if the run has produced one."""
-        if line := load_outcome().layers.get(arguments["role"]):
+        """With -v, print the line that counts the findings of the role in arguments["role"], if the run has produced one."""
+        line = load_outcome().layers.get(arguments["role"])
+        if line and display.verbosity:
             self.say(line)
         return {}
 

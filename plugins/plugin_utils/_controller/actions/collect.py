@@ -39,7 +39,6 @@ from ..run.errors import UserError, one_line
 from ..run.vm_names import LIBVIRT_COMMAND, vms_on
 from ..texts import t
 from ..texts.plain import plain
-from . import display
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
 from .host import HostOutput, TaskHost, open_for_reading
@@ -245,7 +244,7 @@ class ActionModule(FleetAction):
             for outage in pipeline.outages_so_far(self._record, host):
                 if outage not in shown:
                     shown.add(outage)
-                    self.say(f"{display.erase_line()}{t('word.watch'):<7} {plain(outage)}")
+                    self.note(plain(outage), "watch")
 
     def _choose_commands(self, host: TaskHost, job: jobs.Round) -> list[Command]:
         """Return the commands to run on a host: the job's opt-in tools if it has any, or else the regular commands of its round."""

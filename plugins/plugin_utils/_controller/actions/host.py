@@ -30,7 +30,7 @@ from ..run import options as run_options
 from ..run.errors import one_line
 from ..run.options import HostOptions
 from ..texts import t
-from . import auth_failures, display, neutron, nsdb_call
+from . import auth_failures, neutron, nsdb_call
 from .base import BaseAction
 from .current_run import private_file
 from .transport import NotReached, NoUsableOutput, Transport
@@ -129,10 +129,7 @@ class TaskHost(Struct, frozen=True):
         if remaining and not _has_outlived_ansible():
             deadline_s = self.options.host_deadline
             longer_s = _RETRY_DEADLINE_FACTOR * deadline_s
-            self.action.say(
-                display.erase_line()
-                + t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining))
-            )
+            self.action.say(t("progress.slow", host=self.name, deadline=round(deadline_s), seconds=round(longer_s), n=len(remaining)))
             retry = self.with_options(host_deadline=longer_s)._call(remaining, round_number, params or {})
             collected = _merge_retry(collected, retry, remaining)
         return redact(collected, commands, self.options)
@@ -270,7 +267,7 @@ def collect_or_replay(
         return transport.run(chosen, {**params, **optional_params}, deadline_s, round_number, token_key)
 
     try:
-        collected = nsdb_call.run(call, commands, options.host_deadline, action.say)
+        collected = nsdb_call.run(call, commands, options.host_deadline, action.show_progress)
     except NotReached as error:
         return HostOutput("not_reached", one_line(error))
     except NoUsableOutput as error:

@@ -88,11 +88,11 @@ def _unpack_nsdb_outputs(collected: CollectorOutput) -> CollectorOutput:
 
 @contextlib.contextmanager
 def _showing_progress(object_count: int, say: Callable[[str], None]) -> Iterator[None]:
-    """Print every ten seconds how many megabytes of NSDB have arrived, while the `with` block runs.
+    """Report every ten seconds how many megabytes of NSDB have arrived, while the `with` block runs.
 
     Args:
         object_count: The number of objects in NSDB, from which the total size is estimated; 0 if unknown.
-        say: Prints a line.
+        say: Shows a line of progress.
     """
     began = time.monotonic()
     bytes_before = _bytes_read()

@@ -18,6 +18,7 @@ from ..record.untrusted import as_dict
 from ..run.errors import as_failure, one_line
 from ..run.jobs import Result, Step
 from ..run.outcome import Outcome
+from ..texts import t
 from . import assignments, planner
 from .assignments import Assignment, PlannerReply
 from .base import PlanAction
@@ -43,6 +44,7 @@ class ActionModule(PlanAction):
             save_outcome(Outcome())
             planner.start(invocation, ansible_pid=os.getppid())
         if not load_outcome().is_final:
+            self.show_status(t("progress.working"))
             finished = assignments.take_all()
             results = {assignment.host: assignment.result or _ansible_error(assignment, task_vars) for assignment in finished}
             reply = planner.next_step(results, self.say)

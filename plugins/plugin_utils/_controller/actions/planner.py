@@ -78,9 +78,12 @@ def next_step(results: Mapping[str, Result], say: Callable[[str], None]) -> assi
         _call_with_socket_path(connection.connect)
         connection.sendall(assignments.encode(results))
         for message in map(json.loads, connection.makefile("rb")):
-            if not isinstance(message, str):
+            if isinstance(message, str):
+                say(message)
+            elif "progress" in message:
+                progress.announce(message["progress"])
+            else:
                 return msgspec.convert(message, assignments.PlannerReply)
-            say(message)
     raise PlannerLost("the process that plans the run has ended; the controller may be out of memory or disk space")
 
 
@@ -107,7 +110,7 @@ class _Planner:
 
     def _plan_next_step(self) -> Step | None:
         """Resume the run's stages until they yield the next step for the hosts; return None when they have finished."""
-        with progress.shown_by(self._send):  # restarted for each step, so that waiting for hosts is not timed as computation
+        with progress.shown_by(self._send_progress):  # restarted for each step, so that waiting for hosts is not timed as computation
             return next(self._steps, None)
 
     def _receive_results(self, listener: socket.socket) -> dict[str, Result]:
@@ -121,8 +124,11 @@ class _Planner:
         self._send(reply)
         self._connection.close()
 
+    def _send_progress(self, text: str) -> None:
+        self._send({"progress": text})
+
     def _send(self, message: object) -> None:
-        """Send a line to print, or a PlannerReply, to the waiting task. Exit the process if the task has gone."""
+        """Send a line to print, progress, or a PlannerReply, to the waiting task. Exit the process if the task has gone."""
         try:
             self._connection.sendall(assignments.encode(message))
         except OSError:  # the task was interrupted, and no stage may go on without it

@@ -6,40 +6,38 @@ from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import threading
 import time
 
-from rich.cells import set_cell_size
-
 from ..texts import t
 from ..texts.plain import plain
-from .display import ERASE_LINE, is_terminal
+from .display import draw_status, is_terminal
 
 _HOSTS_NAMED = 3
 # Seconds between two updates.
 _TERMINAL_S = 0.2
-_LOG_S = 10.0
-_WATCH_LOG_S = 60.0
+_FIRST_LOG_S = 15.0
+_MAX_LOG_S = 60.0
 
 
 class Progress:
-    """A progress line that is redrawn in place on a terminal, and printed every ten seconds elsewhere.
+    """A progress line that is redrawn in place on a terminal, and printed at growing intervals elsewhere.
 
     Its thread writes directly to the file descriptor, because Ansible forks workers meanwhile, and they must not inherit a held lock.
     rich's Live is unsuitable: it writes through a locked stream, and shows nothing in a log until it ends.
     """
 
-    def __init__(self, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
+    def __init__(self, label: str, hosts: int, deadline_s: float, output: int = 1, watches: bool = False) -> None:
         """Start the thread that displays the counter.
 
         Args:
+            label: The name of the round.
             hosts: The number of hosts in the round.
             deadline_s: Each host's time limit.
             output: The file descriptor to write to.
-            watches: The round is a watch, in which hosts finish only at the end. The line then counts the hosts being watched, and is
-                logged less often.
+            watches: The round is a watch, in which hosts finish only at the end. The line then counts the hosts being watched.
         """
+        self._label = label
         self._host_count = hosts
         self._is_watch = watches
         self._deadline_s = deadline_s
@@ -49,7 +47,7 @@ class Progress:
         self._responded_count = 0
         self._finished_count = 0
         self._stopped = threading.Event()
-        self._thread = threading.Thread(target=self._update_until_stopped, daemon=True)
+        self._thread = threading.Thread(target=self._redraw_until_stopped if self._is_terminal else self._log_until_stopped, daemon=True)
         self._thread.start()
 
     def started(self, host: str, now: float) -> None:
@@ -63,7 +61,7 @@ class Progress:
         self._responded_count += responded
 
     def line(self, now: float) -> str:
-        """Return the progress line, such as "812 of 1,000 responded, waiting for compute7, compute8, 21 s left".
+        """Return the progress line, such as "round 1: 812 of 1,000 responded, waiting for compute7, compute8, 21 s left".
 
         Except in a watch, the remaining time is shown only once the last host has started, because it is unknown until then.
 
@@ -80,34 +78,25 @@ class Progress:
 
     def _collection_status(self, pending_hosts: list[str]) -> list[str]:
         """Return the parts of the progress line that count the hosts that responded and name the first few pending ones."""
-        parts = [t("progress.responded", n=self._responded_count, hosts=self._host_count)]
+        parts = [t("progress.responded", label=self._label, n=self._responded_count, hosts=self._host_count)]
         if pending_hosts:
             parts.append(t("progress.waiting", hosts=", ".join(pending_hosts[:_HOSTS_NAMED]), more=len(pending_hosts[_HOSTS_NAMED:])))
         return parts
-
-    def erase(self) -> None:
-        """Erase the counter from the terminal until its next update, so that another line can be printed."""
-        if self._is_terminal:
-            self._write(ERASE_LINE)
 
     def stop(self) -> None:
         """Stop updating the counter, and erase it."""
         self._stopped.set()
         self._thread.join()
-        self.erase()
+        if self._is_terminal:
+            draw_status("", self._output_fd)
 
-    def _update_until_stopped(self) -> None:
-        """Redraw the progress line on a terminal, or append it to a log, at regular intervals until stop() is called."""
-        log_interval_s = _WATCH_LOG_S if self._is_watch else _LOG_S
-        interval_s = _TERMINAL_S if self._is_terminal else log_interval_s
+    def _redraw_until_stopped(self) -> None:
+        while not self._stopped.wait(_TERMINAL_S):
+            draw_status(self.line(time.monotonic()), self._output_fd)
+
+    def _log_until_stopped(self) -> None:
+        interval_s = _FIRST_LOG_S
         while not self._stopped.wait(interval_s):
-            line = self.line(time.monotonic())
-            if self._is_terminal:
-                columns = shutil.get_terminal_size().columns
-                self._write(ERASE_LINE + set_cell_size(line, columns - 1).rstrip())
-            else:
-                self._write(line + "\n")
-
-    def _write(self, text: str) -> None:
-        with contextlib.suppress(OSError):
-            os.write(self._output_fd, text.encode("utf-8", "replace"))
+            with contextlib.suppress(OSError):
+                os.write(self._output_fd, f"{self.line(time.monotonic())}\n".encode("utf-8", "replace"))
+            interval_s = min(2 * interval_s, _MAX_LOG_S)

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import tempfile
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
@@ -73,7 +72,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
         if len(inventory.play_hosts) > _LARGE_INVENTORY_HOSTS:
-            action.say(t("progress.inventory", n=len(inventory.play_hosts)))
+            action.show_progress(t("progress.inventory", n=len(inventory.play_hosts)))
         hosts = _hosts_to_collect(playbook, settings, default_groups)
         tests_connectivity = _wants_connectivity(playbook, settings, criteria)
     command_options = command_line_options(settings.extra_vars, task) | settings.command_line_thresholds()
@@ -102,7 +101,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,
         has_live_host=inventory.has_live_host,
-        is_under_runner=is_under_runner(),
+        is_under_runner=display.is_under_runner(),
     )
 
 
@@ -195,11 +194,6 @@ _SINGLE_RUN_OPTIONS = (
 )
 
 
-def is_under_runner() -> bool:
-    """Return whether this job was started by ansible-runner. Under AWX, a job's files are deleted when it ends."""
-    return "AWX_ISOLATED_DATA_DIR" in os.environ
-
-
 def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str, Any]:
     """Return the options of this run that a suggested follow-up command has to repeat.
 
@@ -216,7 +210,7 @@ def command_line_options(extra_vars: Mapping[str, Any], task: Task) -> dict[str,
     options["inventory"] = _inventory_sources(options["inventory"])
     options |= {name: value for name, value in extra_vars.items() if name in run_options.OPTIONS and name not in _SINGLE_RUN_OPTIONS}
     # Under AWX, files are deleted when the job ends, so a later command cannot use their paths.
-    short_lived = ("inventory", "private_key_file", *run_options.FILE_OPTIONS) if is_under_runner() else ()
+    short_lived = ("inventory", "private_key_file", *run_options.FILE_OPTIONS) if display.is_under_runner() else ()
     return {name: value for name, value in options.items() if value and name not in short_lived}
 
 

@@ -116,16 +116,13 @@ def fix_with_former_value(cause: CauseEntry, changes: Sequence[RecentChange]) ->
 
 
 def changes_touching(causes: Iterable[CauseEntry], changes: Sequence[RecentChange]) -> list[RecentChange]:
-    """Return the recent changes to the objects that these causes or their remedies name, followed by changes to their hosts.
+    """Return the recent changes to the objects that these causes or their remedies name.
 
-    Changes to VMs that are merely affected do not count, because in a busy cloud something has always just changed.
+    Changes to their hosts and to VMs that are merely affected do not count, because in a busy cloud something has always just changed.
     """
     findings = [finding for cause in causes for finding in cause["findings"]]
     text = "\n".join(map(_text_about_own_objects, findings))
-    hosts = {("host", finding["subject"]["host"]) for finding in findings}
-    # Only hosts are matched by name. Other names are ambiguous: every project has a security group "default".
-    mentioned = [change for change in changes if change["id"] in text or change["text"] in text]
-    return mentioned + [change for change in changes if (change["kind"], change["name"]) in hosts and change not in mentioned]
+    return [change for change in changes if change["id"] in text or change["text"] in text]
 
 
 def _text_about_own_objects(finding: FindingEntry) -> str:

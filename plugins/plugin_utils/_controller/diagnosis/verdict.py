@@ -195,18 +195,28 @@ def times(started: str | None, finished: str | None) -> Times:
 
 
 def summarise_functions(diagnosis: Diagnosis) -> str:
-    """Summarise in one line the cloud functions by state, and what the run left out on purpose.
+    """Count the cloud functions by state in one line, and add what the run left out on purpose.
 
-    If the run found faults or is incomplete, only the broken and unknown functions are listed.
+    If the run found faults or is incomplete, only the broken and unknown functions are counted.
     """
     is_green = diagnosis["verdict"]["outcome"] in (HEALTHY, UNEXPLAINED)
-    parts = []
+    parts: list[str] = []
     states = ("seen_working", "configured", "left_out") if is_green else ("broken", "unknown")
     for state in states:
-        names = [t(f"function.{function['name']}") for function in diagnosis["functions"] if function["state"] == state]
-        if names:
-            parts.append(f"{t(f'function_state.{state}')}: {', '.join(names)}")
-    return "; ".join(filter(None, (*parts, diagnosis["verdict"]["scope"])))
+        number = sum(function["state"] == state for function in diagnosis["functions"])
+        if number:
+            parts.append(
+                t("verdict.further_functions" if parts else "verdict.first_functions", n=number, state=t(f"function_state.{state}"))
+            )
+    return "; ".join(filter(None, (", ".join(parts), diagnosis["verdict"]["scope"])))
+
+
+def can_be_accepted(diagnosis: Diagnosis) -> bool:
+    """Return whether the run fails only because it is incomplete, and midonet_accept_incomplete would let it pass."""
+    verdict = diagnosis["verdict"]
+    if verdict["outcome"] != INCOMPLETE or not verdict["exceeded"] or diagnosis["tool_errors"]:
+        return False
+    return not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
 
 
 def checked_nothing(diagnosis: Diagnosis) -> bool:

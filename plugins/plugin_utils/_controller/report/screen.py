@@ -2,17 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Terminal report for the operator on call.
 
-It shows coverage, causes and fixes, gaps, and next steps, and its length does not grow with the fleet.
+It shows the causes, the functions, and then warnings and gaps, and its length does not grow with the fleet. The verbose screen (-v) cuts
+no list of causes or warnings, and adds symptoms, statistics, unrelated changes and next steps.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from operator import attrgetter, itemgetter
+from collections.abc import Collection, Sequence
+from operator import itemgetter
+from typing import TypeVar
 
 from msgspec import Struct
-from msgspec.structs import replace
 from rich.cells import cell_len
 
 from ..diagnosis.check_descriptions import label, not_checked, perhaps_from
@@ -23,31 +24,34 @@ from ..diagnosis.types import (
     FindingEntry,
     FunctionStatus,
     IncompleteHost,
-    MessageEntry,
+    NotChecked,
+    Note,
     NumberedCause,
     RecentChange,
     SubjectEntry,
     UnexplainedMessage,
+    UnknownGroup,
     WarningGroup,
 )
-from ..diagnosis.verdict import coverage, headline, witnesses
+from ..diagnosis.verdict import can_be_accepted, coverage, headline, witnesses
 from ..host_access import access_problem
 from ..record.playbooks import playbook_named
 from ..texts import t
 from ..texts.clauses import split_details, without_names
-from ..texts.plain import hosts, plain, shorten, with_short_ids, wrap
+from ..texts.plain import hosts, natural_order, plain, shorten, with_short_ids
 from ..topology.model import group_by
 from .terminal_page import TerminalPage
 
+_Entry = TypeVar("_Entry")
+
 _MAX_FULL_CAUSES = 3  # causes with all their lines
 _MAX_LISTED_CAUSES = 6  # causes with title and advice; any further causes share one line
-_FINDING_LINES_BY_CAUSE_COUNT = {1: 6, 2: 4}  # how many finding lines each cause gets, by the number of causes
-_MIN_FINDING_LINES = 2
+_MAX_FINDINGS = 3  # per cause
+_MAX_PAIRS = 4  # with more pairs of hosts, only the senders are listed
 _MAX_TITLE_LINES = 4  # on a narrow screen
 _MAX_DETAIL_LINES = 4  # a quoted message ends with its exception, which is the most useful part
 # Addresses are masked so that hosts with the same error are grouped.
 _ADDRESS = re.compile(r"\b(?:\d{1,3}\.){3}\d{1,3}\b|\b[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){3,7}\b")
-_MAX_KINDS = 4  # kinds of symptoms per cause
 _MAX_SUSPECTS = 2  # unevaluated checks that could explain a cause
 _MAX_UNRESPONSIVE_LINES = 2  # distinct reasons why hosts did not respond
 _MAX_UNKNOWN_REASONS = 2
@@ -58,54 +62,79 @@ _MAX_GAPS = 3  # reasons why a run is incomplete
 _MAX_NOTES = 2
 _MAX_QUOTES = 2  # log messages per cause
 _MAX_UNEXPLAINED = 3
-_MAX_CHANGES = 3
-_MIN_TABLE_WIDTH = 72
-_FUNCTION_STYLES = {"seen_working": "green", "configured": "", "broken": "red", "unknown": "yellow"}
+_MAX_CHANGES = 2  # per cause
+_MAX_RECENT_CHANGES = 10  # on the verbose screen
+# In the order in which the states are listed.
+_FUNCTION_STYLES = {
+    "broken": "red",
+    "unknown": "yellow",
+    "seen_working": "green",
+    "configured": "",
+    "left_out": "dim",
+    "not_offered": "dim",
+}
 _HEADLINES = {"fail": (" !! ", "red"), "unknown": (" ?  ", "yellow"), "warn": (" ~  ", "yellow"), "pass": (" ok ", "green")}
 
 
-def screen(diagnosis: Diagnosis, width: int = 100, colour: bool = False, report: str = "") -> str:
+def screen(diagnosis: Diagnosis, width: int = 100, colour: bool = False, report: str = "", is_verbose: bool = False) -> str:
     """Render a diagnosis as newline-terminated text for a terminal of `width` columns.
 
     Args:
         report: The path of the full report, in a form that the reader can open; "" leaves it out.
     """
-    return _Screen(width, colour, CheckDetails.of(diagnosis)).draw(diagnosis, report)
+    return _Screen(width, colour, is_verbose, CheckDetails.of(diagnosis)).draw(diagnosis, report)
 
 
 class _FindingLine(Struct, frozen=True):
-    """One line under a cause's title: the hosts or subject, the message and the check ID, any of which may be empty."""
+    """One line under a cause's title: what was found where, and the ID of the check."""
 
-    where: str
-    message: str
+    text: str
     check: str
 
 
 class _Screen(TerminalPage):
     """The terminal page for a diagnosis."""
 
-    def __init__(self, width: int, colour: bool, details: CheckDetails) -> None:
-        super().__init__(width, colour)
+    label_width = 7
+
+    def __init__(self, width: int, colour: bool, is_verbose: bool, details: CheckDetails) -> None:
+        super().__init__(width, colour, is_verbose)
         self._check_details = details
 
     def draw(self, diagnosis: Diagnosis, report: str) -> str:
         """Add every part of the screen and return its text; `report` is the path of the full report, or ""."""
-        self.columns([t("word.diagnosis"), *coverage(diagnosis)], "bold")
-        causes = diagnosis["causes"]
-        if not causes:
+        host_counts, check_counts, *duration = coverage(diagnosis)
+        self.columns([t("word.diagnosis"), host_counts, check_counts, *(duration if self.is_verbose else ())], "bold")
+        changes = diagnosis.get("changes", [])
+        if diagnosis["causes"]:
+            self._add_causes(diagnosis["causes"], changes)
+        else:
             self._add_verdict_without_causes(diagnosis)
-        self._add_causes(causes)
-        self._add_changes(_related_changes(causes[:_MAX_LISTED_CAUSES], diagnosis.get("changes", ())))
+        if self.is_verbose:
+            self._add_recent_changes(changes)
+        has_sections = self.is_verbose or diagnosis["verdict"]["outcome"] != "healthy"
+        if has_sections:
+            self.blank()
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
-            self._add_functions(diagnosis["functions"], max_lines=1 if causes else 2)
-        self.blank()
+            self._add_functions(diagnosis["functions"], self._reasons_shown(diagnosis))
+        if has_sections:
+            self.blank()
         self._add_errors_gaps_and_notes(diagnosis)
         self._add_footer(diagnosis, report)
         return self.text()
 
+    def _split(self, entries: Sequence[_Entry], limit: int) -> tuple[Sequence[_Entry], Sequence[_Entry]]:
+        """Return (the entries to show, the omitted ones). The verbose screen omits none."""
+        return (entries, ()) if self.is_verbose else (entries[:limit], entries[limit:])
+
+    @property
+    def _indent(self) -> str:
+        """The lead of a line that continues a labelled one."""
+        return " " * cell_len(self.label("fix"))
+
     # ---- the parts, top to bottom
 
-    def _add_causes(self, causes: Sequence[NumberedCause]) -> None:
+    def _add_causes(self, causes: Sequence[NumberedCause], changes: Sequence[RecentChange]) -> None:
         """Add the top causes in full, the next few in brief, and one line that counts the rest.
 
         The first few causes that are new since the previous run are shown whatever their rank. To make them stand out, causes that earlier
@@ -118,12 +147,15 @@ class _Screen(TerminalPage):
         omitted_symptom_counts = []
         for cause in causes:
             number = cause["number"]
-            if number > _MAX_LISTED_CAUSES and number not in new_numbers:
+            self.blank()
+            if self.is_verbose:
+                self._add_full_cause(cause, changes)
+            elif number > _MAX_LISTED_CAUSES and number not in new_numbers:
                 omitted_symptom_counts.append(cause["explains"]["findings"])
             elif number in collapsed_numbers:
                 self._add_old_cause(cause)
             elif number <= _MAX_FULL_CAUSES:
-                self._add_full_cause(cause, _FINDING_LINES_BY_CAUSE_COUNT.get(len(causes) - len(collapsed_numbers), _MIN_FINDING_LINES))
+                self._add_full_cause(cause, changes)
             else:
                 self._add_short_cause(cause)
         if omitted_symptom_counts:
@@ -135,212 +167,177 @@ class _Screen(TerminalPage):
         verdict = diagnosis["verdict"]
         status, sentence = headline(diagnosis)
         lead, style = _HEADLINES[status]
-        self.blank()
-        self.put(lead, sentence, style)
         if verdict["scope"]:
-            self.put("    ", _as_sentence(plain(verdict["scope"])), "dim")
-        for gap in verdict["not_checked"][:_MAX_GAPS]:
-            self.put("    ", plain(gap["text"]), max_lines=2)
+            sentence += f" {_as_sentence(plain(verdict['scope']))}"
+        self.put(lead, sentence, style)
+        gaps, omitted = self._split(verdict["not_checked"], _MAX_GAPS)
+        for gap in gaps:
+            self.put("    ", plain(gap["text"]), max_lines=_MAX_DETAIL_LINES)
             self.fix(gap["fix"])
+        self.more("    ", omitted, text_key="screen.more_facts")
+        if can_be_accepted(diagnosis):
+            self.put("    ", t("verdict.accept"), "dim")
         self._add_unexplained_messages(diagnosis["unexplained"])
 
-    def _add_full_cause(self, cause: NumberedCause, max_findings: int) -> None:
-        """Add a cause with its findings, log messages, impact, symptoms and fix.
-
-        Each check's ID is shown only beside its first finding.
-
-        Args:
-            max_findings: How many finding lines to show. The minimum means that the screen is crowded, so log messages and symptoms are
-                abbreviated too.
-        """
-        self._add_title(cause, keep_certainty=True)
-        findings = self._finding_lines(cause)
-        for first, *others in group_by(findings[:max_findings], attrgetter("check")).values():
-            self._add_finding_line(first)
-            for finding in others:
-                self._add_finding_line(replace(finding, check=""))
-        self.more("      ", findings[max_findings:], text_key="screen.more_facts")
-        for suspect in cause["may_follow_from"][:_MAX_SUSPECTS]:
-            self.put("    ?   ", perhaps_from(suspect, self._check_details), "yellow", max_lines=2)
-        has_space = max_findings > _MIN_FINDING_LINES
-        self._add_log_messages(cause["quotes"][: _MAX_QUOTES if has_space else 1])
+    def _add_full_cause(self, cause: NumberedCause, changes: Sequence[RecentChange]) -> None:
+        """Add a cause with its evidence, impact, proof and fix."""
+        start = len(self.lines)
+        self._add_title(cause)
+        named_checks = self._add_details(cause, self._finding_lines(cause))
+        for quote in cause["quotes"][:_MAX_QUOTES]:
+            self.put(self.label("log"), plain(quote["title"]))  # not shortened, because the exception comes last
+        for change in _related_changes(cause, changes)[:_MAX_CHANGES]:
+            self.put(self.label("change"), plain(change["text"]), max_lines=2)
+        self._add_suspects(cause, _MAX_SUSPECTS)
         self._add_impact(cause)
-        if cause["explains"]["findings"] and has_space:
+        if self.is_verbose:
             self._add_symptoms(cause)
-        elif cause["explains"]["findings"]:
-            self.put("    ", _symptom_count(cause), "dim", max_lines=1)
-        for difference in cause["differences"]:
-            self.put("      ", t("cause.remark", host=plain(difference["host"]), difference=plain(difference["text"])), "dim", max_lines=2)
+        self._add_check_ids(cause, start, named_checks)
         self._add_advice(cause)
 
     def _add_short_cause(self, cause: NumberedCause) -> None:
-        """Add a lower-ranked cause in brief: its title, one inconclusive check that might explain it, its impact and its fix."""
-        self._add_title(cause, keep_certainty=False)
-        if cause["may_follow_from"]:
-            self.put("    ?   ", perhaps_from(cause["may_follow_from"][0], self._check_details), "yellow", max_lines=1)
-        if age_of(cause) or cause["impact"]["vm_count"] or cause["impact"]["only_capacity"]:  # omit an unknown impact
-            self._add_impact(cause)
+        """Add a lower-ranked cause without its single findings, log messages and changes."""
+        start = len(self.lines)
+        self._add_title(cause)
+        self._add_details(cause, findings=())
+        self._add_suspects(cause, 1)
+        self._add_impact(cause)
+        self._add_check_ids(cause, start)
         self._add_advice(cause)
 
     def _add_old_cause(self, cause: NumberedCause) -> None:
         """Add a cause that earlier runs already reported, collapsed to one line each for its title and impact."""
-        self.blank()
-        self.put(f" {cause['number']:<2} ", plain(cause["title"]), "red", max_lines=1)
+        start = len(self.lines)
+        self._add_title(cause, max_lines=1)
         self._add_impact(cause, max_lines=1)
+        self._add_check_ids(cause, start)
 
-    def _add_changes(self, changes: Sequence[RecentChange]) -> None:
-        """Add a section with the first few recent changes to the topology, if there are any."""
+    def _add_recent_changes(self, changes: Sequence[RecentChange]) -> None:
+        """Add a section with the latest changes to the topology, if there are any."""
         if not changes:
             return
         self.blank()
         self.put("    ", t("page.changes"), "bold")
-        for change in changes[:_MAX_CHANGES]:
-            self.put("      ", plain(change["text"]), max_lines=2)
-        self.more("      ", changes[_MAX_CHANGES:], text_key="screen.more_facts")
+        for change in changes[:_MAX_RECENT_CHANGES]:
+            self.put("    - ", with_short_ids(plain(change["text"])), max_lines=2)
+        self.more("    ", changes[_MAX_RECENT_CHANGES:], text_key="screen.more_facts")
 
-    def _add_functions(self, functions: Sequence[FunctionStatus], max_lines: int) -> None:
-        """Add the state of each network function, such as DHCP, in at most `max_lines` lines each, as a table if the width allows."""
-        self.blank()
-        for function in functions:
-            name = t(f"function.{function['name']}")
-            state = t(f"function_state.{function['state']}")
-            detail = plain(function["detail"])
-            style = _FUNCTION_STYLES.get(function["state"], "dim")
-            if self.width < _MIN_TABLE_WIDTH:
-                self.put("    ", f"{name}: {state}, {detail}", style, max_lines)
-            else:
-                self.put(f"    {name:<23}{state:<14}", detail, style, max_lines)
+    def _add_functions(self, functions: Sequence[FunctionStatus], reasons_shown: tuple[str, ...]) -> None:
+        """Add the network functions, such as DHCP, the worst first. Those with the same state and detail share a line."""
+        by_state = group_by(functions, itemgetter("state"))
+        labels = {state: t(f"function_state.{state}") for state in _FUNCTION_STYLES if state in by_state}
+        label_width = max([self.label_width - 1, *map(cell_len, labels.values())])
+        for state, state_label in labels.items():
+            for detail, alike in group_by(by_state[state], lambda function: self._function_detail(function, reasons_shown)).items():
+                names = ", ".join(t(f"function.{function['name']}") for function in alike)
+                text = t("screen.functions", names=names, detail=detail)
+                self.put(f"    {state_label:<{label_width}}  ", text, _FUNCTION_STYLES[state], _MAX_DETAIL_LINES)
 
-    def _add_log_messages(self, quotes: Sequence[MessageEntry]) -> None:
-        """Add log messages without shortening them, because the exception comes last."""
-        for quote in quotes:
-            self.put(f"    {t('word.log')} ", plain(quote["title"]))
+    def _function_detail(self, function: FunctionStatus, reasons_shown: tuple[str, ...]) -> str:
+        """Return a function's detail, unless it only says that there was no traffic, or gives a reason that the screen has elsewhere."""
+        detail = function["detail"]
+        is_merely_idle = detail == t(f"function_idle.{function['name']}")
+        is_repeated = function["state"] == "unknown" and detail.endswith(reasons_shown)
+        return "" if (is_merely_idle or is_repeated) and not self.is_verbose else plain(detail)
+
+    def _reasons_shown(self, diagnosis: Diagnosis) -> tuple[str, ...]:
+        """Return the reasons for unevaluated checks that the screen gives, under the headline or at the end."""
+        shown, _omitted = self._split_unevaluated(diagnosis)
+        under_headline = [group for group in diagnosis["unknown"] if _is_under_headline(group, diagnosis)]
+        return tuple(group["reason"] for group in (*under_headline, *shown))
 
     def _add_unexplained_messages(self, messages: Sequence[UnexplainedMessage]) -> None:
         """Add the first few recurring log messages that belong to no cause, and the waivers that would accept them."""
         if not messages:
             return
-        shown = messages[:_MAX_UNEXPLAINED]
+        shown, omitted = self._split(messages, _MAX_UNEXPLAINED)
         self.blank()
         for message in shown:
-            self.put(f"    {t('word.log')} ", plain(message["title"]))
+            self.put(self.label("log"), plain(message["title"]))
             self.fix(message["remedy"])
-        self.more("    ", messages[len(shown) :], text_key="screen.more_facts")
+        self.more("    ", omitted, text_key="screen.more_facts")
         self.put("    ", t("message.accept"), "dim")
         for message in shown:
             self.line("", plain(message["waiver"]))  # not indented, so that it can be pasted into a YAML list of waivers
 
     def _add_impact(self, cause: NumberedCause, max_lines: int = 3) -> None:
         """Add how long a cause has existed, if that is known, and what it affects."""
-        self.put("    ", "; ".join(filter(None, (age_of(cause), impact_of(cause)))), max_lines=max_lines)
+        self.put(self.label("impact"), "; ".join(filter(None, (age_of(cause), impact_of(cause)))), max_lines=max_lines)
 
     def _add_advice(self, cause: NumberedCause) -> None:
         """Add the command that demonstrates the cause and the fix, both unshortened however many causes there are."""
         if cause["prove"]:
-            self.line(f"    {t('word.prove')} ", plain(cause["prove"][0]))
+            self.line(self.label("prove"), plain(cause["prove"][0]))
             if cause["look_for"]:
-                self.put("          ", t("cause.look_for", what=plain(cause["look_for"])), "dim")
+                self.put(self._indent, t("cause.look_for", what=plain(cause["look_for"])), "dim")
         self.fix(cause["remedy"])
 
-    def _add_title(self, cause: NumberedCause, keep_certainty: bool) -> None:
-        """Add a cause's number, title and details, with its certainty at the right edge.
-
-        If the certainty does not fit beside the title, `keep_certainty` wraps the title more narrowly; otherwise the certainty is dropped.
-        """
-        self.blank()
-        certainty = t(f"certainty.{cause['certainty']}")
-        text_width = self.width - 4  # the cause's number takes 4 columns
-        width_beside_certainty = text_width - cell_len(certainty) - 2
+    def _add_title(self, cause: NumberedCause, max_lines: int = _MAX_TITLE_LINES) -> None:
+        """Add a cause's number and title, with its certainty in front unless it was observed directly."""
+        certainty = cause["certainty"]
         title = plain(cause["title"])
-        lines = wrap(title, text_width, most=_MAX_TITLE_LINES)
-        if keep_certainty and cell_len(lines[0]) > width_beside_certainty:
-            lines = wrap(title, width_beside_certainty, most=_MAX_TITLE_LINES)
-        style = "yellow" if cause["certainty"] == "possible" else "red"
-        self.line(f" {cause['number']:<2} ", lines[0], style, right=certainty)
-        for line in lines[1:]:
-            self.line("    ", line, style)
-        for detail in cause["details"]:
-            self.put("      ", plain(detail), max_lines=_MAX_DETAIL_LINES)
+        if certainty != "direct evidence":
+            title = t("screen.uncertain", certainty=t(f"certainty.{certainty}"), title=title)
+        self.put(f" {cause['number']:<2} ", title, "yellow" if certainty == "possible" else "red", max_lines)
+
+    def _add_details(self, cause: NumberedCause, findings: Sequence[_FindingLine]) -> set[str]:
+        """Add a cause's details, its first findings and how its hosts differ from others. Return the check IDs that were shown."""
+        lead = self.label("detail")
+        if cause["details"]:
+            self.put(lead, plain("; ".join(cause["details"])), max_lines=_MAX_DETAIL_LINES * len(cause["details"]))
+        named_checks = set()
+        shown, omitted = self._split(findings, _MAX_FINDINGS)
+        for finding in shown:
+            start = len(self.lines)
+            self.put(lead, finding.text, max_lines=2)
+            if finding.check not in named_checks and self.annotate(start, finding.check):
+                named_checks.add(finding.check)
+        self.more(self._indent, omitted, text_key="screen.more_facts")
+        for difference in cause["differences"]:
+            self.put(lead, t("cause.remark", host=plain(difference["host"]), difference=plain(difference["text"])), max_lines=2)
+        return named_checks
+
+    def _add_suspects(self, cause: NumberedCause, limit: int) -> None:
+        """Add the inconclusive checks that might explain a cause."""
+        for suspect in cause["may_follow_from"][:limit]:
+            self.put(self.label("caveat"), perhaps_from(suspect, self._check_details), "yellow", max_lines=3)
+
+    def _add_check_ids(self, entry: NumberedCause | WarningGroup, start: int, named_checks: Collection[str] = ()) -> None:
+        """Put the check IDs, which waivers need, beside the lines from index `start`. Only the verbose screen adds lines for them."""
+        for check in dict.fromkeys(plain(finding["check"]) for finding in entry["findings"]):
+            is_shown = check in named_checks or self.annotate(start, check)
+            if self.is_verbose and not is_shown:
+                self.line(self.label("check"), check)
 
     def _finding_lines(self, cause: NumberedCause) -> list[_FindingLine]:
-        """Return the lines that list a cause's findings, one for each distinct message and check.
+        """Return the lines for those of a cause's findings that add something to its title.
 
-        If a message only repeats the cause's title, perhaps with other names in it, its line shows just where it was found.
+        Findings that repeat the title's message, perhaps with other names in it, share a line that shows just where they were found.
         """
-        patterns_in_title = set()
-        for root in cause["findings"]:
-            if all(clause in cause["description"] for clause in split_details(root["message"])):
-                patterns_in_title.add(_message_pattern(root))
-        findings = []
-        for (message, check), roots in group_by(cause["findings"], itemgetter("message", "check")).items():
-            is_in_title = _message_pattern(roots[0]) in patterns_in_title
-            where = self._subjects_text([root["subject"] for root in roots], is_in_title)
-            if where or not is_in_title:  # a fleet-wide finding that repeats the title adds nothing
-                findings.append(_FindingLine(where, "" if is_in_title else plain(message), check))
-        return findings
-
-    def _subjects_text(self, subjects: Sequence[SubjectEntry], is_in_title: bool) -> str:
-        """Describe where findings with the same message occurred.
-
-        Several hosts are listed as far as they fit in half the screen. Several findings on one host are counted.
-
-        Args:
-            is_in_title: The cause's title already has the message, so the line will not show it.
-        """
-        names = {subject["host"] or subject["name"] for subject in subjects}
-        if len(names) > 1:
-            for max_names in (4, 3, 2):
-                text = hosts(names, max_names)
-                if cell_len(text) <= self.width // 2:
-                    return text
-            return hosts(names, 1)
-        where = self._location(subjects[0])
-        if len(subjects) > 1:
-            return t("screen.times", where=where, n=len(subjects))
-        if is_in_title and subjects[0]["host"]:  # the title has the message, so name the subject
-            return f"{where} {plain(subjects[0]['name'])}".strip()
-        return where
-
-    @staticmethod
-    def _location(subject: SubjectEntry) -> str:
-        """Return a finding's location: "host → peer", the host, or the subject's name if it has no host."""
-        host = plain(subject["host"])
-        peer = plain(subject["peer"])
-        if host and peer:
-            return f"{host} → {peer}"
-        return host or plain(subject["name"])
-
-    def _add_finding_line(self, finding: _FindingLine) -> None:
-        """Add a finding's location and message on at most two lines, with the check ID at the right edge if there is space."""
-        lead = "      "
-        if finding.where:
-            lead += f"{shorten(with_short_ids(finding.where), self.width // 2)}  "
-        text_width = self.width - cell_len(lead)
-        width_beside_check = text_width - len(finding.check) - 2
-        fits_on_one_line = width_beside_check >= max(cell_len(finding.message), 1)
-        has_space_to_wrap = width_beside_check >= self.width // 4
-        check = finding.check if fits_on_one_line or has_space_to_wrap else ""
-        lines = wrap(with_short_ids(finding.message), width_beside_check if check else text_width, most=2)
-        self.line(lead, lines[0], right=check)
-        for line in lines[1:]:
-            self.line(" " * cell_len(lead), line)
+        patterns_in_title = {_message_pattern(root) for root in cause["findings"] if _has_message(cause, root["message"])}
+        repeating = [root for root in cause["findings"] if _message_pattern(root) in patterns_in_title]
+        others = [root for root in cause["findings"] if _message_pattern(root) not in patterns_in_title]
+        lines = []
+        for check, roots in group_by(repeating, itemgetter("check")).items():
+            subjects = [root["subject"] for root in roots]
+            is_all_in_title = _names_hosts(cause["description"], subjects) and all(_has_message(cause, root["message"]) for root in roots)
+            if not is_all_in_title:
+                lines.append(_FindingLine(t("screen.found_on", places=_places(subjects)), plain(check)))
+        for (message, check), roots in group_by(others, itemgetter("message", "check")).items():
+            subjects = [root["subject"] for root in roots]
+            is_located = len(subjects) == 1 and _names_hosts(message, subjects)
+            text = t("screen.finding", places="" if is_located else _places(subjects), message=plain(message))
+            lines.append(_FindingLine(text, plain(check)))
+        return lines
 
     def _add_symptoms(self, cause: NumberedCause) -> None:
-        """Add how many symptoms a cause explains and on which hosts, with a breakdown by check if they come from several."""
-        text = _symptom_count(cause)
-        names = hosts(cause["explains"]["hosts"])
-        groups = cause["symptoms"]
-        if len(groups) == 1:
-            text += f": {label(groups[0]['check'], self._check_details)}"
-            if names:
-                text += f" ({names})"
-            self.put("    ", text, max_lines=2)
-            return
-        if names and cell_len(f"    {text}: {names}") <= self.width:
-            text += f": {names}"
-        self.put("    ", text, max_lines=1)
-        kinds = [(label(group["check"], self._check_details), group["count"]) for group in groups]
-        self.put("      ", _format_counts(kinds, self.width - 6), "dim", max_lines=1)
+        """Add how many symptoms a cause explains, and a line for those of each check."""
+        explains = cause["explains"]
+        if explains["findings"]:
+            self.put(self._indent, t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"])))
+        for group in cause["symptoms"]:
+            text = t("screen.symptoms", label=label(group["check"], self._check_details), n=group["count"], hosts=hosts(group["hosts"]))
+            self.put(f"{self._indent}- ", text, "dim")
 
     def _add_errors_gaps_and_notes(self, diagnosis: Diagnosis) -> None:
         """Add everything besides the causes: internal errors, coverage gaps, warnings, notes and the number of waived findings.
@@ -356,18 +353,26 @@ class _Screen(TerminalPage):
         unread = diagnosis["coverage"]["unread"]  # the parts of the record that could not be read
         if unread:
             self.put(" ?  ", t("coverage.unread", problem=plain(unread[0]), more=len(unread) - 1), "yellow", max_lines=2)
-        self._add_warnings(diagnosis["warnings"], with_details=not diagnosis["causes"])
+        self._add_warnings(diagnosis["warnings"], with_details=self.is_verbose or not diagnosis["causes"])
         if diagnosis["causes"] and diagnosis["unexplained"]:
             first, *others = diagnosis["unexplained"]
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), max_lines=_MAX_WARNING_LINES)
         for line in context_lines(diagnosis):
             self.put(" -  ", plain(line))
-        for note in diagnosis["notes"][:_MAX_NOTES]:
-            self.put(" -  ", f"{plain(note['message'])}. {plain(note['remedy'])}", "dim", max_lines=3)
+        self._add_notes(diagnosis["notes"])
         waived = diagnosis["waived"]
         if waived:
             until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", max_lines=1)
+
+    def _add_notes(self, notes: Sequence[Note]) -> None:
+        """Add the first few notes. Their advice, and notes that are only statistics, are left to the verbose screen."""
+        relevant = [note for note in notes if self.is_verbose or not self._check_details[note["check"]].statistics]
+        shown, omitted = self._split(relevant, _MAX_NOTES)
+        for note in shown:
+            advice = plain(note["remedy"]) if self.is_verbose else ""
+            self.put(" -  ", f"{plain(note['message'])}. {advice}", "dim", max_lines=_MAX_DETAIL_LINES)
+        self.more(" -  ", omitted, text_key="screen.more_facts")
 
     def _add_unresponsive_hosts(self, unresponsive: Sequence[IncompleteHost], diagnosis: Diagnosis) -> None:
         """Add the hosts that did not respond, grouped by their error with host names and addresses masked.
@@ -375,8 +380,7 @@ class _Screen(TerminalPage):
         After the first few groups, a group is shown only if it has a new kind of access problem; the others share a summary line. Each
         kind's fix is shown once, unless the coverage gaps under the headline already gave it or the host is simply unreachable ("silent").
         """
-        shown_gaps = [] if diagnosis["causes"] else diagnosis["verdict"]["not_checked"][:_MAX_GAPS]
-        hosts_with_fix = {host for gap in shown_gaps for host in gap["hosts"]}
+        hosts_with_fix = {host for gap in _gaps_under_headline(diagnosis) for host in gap["hosts"]}
         by_reason: dict[tuple[str, str], list[IncompleteHost]] = {}
         for entry in unresponsive:
             masked_reason = _ADDRESS.sub("…", entry["reason"].replace(entry["host"], "…"))
@@ -396,22 +400,22 @@ class _Screen(TerminalPage):
         if omitted:
             self.put(" !  ", t("screen.more_unresponsive", n=len(omitted), hosts=hosts(omitted, 3)), "yellow", max_lines=1)
 
-    def _add_unevaluated_checks(self, diagnosis: Diagnosis) -> None:
-        """Add the first few reasons why checks could not be evaluated, and a summary of the rest.
+    def _split_unevaluated(self, diagnosis: Diagnosis) -> tuple[Sequence[UnknownGroup], Sequence[UnknownGroup]]:
+        """Return the groups of unevaluated checks as (those to list, those to count).
 
-        Checks that only lack an unresponsive host's output ("no_answer") are skipped, because those hosts are listed separately.
+        Groups that only lack an unresponsive host's output ("no_answer"), or that the headline covers, have their own lines.
         """
-        groups = [group for group in diagnosis["unknown"] if not group["no_answer"]]
+        groups = [group for group in diagnosis["unknown"] if not group["no_answer"] and not _is_under_headline(group, diagnosis)]
         max_groups = _MAX_UNKNOWN_REASONS
-        if len(groups) == max_groups + 1:  # one more reason takes no more space than its summary
+        if len(groups) == max_groups + 1:  # one more reason takes little more space than its summary
             max_groups += 1
-        for number, group in enumerate(groups[:max_groups]):
-            text = not_checked(group["checks"], hosts(group["hosts"], 3), group["reason"])
-            max_lines = 2 if number < _MAX_UNKNOWN_REASONS else 1
-            if len(group["checks"]) == 1:  # the text includes the check's assertion
-                max_lines += 1
-            self.put(" ?  ", text, "yellow", max_lines=max_lines)
-        omitted = groups[max_groups:]
+        return self._split(groups, max_groups)
+
+    def _add_unevaluated_checks(self, diagnosis: Diagnosis) -> None:
+        """Add the first few reasons why checks could not be evaluated, and a summary of the rest."""
+        shown, omitted = self._split_unevaluated(diagnosis)
+        for group in shown:
+            self.put(" ?  ", not_checked(group["checks"], hosts(group["hosts"], 3), group["reason"]), "yellow", max_lines=3)
         if omitted:
             names = set().union(*(group["hosts"] for group in omitted))
             checks = set().union(*(group["checks"] for group in omitted))
@@ -419,22 +423,57 @@ class _Screen(TerminalPage):
 
     def _add_warnings(self, warnings: Sequence[WarningGroup], with_details: bool) -> None:
         """Add the first few warnings, including their details if `with_details` is set or they cite a topology change."""
-        for warning in warnings[:_MAX_WARNINGS]:
-            text = plain(warning["title"])
-            check_id_fits = cell_len(text) + len(warning["check"]) + 6 <= self.width  # 4 columns for the mark, and a gap of 2
-            right = warning["check"] if check_id_fits else ""
-            self.put(" ~  ", text, max_lines=_MAX_WARNING_LINES if with_details else 2, right=right)
+        shown, omitted = self._split(warnings, _MAX_WARNINGS)
+        for warning in shown:
+            start = len(self.lines)
+            self.put(" ~  ", plain(warning["title"]), max_lines=_MAX_WARNING_LINES if with_details else 2)
             if warning["details"] and (with_details or _cites_a_change(warning)):
                 self.put("      ", plain("; ".join(warning["details"])), max_lines=_MAX_WARNING_LINES)
-        self.more(" ~  ", warnings[_MAX_WARNINGS:], text_key="screen.more_warnings")
+            self._add_check_ids(warning, start)
+            if self.is_verbose:
+                self.fix(warning["remedy"])
+        self.more(" ~  ", omitted, text_key="screen.more_warnings")
 
     def _add_footer(self, diagnosis: Diagnosis, report: str) -> None:
-        """Add the path of the full report, unless it is empty, and the first suggested next step."""
-        self.blank()
+        """Add the next step if the run itself went wrong, or all steps on the verbose screen, and then the path of the report, if any."""
+        lacks_hosts = not diagnosis["causes"] and unresponsive_hosts(diagnosis)
+        steps, _omitted = self._split(diagnosis["next"], 1 if diagnosis["tool_errors"] or lacks_hosts else 0)
+        for step in steps:
+            self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
         if report:
             self.line(f"{t('word.report'):<7} ", plain(report))
-        for step in diagnosis["next"][:1]:
-            self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
+
+
+def _gaps_under_headline(diagnosis: Diagnosis) -> Sequence[NotChecked]:
+    return [] if diagnosis["causes"] else diagnosis["verdict"]["not_checked"][:_MAX_GAPS]
+
+
+def _is_under_headline(group: UnknownGroup, diagnosis: Diagnosis) -> bool:
+    """Return whether a gap under the headline has the reason and all hosts of a group of unevaluated checks."""
+    gaps = _gaps_under_headline(diagnosis)
+    return any(gap["text"].endswith(group["reason"]) and set(group["hosts"]) <= set(gap["hosts"]) for gap in gaps)
+
+
+def _names_hosts(text: str, subjects: Sequence[SubjectEntry]) -> bool:
+    """Return whether a text names every host and peer of these subjects, one by one or as a list with ranges."""
+    names = {subject[part] for subject in subjects for part in ("host", "peer")} - {""}
+    words = {word.rstrip(".") for word in re.findall(r"[\w.-]+", text)}
+    return names <= words or (len(names) > 1 and hosts(names) in text)
+
+
+def _places(subjects: Sequence[SubjectEntry]) -> str:
+    """List where findings were made: "host → peer", the host, or the subject's name where that alone tells them apart."""
+    host_names = {subject["host"] for subject in subjects}
+    if all(subject["host"] and subject["peer"] for subject in subjects):
+        pairs = natural_order({f"{subject['host']} → {subject['peer']}" for subject in subjects})
+        return plain(", ".join(pairs)) if len(pairs) <= _MAX_PAIRS else hosts(host_names)
+    if len(host_names) == 1 and len(subjects) > 1:
+        return f"{hosts(host_names)} {hosts(subject['name'] for subject in subjects)}".strip()
+    return hosts(subject["host"] or subject["name"] for subject in subjects)
+
+
+def _has_message(cause: NumberedCause, message: str) -> bool:
+    return all(clause in cause["description"] for clause in split_details(message))
 
 
 def _message_pattern(finding: FindingEntry) -> str:
@@ -447,24 +486,19 @@ def _cites_a_change(cause_or_warning: NumberedCause | WarningGroup) -> bool:
     return bool(cause_or_warning["findings"][0]["values"].get("changed"))
 
 
-def _related_changes(causes: Sequence[NumberedCause], changes: Sequence[RecentChange]) -> list[RecentChange]:
-    """Return the recent topology changes that concern the causes which do not already cite a change.
+def _related_changes(cause: NumberedCause, changes: Sequence[RecentChange]) -> list[RecentChange]:
+    """Return the recent topology changes to the objects of a cause, unless it already cites a change.
 
     ZooKeeper's transaction log has many events, so these count only if they removed or replaced a value ("former") or are about agents.
     """
-    without_change = (cause for cause in causes if not _cites_a_change(cause))
+    if _cites_a_change(cause):
+        return []
     relevant = []
-    for change in changes_touching(without_change, changes):
+    for change in changes_touching([cause], changes):
         is_from_log = bool(change.get("time"))
         if not is_from_log or change["former"] or change["kind"] == "host":  # NSDB's "host" objects represent agents
             relevant.append(change)
     return relevant
-
-
-def _symptom_count(cause: NumberedCause) -> str:
-    """Return a phrase with the number of findings that a cause explains and the number of their hosts."""
-    explains = cause["explains"]
-    return t("cause.explains", n=explains["findings"], hosts=len(explains["hosts"]))
 
 
 def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[IncompleteHost]) -> str:
@@ -481,19 +515,6 @@ def _unresponsive_text(state: str, masked_reason: str, entries: Sequence[Incompl
     if is_single:
         text += f"; {witnesses(entries[0])}"
     return text
-
-
-def _format_counts(kinds: Sequence[tuple[str, int]], width: int) -> str:
-    """Format (label, count) pairs as "sessions 6 · agents 4 · others 3", naming as many as fit in `width`, from one to four."""
-    for shown in range(min(len(kinds), _MAX_KINDS), 0, -1):
-        rest = sum(number for _unused, number in kinds[shown:])
-        words = [f"{name} {number:,}" for name, number in kinds[:shown]]
-        if rest:
-            words.append(t("screen.others", n=rest))
-        line = " · ".join(words)
-        if cell_len(line) <= width:
-            break
-    return line
 
 
 def _as_sentence(clause: str) -> str:

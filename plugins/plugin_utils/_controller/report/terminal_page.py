@@ -9,6 +9,7 @@ from itertools import zip_longest
 
 from rich.cells import cell_len, set_cell_size
 from rich.style import Style
+from rich.text import Text
 
 from ..texts import t
 from ..texts.plain import plain, with_short_ids, wrap, wrap_around_commands
@@ -27,7 +28,10 @@ class TerminalPage:
         width: The number of columns to wrap at, never less than 40.
         colour: Whether styles are rendered as ANSI codes.
         is_verbose: Whether to show full detail, including unabbreviated IDs.
+        label_width: The columns that labels such as "fix" are padded to, so that their texts line up.
     """
+
+    label_width = 0
 
     def __init__(self, width: int, colour: bool, is_verbose: bool = False) -> None:
         self.is_verbose = is_verbose
@@ -95,6 +99,19 @@ class TerminalPage:
         if len(omitted):
             self.put(lead, t(text_key, n=len(omitted)), style)
 
+    def label(self, word: str) -> str:
+        """Return the lead of a labelled line. `word` is a key under "word" in texts/en.yml."""
+        return f"    {t(f'word.{word}'):<{self.label_width}} "
+
+    def annotate(self, start: int, note: str) -> bool:
+        """Put a dimmed note at the right edge of the first line from index `start` that has room, and return whether one had."""
+        for index, line in enumerate(self.lines[start:], start):
+            gap = self.width - Text.from_ansi(line).cell_len - cell_len(note)
+            if gap >= 2:
+                self.lines[index] += " " * gap + self._styled(note, "dim")
+                return True
+        return False
+
     def fix(self, remedy: str) -> None:
         """Add a remedy under the label "fix", unless it is empty.
 
@@ -102,20 +119,16 @@ class TerminalPage:
         """
         if not remedy:
             return
-        lead = f"    {t('word.fix')} "
+        lead = self.label("fix")
         for line in wrap_around_commands(plain(remedy), self.width - cell_len(lead)):
             self.line(lead, line)
             lead = " " * cell_len(lead)
 
     def line(self, lead: str, text: str, style: str = "", right: str = "") -> None:
         """Add `lead` and `text` as one unwrapped line, with the dimmed note `right` at the right edge if it fits."""
-        gap = self.width - cell_len(lead) - cell_len(text) - cell_len(right)
-        if right and gap < 2:
-            right = ""
-        line = self._styled(lead + text, style)
+        self.lines.append(self._styled(lead + text, style).rstrip())
         if right:
-            line += " " * gap + self._styled(right, "dim")
-        self.lines.append(line.rstrip())
+            self.annotate(len(self.lines) - 1, right)
 
     def _styled(self, text: str, style: str) -> str:
         """Wrap non-blank text in the style's ANSI codes if colour is enabled, making red and green bold."""

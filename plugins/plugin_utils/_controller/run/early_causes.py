@@ -134,4 +134,4 @@ class EarlyCauses:
 
     def _print_line(self, label: str, text: str) -> None:
         """Print the text on one line, after the label "found" or "revised"."""
-        self._print(f"{t(f'early.{label}'):<10} {plain(' '.join(text.split()))}")
+        self._print(f"{t(f'early.{label}'):<7} {plain(' '.join(text.split()))}")

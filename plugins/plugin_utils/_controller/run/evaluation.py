@@ -15,6 +15,7 @@ from collections.abc import Callable, Collection, Iterator
 from msgspec.structs import replace
 
 from ..record.record import Record
+from ..topology import progress
 from .check_config import CheckConfig, roles_of
 from .check_results import apply_new_rounds, begin_confirmation, finish_and_cache_results
 from .confirmation.rounds import Confirmation, RoundPlan
@@ -70,7 +71,7 @@ def evaluate(
             apply_new_rounds(preliminary, facts, check_config)
         show_early_causes(preliminary)
         if verification:
-            verification.finish(say)
+            verification.finish(progress.announce)
         confirmation = preliminary.completed_by(begin_confirmation(facts, roles, check_config))
     else:
         confirmation = begin_confirmation(facts, roles, check_config)

@@ -67,6 +67,11 @@ word:
   watch: watch
   language: en
   diagnosis: Diagnosis
+  detail: detail
+  change: change
+  caveat: caveat
+  impact: impact
+  check: check
   prove: prove
   fix: fix
   log: log
@@ -125,7 +130,7 @@ progress:
   slow: "{host} overran midonet_host_deadline ({deadline} s); it gets {seconds} s more for {n:command}"
   watching_agents: "watching {hosts} for up to {seconds} s, until the agent shows that it handles packets"
   waiting_for_flow_expiry: "waiting {seconds} s for older flows to expire"
-  watched: watched
+  watched: watch
   fail: "{n} failed"
   warn: "{n:warning}"
   unknown: "{n} not checked"
@@ -140,11 +145,11 @@ progress:
   client_stands_in: "the topology was read without its past, because ZooKeeper's files could not be used: {why}"
   api_stands_in: "the topology comes from the API, because no host could read NSDB: {why}"
   nsdb_so_far: ["reading NSDB: {arrived} of about {expected} MB after {seconds} s", "reading NSDB: {seconds} s so far"]
-  collecting: collecting
-  deadline: "{seconds} s per host in each round (midonet_host_deadline)"
-  round: collect {n}
+  collecting: "collecting from {n:host}, for up to {seconds} s per host and round (midonet_host_deadline)"
+  working: analysing
+  round: round {n}
   watching: watching {n:host}
-  responded: "{n} of {hosts} responded"
+  responded: "{label}: {n} of {hosts} responded"
   waiting: ["waiting for {hosts} and {more} more", "waiting for {hosts}"]
   left: "{n} s left"
   planned: Nothing was run. Each host reads its script from standard input, with its own values filled in.
@@ -274,7 +279,11 @@ verdict:
   warnings: Nothing is broken, but midonet_fail_on counts {n:warning} as a failure.
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
-  accept: "{verdict}; -e midonet_accept_incomplete=true makes this exit code 0"
+  line_gaps: "incomplete: {n:gap} in the evidence"
+  line_healthy: ["healthy: {extent}", healthy]
+  first_functions: "{n:function} {state}"
+  further_functions: "{n} {state}"
+  accept: -e midonet_accept_incomplete=true makes this exit code 0.
 
 # What users need from the network.
 function:
@@ -411,8 +420,11 @@ screen:
   more_unknown: ["… and {checks:check} on {hosts:host}, for {n:other reason}", "… and {checks:check}, for {n:other reason}"]
   more_warnings: … and {n:more warning} in the report
   unexplained: ["unexplained, with {more} more in the report: {title}", "unexplained: {title}"]
-  times: "{where} ({n} times)"
-  others: others {n}
+  uncertain: "{certainty} cause: {title}"
+  found_on: found on {places}
+  finding: ["{places}: {message}", "{message}"]
+  symptoms: ["{label}: {n} on {hosts}", "{label}: {n}"]
+  functions: ["{names} — {detail}", "{names}"]
   error: "internal error: {error}"
   waived: "{n:finding} waived; the first waiver expires on {until}"
 

@@ -47,6 +47,12 @@ def shown_by(show: Callable[[str], None], clock: Callable[[], float] = time.mono
         _REPORTER.reset(token)
 
 
+def announce(text: str) -> None:
+    """Show a progress line at once. Nothing is shown outside a shown_by() block."""
+    if reporter := _REPORTER.get():
+        reporter.show(text)
+
+
 def tracked(items: Collection[_Item], activity: str) -> Iterator[_Item]:
     """Yield the items, and report progress in lines such as "checking the connections of VMs: 1,200 of 5,541".
 

@@ -226,7 +226,7 @@ def host_with(*calls, run_id=""):
 
     action = Action(call)
     action.said = []
-    action.say = action.said.append
+    action.say = action.show_progress = action.said.append
     return TaskHost(action, {}, HostOptions(), "compute1", ["compute"], run_id)
 
 

@@ -25,13 +25,16 @@ def record_named(tmp_path):
 @pytest.mark.parametrize(
     ("name", "phrases"),
     [
-        ("connectivity-tcp-dropped", ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working except on gw1"]),
+        (
+            "connectivity-tcp-dropped",
+            ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working traffic between hosts — except on gw1"],
+        ),
         ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),
         ("connectivity-udp-rate-limit", ["fix Check first whether the firewall rules that only compute2 has"]),
-        ("connectivity-no-route-back", ["external connectivity broken"]),
+        ("connectivity-no-route-back", ["broken external connectivity"]),
         ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
-        ("cloud-changed-while-cluster-down", ["Changed in the topology in the last hour"]),
+        ("cloud-changed-while-cluster-down", [" change "]),
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`", "`mm-ctl --bind-port b56aac0d"]),
         ("dead-member-under-hash", ["affects 1 VM: "]),
     ],
@@ -39,6 +42,15 @@ def record_named(tmp_path):
 def test_each_phrase_is_there_once(record_named, name, phrases):
     text = " ".join(screen(pipeline.diagnose(record_named(name))).split())
     assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
+
+
+def test_background_is_left_to_the_verbose_screen(record_named):
+    diagnosis = pipeline.diagnose(record_named("demo-broken"))
+    short, verbose = screen(diagnosis), screen(diagnosis, is_verbose=True)
+    for phrase in ("Replayed 16 of 66", "explains 3 failures", "Changed in the topology", "after each fix", "no test port was created"):
+        assert (phrase in short, phrase in verbose) == (False, True), phrase
+    assert any("gw1 joined NSDB" in change["text"] for change in diagnosis["changes"])
+    assert "joined NSDB" not in short
 
 
 def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_named):

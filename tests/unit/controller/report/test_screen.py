@@ -53,13 +53,14 @@ def failing_tool() -> DiagnosisInput:
     [
         ("broken", broken_fleet(), 100),
         ("broken-narrow", broken_fleet(), 72),
+        ("broken-verbose", broken_fleet(), 100),
         ("healthy", healthy_fleet(), 100),
         ("silent", unresponsive_fleet(), 100),
         ("tool-failed", failing_tool(), 100),
     ],
 )
 def test_golden(name: str, inputs: DiagnosisInput, width: int) -> None:
-    drawn = screen(diagnosis(inputs), width, report=REPORT)
+    drawn = screen(diagnosis(inputs), width, report=REPORT, is_verbose=name.endswith("verbose"))
     path = GOLDEN / f"{name}.txt"
     if os.environ.get("GOLDEN_UPDATE"):
         path.write_text(drawn, "utf-8")
@@ -131,6 +132,20 @@ def test_hostile_words_do_nothing(colour: bool, width: int) -> None:
     assert not [line for line in drawn.splitlines() if line.startswith("do  rm")]
     assert max(map(cell_len, without_paths(without_colours))) <= max(width, 40)
     drawn.encode("utf-8")
+
+
+def test_a_possible_cause_says_so_at_any_rank_and_width() -> None:
+    made = diagnosis(fleet_of_size(10, 5))
+    for cause in made["causes"]:
+        cause["certainty"] = "possible"
+    assert screen(made, 40).count("possible cause: ") == 5
+
+
+def test_the_verbose_screen_omits_no_cause_warning_or_gap() -> None:
+    drawn = screen(diagnosis(fleet_of_size(10, 9)), is_verbose=True)
+    assert drawn.count("plug in the cable") == 9
+    assert all(f"w.w{number}" in drawn for number in range(10))
+    assert "reason 8" in drawn
 
 
 def test_colours_only_when_asked() -> None:

@@ -25,7 +25,7 @@ _STATUSES_SHOWN = ("fail", "warn", "unknown", "error", "pass")
 
 
 def show_layers(run: RunState) -> Iterator[Step]:
-    """Store a line with each layer's result counts in the outcome, and let the layers' plays print them."""
+    """Store a line with each layer's result counts in the outcome, and let the layers' plays print them with -v."""
     for role in roles_of(run.record):
         if role != "connectivity" or run.invocation.tests_connectivity:
             run.outcome.layers[role] = _progress_line(pipeline.evaluate(run.record, role))
@@ -40,7 +40,7 @@ def show_role(run: RunState) -> None:
         run.say(line)
     diagnosis = pipeline.diagnose(run.record)
     if diagnosis["causes"]:
-        run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured))
+        run.say("\n" + screen(diagnosis, run.invocation.width, run.invocation.is_coloured, is_verbose=run.invocation.is_verbose))
     run.outcome.tool_errors += diagnosis["tool_errors"]
     run.outcome.guard = _verdict_input(run, role, _causes_first(results.reported(), diagnosis))
     if "selection" in diagnosis:

@@ -14,6 +14,7 @@ from ...record.record import CONFIRMATION_DIR, Record
 from ...record.secret_numbering import number_secrets
 from ...schema import FileError
 from ...texts import plain, t
+from ...topology import progress
 from .. import evaluation, intent_verification, nova_lookup, nsdb_partial_read, pipeline, topology_readers
 from ..check_config import CheckConfig, roles_of
 from ..confirmation.rounds import RoundPlan
@@ -103,7 +104,7 @@ def _announce(plan: RoundPlan, note: Callable[[str], None]) -> None:
     """Print which hosts a confirmation round is about to collect from, and which possibly hung agents it will watch."""
     only_watches_agents = not plan.reads_topology
     if not only_watches_agents:
-        note(t("progress.confirming", n=plan.problem_count - len(plan.watched_hosts), hosts=plain.hosts(plan.hosts)))
+        progress.announce(t("progress.confirming", n=plan.problem_count - len(plan.watched_hosts), hosts=plain.hosts(plan.hosts)))
     if plan.watched_hosts:
         note(t("progress.watching_agents", hosts=plain.hosts(plan.watched_hosts), seconds=WATCH_LIMIT_S))
 

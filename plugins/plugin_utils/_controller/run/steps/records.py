@@ -36,6 +36,7 @@ from ...record.playbooks import DRY_RUN, playbook_named
 from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
+from ...topology import progress
 from .. import layers, loaders, nova_lookup, selection, topology_readers
 from .. import options as run_options
 from ..check_config import unneeded_commands
@@ -69,7 +70,7 @@ def create(run: RunState) -> None:
     """
     invocation, options = run.invocation, run.options
     if invocation.playbook.vm_options:
-        run.say(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
+        progress.announce(t("progress.looking_up", names=plain.plain(", ".join(options.question(invocation.playbook)))))
     selection.validate(invocation, invocation.criteria)
     commands = loaders.commands_of_run(options)
     manifest = _manifest(invocation)
@@ -144,7 +145,7 @@ def reopen(run: RunState) -> None:
     """
     record = open_requested(run, run.options.record)
     if len(record.hosts()) > _LARGE_RECORD_HOSTS:
-        run.say(t("progress.analysing", n=len(record.hosts())))
+        progress.announce(t("progress.analysing", n=len(record.hosts())))
     settings = criteria_for(run, record)
     writable_directory = _usable_directory(run, record.path, len(record.hosts()))  # the record's own, or else a temporary one
     can_write_in_place = writable_directory == record.path

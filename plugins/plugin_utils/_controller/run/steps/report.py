@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ...diagnosis.impact import hosts_at_fault
-from ...diagnosis.types import Diagnosis
-from ...diagnosis.verdict import UNEXPLAINED, checked_nothing, summarise_functions, unmet_requirements
+from ...diagnosis.types import Diagnosis, NotChecked
+from ...diagnosis.verdict import UNEXPLAINED, summarise_functions
 from ...record.record import COLLECTED, RecordError
 from ...report.screen import screen
 from ...texts import plain, t
@@ -18,6 +18,8 @@ from .. import options as run_options
 from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState
+
+_MAX_REASON_WIDTH = 64  # a longer reason is only counted in the last line, and left to the screen
 
 
 def diagnose(run: RunState) -> None:
@@ -34,8 +36,8 @@ def diagnose(run: RunState) -> None:
     shared_report = f"{options.handover}/report.html" if options.handover else ""
     is_record_temporary = invocation.is_under_runner and not options.record_dir
     local_report = "" if is_record_temporary else short_path(record.path / "report.html")
-    text = screen(diagnosis, invocation.width, invocation.is_coloured, shared_report or local_report)
-    run.say("\n" + text.rstrip("\n") + "\n")
+    text = screen(diagnosis, invocation.width, invocation.is_coloured, shared_report or local_report, invocation.is_verbose)
+    run.say(text.rstrip("\n"))
     EarlyCauses(record, run.say).print_corrections(diagnosis)
 
     # Write files after printing, so that a full or slow disk does not delay the result.
@@ -79,7 +81,8 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
     outcome.fails = diagnosis["verdict"]["exceeded"]
     outcome.summary = _last_line(diagnosis)
     causes = (f"{number}. {cause['title']}; fix: {cause['remedy']}" for number, cause in enumerate(diagnosis["causes"], 1))
-    outcome.message = "\n".join([outcome.summary, *causes])
+    gaps = [] if diagnosis["causes"] else [gap["text"] for gap in diagnosis["verdict"]["not_checked"]]
+    outcome.message = "\n".join([outcome.summary, *causes, *(gap for gap in gaps if gap not in outcome.summary)])
     # With --limit, localhost is excluded, and the failure counts against a host of the inventory.
     candidates = ("localhost", *_affected_hosts(diagnosis))
     outcome.affected_host = next((host for host in candidates if host in run.invocation.available), "")
@@ -119,20 +122,22 @@ def _last_line(diagnosis: Diagnosis) -> str:
 
 
 def summary(diagnosis: Diagnosis) -> str:
-    """Return the verdict of a run in one line.
-
-    If the run fails only because it is incomplete, and midonet_accept_incomplete would let it pass, the line mentions that option.
-    """
+    """Return the verdict of a run in one short line, with the states of the functions and what the run left out."""
     verdict = diagnosis["verdict"]
-    function_states = summarise_functions(diagnosis)
-    scope = f" ({function_states})" if function_states else ""
+    extent = summarise_functions(diagnosis)
     if verdict["outcome"] == "faults":
-        return t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"])) + scope
-    if verdict["outcome"] == "incomplete":
-        first, *others = verdict["not_checked"]
-        line = t("verdict.line_incomplete", reason=first["text"], more=len(others)) + scope
-        can_be_accepted = verdict["exceeded"] and not unmet_requirements(diagnosis["functions"]) and not checked_nothing(diagnosis)
-        return t("verdict.accept", verdict=line) if can_be_accepted else line
-    if verdict["outcome"] == UNEXPLAINED:
-        return t("verdict.line_unexplained", n=len(diagnosis["unexplained"])) + scope
-    return t("outcome.healthy") + scope
+        line = t("verdict.line_faults", causes=len(diagnosis["causes"]), warnings=len(diagnosis["warnings"]))
+    elif verdict["outcome"] == "incomplete":
+        line = _incomplete_line(verdict["not_checked"])
+    elif verdict["outcome"] == UNEXPLAINED:
+        line = t("verdict.line_unexplained", n=len(diagnosis["unexplained"]))
+    else:
+        return t("verdict.line_healthy", extent=extent)
+    return f"{line}; {extent}" if extent else line
+
+
+def _incomplete_line(gaps: Sequence[NotChecked]) -> str:
+    reason = gaps[0]["text"]
+    if len(reason) > _MAX_REASON_WIDTH:
+        return t("verdict.line_gaps", n=len(gaps))
+    return t("verdict.line_incomplete", reason=reason, more=len(gaps) - 1)
