@@ -30,7 +30,7 @@ from .runner import ROOT
 pytestmark = pytest.mark.newest_only
 
 ONGOING = (65, 45, 25, 5)
-EXTENT = " (not tested: traffic between hosts, new connections, external connectivity, DHCP, making changes)"
+EXTENT = " 5 functions not tested"
 UNKNOWN = "Cannot update the table\njava.lang.RuntimeException: failed\nCaused by: java.lang.IllegalStateException: queue is closed"
 PACKET = "Exception while processing packet\n"
 NAT = PACKET + "org.midonet.midolman.state.NatLeaser$NoNatBindingException$: null"
@@ -152,7 +152,7 @@ def test_unexplained_shows_everywhere_and_fails_only_on_request(in_process: InPr
     record = record_of(in_process.path, Logged("HEALTHY", UNKNOWN))
     for threshold, code in (("warn", 2), ("fail", 0)):
         ended = in_process.read_record("analyse", {"midonet_record": str(record.path), "midonet_fail_on": threshold})
-        assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained" + EXTENT)
+        assert (ended.code, ended.output.splitlines()[-1]) == (code, "nothing measured has failed; 1 message is unexplained;" + EXTENT)
         assert waiting.hosts_to_collect(record, json.loads(record.read_text("diagnosis.json"))) == []
     for report in ("screen.txt", "report.md", "report.html", "junit.xml"):
         text = " ".join(record.read_text(report).split())
@@ -168,7 +168,7 @@ def test_the_printed_waiver_accepts_that_message_and_no_other(text: str, in_proc
     variables = {"midonet_record": str(record.path)}
     waivers = re.findall(r"(?m)^- \{.*\n", in_process.read_record("analyse", variables).output)
     file = in_process.path / "waivers.yml"
-    for accepted, last_line in ((waivers[:1], "1 message is unexplained"), (waivers, "healthy")):
+    for accepted, last_line in ((waivers[:1], "1 message is unexplained;"), (waivers, "healthy:")):
         file.write_text("".join(accepted))
         assert in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).output.endswith(last_line + EXTENT)
 
