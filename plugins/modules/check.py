@@ -12,6 +12,7 @@ author:
 version_added: 1.0.0
 description:
   - Runs once for all hosts of the play. The checks of all layers are evaluated together beforehand, because they share the facts.
+  - The counts are only printed with C(-v).
 options:
   role:
     description: The layer's role.

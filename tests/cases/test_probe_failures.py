@@ -13,7 +13,6 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import report
 from test_cases import HERE, Fleets, fleets, write_record  # noqa: F401, a fixture
 
 WORDS = [f"zookeeper.{word}" for word in ("ruok", "srvr", "mntr", "isro", "cons", "conf")]
@@ -151,7 +150,7 @@ def test_a_run_that_checked_nothing_is_not_offered_exit_code_0(responsive: int, 
     record = edited()
     for host in record.hosts()[responsive:]:
         shut_out(record, host, "failed", "sudo: the password is wrong")
-    assert ("midonet_accept_incomplete" in report.summary(pipeline.diagnose(Record.open(record.path)))) is bool(responsive)
+    assert ("midonet_accept_incomplete" in screen(pipeline.diagnose(Record.open(record.path)))) is bool(responsive)
 
 
 def test_a_host_that_refuses_the_login_is_not_called_down(edited: Any) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 import field_names
 import printed_commands
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
@@ -26,6 +27,15 @@ def causes_in(record: Path) -> list[str]:
     return sorted({f"{finding['check']} {finding['subject']['host']}".strip() for finding in findings})
 
 
+def verbose_texts(record: Path) -> tuple[str, str]:
+    """Return what only -v shows: (the statistics, all notes with their advice and the functions' details)."""
+    diagnosis = json.loads((record / "diagnosis.json").read_text())
+    details = CheckDetails.of(diagnosis)
+    statistics = [note["message"] for note in diagnosis["notes"] if details[note["check"]].statistics]
+    notes = [f"{note['message']}. {note['remedy']}" for note in diagnosis["notes"]]
+    return " ".join(statistics), " ".join(notes + [function["detail"] for function in diagnosis["functions"]])
+
+
 def case_of(name: str, real: RealRecord) -> object:
     return pytest.param(real, id=name, marks=pytest.mark.xfail(bool(real.known_wrong), reason=real.known_wrong, strict=True))
 
@@ -33,8 +43,9 @@ def case_of(name: str, real: RealRecord) -> object:
 def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
     screen = " ".join(ended.output.split())
     assert ended.code == real.exit, ended.output
-    assert [words for words in real.says if words not in screen] == [], ended.output
-    assert [words for words in real.never if words in screen] == [], ended.output
+    statistics, verbose = verbose_texts(record) if real.playbook == "analyse" else ("", "")
+    assert [words for words in real.says if words not in screen + statistics] == [], ended.output
+    assert [words for words in real.never if words in screen + verbose] == [], ended.output
     assert list(printed_commands.nested_brackets(screen)) == []
     if real.playbook == "analyse":
         assert causes_in(record) == sorted(real.causes)

@@ -20,6 +20,8 @@ nouns:
   failure: ["# failure", "# failures"]
   finding: ["# finding", "# findings"]
   former cause: ["# former cause", "# former causes"]
+  function: ["# function", "# functions"]
+  gap: ["# gap", "# gaps"]
   hop: ["# hop", "# hops"]
   host: ["# host", "# hosts"]
   host pair: ["# host pair", "# host pairs"]

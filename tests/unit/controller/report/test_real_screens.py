@@ -34,7 +34,7 @@ def record_named(tmp_path):
         ("connectivity-no-route-back", ["broken external connectivity"]),
         ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
-        ("cloud-changed-while-cluster-down", [" change "]),
+        ("cloud-changed-while-cluster-down", ["change port db1 last changed 30 min ago"]),
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`", "`mm-ctl --bind-port b56aac0d"]),
         ("dead-member-under-hash", ["affects 1 VM: "]),
     ],
