@@ -85,6 +85,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def __init__(self) -> None:
         exit_if_packages_are_missing()
         super().__init__()
+        terminal.detect_terminal()  # the callback json sends the screen to stderr
         self._round_label = ""
         self._pending_hosts: set[str] = set()  # the hosts of the current round that have no result yet
         self._state_counts: Counter[str] = Counter()  # the number of hosts in each collection state

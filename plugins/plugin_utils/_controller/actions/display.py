@@ -45,6 +45,12 @@ def width() -> int:
     return max(_MIN_WIDTH, min(_WIDTH, _MAX_WIDTH))
 
 
+def detect_terminal() -> None:
+    """Check again whether stdout is a terminal, after it was redirected."""
+    global _IS_TERMINAL  # noqa: PLW0603
+    _IS_TERMINAL = is_terminal(1)
+
+
 def has_status_line() -> bool:
     """Return whether stdout is a terminal, on which progress is one line that is redrawn."""
     return _IS_TERMINAL

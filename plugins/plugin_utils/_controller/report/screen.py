@@ -359,18 +359,18 @@ class _Screen(TerminalPage):
             self.put(" ~  ", t("screen.unexplained", title=plain(first["title"]), more=len(others)), max_lines=_MAX_WARNING_LINES)
         for line in context_lines(diagnosis):
             self.put(" -  ", plain(line))
-        self._add_notes(diagnosis["notes"])
+        self._add_notes(diagnosis["notes"], is_complete=self.is_verbose or bool(diagnosis.get("selection")))
         waived = diagnosis["waived"]
         if waived:
             until = min(finding["waiver"]["until"] for finding in waived if finding["waiver"])
             self.put(" -  ", t("screen.waived", n=len(waived), until=plain(until)), "dim", max_lines=1)
 
-    def _add_notes(self, notes: Sequence[Note]) -> None:
-        """Add the first few notes. Their advice, and notes that are only statistics, are left to the verbose screen."""
-        relevant = [note for note in notes if self.is_verbose or not self._check_details[note["check"]].statistics]
+    def _add_notes(self, notes: Sequence[Note], is_complete: bool) -> None:
+        """Add the first few notes. Their advice, and notes that are only statistics, need `is_complete`: -v or selected checks."""
+        relevant = [note for note in notes if is_complete or not self._check_details[note["check"]].statistics]
         shown, omitted = self._split(relevant, _MAX_NOTES)
         for note in shown:
-            advice = plain(note["remedy"]) if self.is_verbose else ""
+            advice = plain(note["remedy"]) if is_complete else ""
             self.put(" -  ", f"{plain(note['message'])}. {advice}", "dim", max_lines=_MAX_DETAIL_LINES)
         self.more(" -  ", omitted, text_key="screen.more_facts")
 

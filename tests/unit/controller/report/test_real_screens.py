@@ -51,6 +51,7 @@ def test_background_is_left_to_the_verbose_screen(record_named):
         assert (phrase in short, phrase in verbose) == (False, True), phrase
     assert any("gw1 joined NSDB" in change["text"] for change in diagnosis["changes"])
     assert "joined NSDB" not in short
+    assert "Replayed 16 of 66" in screen({**diagnosis, "selection": {"checks": ["agent.flows.replayed"]}})
 
 
 def test_a_session_keeps_the_namespace_by_which_its_causes_are_joined(record_named):

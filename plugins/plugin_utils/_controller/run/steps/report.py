@@ -19,7 +19,7 @@ from ..early_causes import EarlyCauses
 from ..record_dir import prune, short_path
 from ..state import RunState
 
-_MAX_REASON_WIDTH = 64  # a longer reason is only counted in the last line, and left to the screen
+_MAX_REASON_WIDTH = 72  # a longer reason is only counted in the last line, and left to the screen
 
 
 def diagnose(run: RunState) -> None:
