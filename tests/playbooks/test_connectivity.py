@@ -50,7 +50,7 @@ def test_it_runs_when_asked(ansible: AnsibleRunner, arguments: list[str]) -> Non
 def test_it_does_not_run_unasked(in_process: InProcess) -> None:
     replay(in_process, "healthy")
     ended = in_process.play("smoke")
-    assert ended.lines[-1].startswith("healthy: 4 functions not tested"), ended.output
+    assert ended.lines[-1].startswith("healthy: no fault found; 4 functions not tested"), ended.output
     assert not commands_run(in_process)
 
 

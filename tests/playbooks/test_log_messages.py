@@ -168,7 +168,7 @@ def test_the_printed_waiver_accepts_that_message_and_no_other(text: str, in_proc
     variables = {"midonet_record": str(record.path)}
     waivers = re.findall(r"(?m)^- \{.*\n", in_process.read_record("analyse", variables).output)
     file = in_process.path / "waivers.yml"
-    for accepted, last_line in ((waivers[:1], "1 message is unexplained;"), (waivers, "healthy:")):
+    for accepted, last_line in ((waivers[:1], "1 message is unexplained;"), (waivers, "healthy: no fault found;")):
         file.write_text("".join(accepted))
         assert in_process.read_record("analyse", {**variables, "midonet_waivers": str(file)}).output.endswith(last_line + EXTENT)
 

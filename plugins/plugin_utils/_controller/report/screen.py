@@ -16,7 +16,7 @@ from typing import TypeVar
 from msgspec import Struct
 from rich.cells import cell_len
 
-from ..diagnosis.check_descriptions import label, not_checked, perhaps_from
+from ..diagnosis.check_descriptions import label, not_checked, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import age_of, changes_touching, context_lines, impact_of, unresponsive_hosts
 from ..diagnosis.types import (
@@ -244,7 +244,7 @@ class _Screen(TerminalPage):
         """Return the reasons for unevaluated checks that the screen gives, under the headline or at the end."""
         shown, _omitted = self._split_unevaluated(diagnosis)
         under_headline = [group for group in diagnosis["unknown"] if _is_under_headline(group, diagnosis)]
-        return tuple(group["reason"] for group in (*under_headline, *shown))
+        return tuple(why(group["reason"]) for group in (*under_headline, *shown))
 
     def _add_unexplained_messages(self, messages: Sequence[UnexplainedMessage]) -> None:
         """Add the first few recurring log messages that belong to no cause, and the waivers that would accept them."""
@@ -451,7 +451,7 @@ def _gaps_under_headline(diagnosis: Diagnosis) -> Sequence[NotChecked]:
 def _is_under_headline(group: UnknownGroup, diagnosis: Diagnosis) -> bool:
     """Return whether a gap under the headline has the reason and all hosts of a group of unevaluated checks."""
     gaps = _gaps_under_headline(diagnosis)
-    return any(gap["text"].endswith(group["reason"]) and set(group["hosts"]) <= set(gap["hosts"]) for gap in gaps)
+    return any(gap["text"].endswith(why(group["reason"])) and set(group["hosts"]) <= set(gap["hosts"]) for gap in gaps)
 
 
 def _names_hosts(text: str, subjects: Sequence[SubjectEntry]) -> bool:

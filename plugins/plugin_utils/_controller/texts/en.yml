@@ -22,6 +22,7 @@ nouns:
   former cause: ["# former cause", "# former causes"]
   function: ["# function", "# functions"]
   gap: ["# gap", "# gaps"]
+  selected check: ["# selected check", "# selected checks"]
   hop: ["# hop", "# hops"]
   host: ["# host", "# hosts"]
   host pair: ["# host pair", "# host pairs"]
@@ -282,7 +283,7 @@ verdict:
   line_faults: ["faults: {causes:cause}", "faults: {warnings:warning}"]
   line_incomplete: ["incomplete: {reason}, and {more:more reason}", "incomplete: {reason}"]
   line_gaps: "incomplete: {n:gap} in the evidence"
-  line_healthy: ["healthy: {extent}", healthy]
+  line_healthy: "healthy: no fault found"
   first_functions: "{n:function} {state}"
   further_functions: "{n} {state}"
   accept: -e midonet_accept_incomplete=true makes this exit code 0.

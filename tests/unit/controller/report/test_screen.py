@@ -148,6 +148,16 @@ def test_the_verbose_screen_omits_no_cause_warning_or_gap() -> None:
     assert "reason 8" in drawn
 
 
+@pytest.mark.parametrize(("hosts_of_checks", "times"), [(["c1"], 1), (["c1", "c2"], 2)])
+def test_the_reason_of_a_gap_is_repeated_only_for_further_hosts(hosts_of_checks: list[str], times: int) -> None:
+    made = diagnosis(healthy_fleet())
+    text = "not checked: 2 checks on c1: the ping to tunnel peers timed out"
+    made["verdict"] |= {"outcome": "incomplete", "not_checked": [{"text": text, "hosts": ["c1"], "fix": ""}]}
+    made["functions"] = [{"name": "tunnels", "state": "unknown", "detail": text}]
+    made["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "no_answer": False}]
+    assert screen(made, 200).count("timed out") == times
+
+
 def test_colours_only_when_asked() -> None:
     made = diagnosis(broken_fleet())
     assert "\x1b" not in screen(made, 100)

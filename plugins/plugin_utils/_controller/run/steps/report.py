@@ -132,7 +132,7 @@ def summary(diagnosis: Diagnosis) -> str:
     elif verdict["outcome"] == UNEXPLAINED:
         line = t("verdict.line_unexplained", n=len(diagnosis["unexplained"]))
     else:
-        return t("verdict.line_healthy", extent=extent)
+        line = t("verdict.line_healthy")
     return f"{line}; {extent}" if extent else line
 
 
