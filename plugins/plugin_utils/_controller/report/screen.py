@@ -435,9 +435,10 @@ class _Screen(TerminalPage):
         self.more(" ~  ", omitted, text_key="screen.more_warnings")
 
     def _add_footer(self, diagnosis: Diagnosis, report: str) -> None:
-        """Add the next step if the run itself went wrong, or all steps on the verbose screen, and then the path of the report, if any."""
+        """Add the next step if the run went wrong or is partial, or all steps on the verbose screen, and then any report's path."""
         lacks_hosts = not diagnosis["causes"] and unresponsive_hosts(diagnosis)
-        steps, _omitted = self._split(diagnosis["next"], 1 if diagnosis["tool_errors"] or lacks_hosts else 0)
+        needs_step = diagnosis["tool_errors"] or lacks_hosts or "selection" in diagnosis
+        steps, _omitted = self._split(diagnosis["next"], 1 if needs_step else 0)
         for step in steps:
             self.line(f"{t('word.next'):<7} ", f"{plain(step['why'])}: {plain(step['do'])}")
         if report:

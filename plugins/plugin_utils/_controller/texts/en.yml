@@ -1289,8 +1289,9 @@ tool:
 selection:
   scope: "partial run: only {patterns}"
   healthy:
-    - "Partial run: {n:selected check} found no fault; {others:other} did not apply."
-    - "Partial run: {n:selected check} found no fault."
+    - "No fault found by {n:selected check}; {others:other} did not apply."
+    - "No fault found by {n:selected check}."
+  line_healthy: "no fault found; {scope}"
   without_result: "no result from {checks}"
   suspect: "may be a symptom: this partial run leaves out {n:check} that could explain it"
   because: "The results of {checks} could explain it."

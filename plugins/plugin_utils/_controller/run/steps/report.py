@@ -131,6 +131,8 @@ def summary(diagnosis: Diagnosis) -> str:
         line = _incomplete_line(verdict["not_checked"])
     elif verdict["outcome"] == UNEXPLAINED:
         line = t("verdict.line_unexplained", n=len(diagnosis["unexplained"]))
+    elif "selection" in diagnosis:
+        return t("selection.line_healthy", scope=verdict["scope"])
     else:
         line = t("verdict.line_healthy")
     return f"{line}; {extent}" if extent else line
