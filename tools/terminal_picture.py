@@ -33,8 +33,8 @@ text {{ font-family: Menlo, "DejaVu Sans Mono", Consolas, monospace; font-size: 
 def run_demo() -> str:
     """Return the demo's output, with its colour codes."""
     program, *arguments = COMMAND.split()
-    command = [Path(sys.executable).with_name(program), *arguments, "-e", "midonet_color=always"]
-    environment = {**os.environ, "COLUMNS": str(COLUMNS), "LC_ALL": "C.UTF-8"}
+    command = [Path(sys.executable).with_name(program), *arguments]
+    environment = {**os.environ, "COLUMNS": str(COLUMNS), "LC_ALL": "C.UTF-8", "ANSIBLE_FORCE_COLOR": "1", "NO_COLOR": ""}
     ended = subprocess.run(command, cwd=ROOT, env=environment, input="", capture_output=True, text=True, check=False)
     if ended.returncode != FAULTS_FOUND:
         raise SystemExit(f"{ended.stdout}{ended.stderr}The demo exited with {ended.returncode} instead of {FAULTS_FOUND}.")
