@@ -74,7 +74,8 @@ class Functions:
         assessment = (
             problem or self._assess_seen_working(function) or self._assess_not_covered(function) or self._assess_configured(function)
         )
-        idle_failing_hosts = set() if problem else self._impact.failing_hosts[function]
+        seems_to_work = assessment.state in ("seen_working", "configured")
+        idle_failing_hosts = self._impact.failing_hosts[function] if seems_to_work else set()
         # Both texts leave the detail unchanged if there are no such hosts, or no waived failures.
         detail = t("function_detail.except_idle", hosts=hosts(idle_failing_hosts, 2), detail=assessment.detail)
         return FunctionStatus(

@@ -88,7 +88,7 @@ class _Comparison(TerminalPage):
         for table in tables[:_MAX_TABLES]:
             self._add_change(table)
             if table is traced:
-                self.line("    ", table.changes[0]["command"], "dim")
+                self.line(self.label("prove"), table.changes[0]["command"], "dim")
         self.blank()
         shown, omitted = shown_and_omitted(tables[_MAX_TABLES:], _MAX_TITLES)
         if shown:

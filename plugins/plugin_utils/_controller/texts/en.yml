@@ -1119,6 +1119,7 @@ action:
   not_a_vm: ['It is not a VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   also: ['Also ({owner}): {text}', 'Also: {text}']
+  last_line: ['{action} — {reason}', '{action}']
   summary: ['{action}. Reason: {reason}', '{action}']
 
 stage_text:

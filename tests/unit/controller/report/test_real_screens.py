@@ -44,6 +44,13 @@ def test_each_phrase_is_there_once(record_named, name, phrases):
     assert {phrase: text.count(phrase) for phrase in phrases} == dict.fromkeys(phrases, 1), text
 
 
+def test_a_function_that_is_not_offered_has_no_exceptions(record_named):
+    functions = pipeline.diagnose(record_named("gateway-agent-killed"))["functions"]
+    details = [function["detail"] for function in functions if function["state"] == "not_offered"]
+    assert details
+    assert not any("except on" in detail for detail in details)
+
+
 def test_background_is_left_to_the_verbose_screen(record_named):
     diagnosis = pipeline.diagnose(record_named("demo-broken"))
     short, verbose = screen(diagnosis), screen(diagnosis, is_verbose=True)
