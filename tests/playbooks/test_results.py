@@ -88,8 +88,8 @@ def test_pipelines(name: str, record: Path, tmp_path: Path) -> None:
     assert name != "github-actions.yml" or "## Diagnosis" in (tmp_path / "summary.md").read_text()
 
 
-@pytest.mark.parametrize("teams", [[], ["teams"]])
-def test_webhook(record: Path, teams: list[str]) -> None:
+def chat_message(record: Path, teams: list[str]) -> str:
+    """Run webhook.py, and return the text that it posts."""
     posted = []
 
     class Chat(BaseHTTPRequestHandler):
@@ -114,9 +114,23 @@ def test_webhook(record: Path, teams: list[str]) -> None:
         ]
         subprocess.run(program, check=True, timeout=60, env={})
         thread.join()
-    text = posted[0]["attachments"][0]["content"]["body"][0]["text"] if teams else posted[0]["text"]
+    return posted[0]["attachments"][0]["content"]["body"][0]["text"] if teams else posted[0]["text"]
+
+
+@pytest.mark.parametrize("teams", [[], ["teams"]])
+def test_webhook(record: Path, teams: list[str]) -> None:
+    text = chat_message(record, teams)
     assert text.startswith("MidoNet: faults\n\n1. ")
     assert "eth1 has no carrier" in text
+
+
+def test_a_partial_run_gives_no_all_clear(record: Path, tmp_path: Path) -> None:
+    diagnosis = json.loads((record / "diagnosis.json").read_text())
+    diagnosis["verdict"].update(outcome="healthy", scope="partial run: only bgp.*")
+    file = tmp_path / "diagnosis.json"
+    file.write_text(json.dumps({**diagnosis, "selection": {"patterns": ["bgp.*"]}}))
+    assert 'outcome="incomplete"} 1' in subprocess.check_output([sys.executable, CI / "prometheus.py", file], text=True)
+    assert chat_message(tmp_path, []).startswith("MidoNet: healthy; partial run")
 
 
 def test_metrics(record: Path) -> None:

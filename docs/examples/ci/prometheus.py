@@ -18,6 +18,8 @@ def gauge(name: str, meaning: str, values_by_labels: dict[str, float]) -> None:
 
 diagnosis = json.loads(Path(max(sys.argv[1:])).read_text("utf-8"))
 verdict = diagnosis["verdict"]["outcome"]
+if "selection" in diagnosis and verdict != "faults":  # a few checks cannot show that the cloud is healthy
+    verdict = "incomplete"
 outcomes = ("healthy", "unexplained", "incomplete", "faults")
 gauge("outcome", "1 for the verdict of the run.", {f'{{outcome="{outcome}"}}': int(outcome == verdict) for outcome in outcomes})
 

@@ -215,3 +215,11 @@ def test_a_host_that_is_collected_again_pings_the_peers_of_its_slice(tmp_path):
     merged, _notes = merge({"slice": part}, tmp_path / "merged")
     merged.update_manifest({"kind": "merge"})
     assert pipeline.plan(merged).params["compute01"]["tunnel_peers"] == in_slice
+
+
+def test_a_booting_vm_is_no_cause_in_a_record_that_was_collected_for_other_checks(tmp_path):
+    record = record_with(tmp_path, NOT_YET)
+    record.update_manifest({"options": {"checks": ["zookeeper.disk"]}, "judged_by": {"options": {"checks": []}}})
+    diagnosis = pipeline.diagnose(Record.open(record.path))
+    assert (diagnosis["verdict"]["outcome"], diagnosis["causes"]) == ("incomplete", [])
+    assert any("collected for other checks" in group["reason"] for group in diagnosis["unknown"])

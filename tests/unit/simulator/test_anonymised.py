@@ -12,6 +12,7 @@ import pytest
 from accuracy_harness import fleet, smallest, write
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 
 ADDRESSES = re.compile(
@@ -101,3 +102,11 @@ def test_first_octets_are_hidden_in_a_crowded_address_class() -> None:
     aliases.scan(text)
     hidden = [int(address.partition(".")[0]) for address in aliases.rewrite(text).split()]
     assert sorted(hidden) == list(octets) != hidden
+
+
+@pytest.mark.parametrize("lookup", [{}, {"lookup": {"names": [{"name": "zenobia/quokka"}]}}])
+def test_a_question_reveals_no_name(lookup: dict, tmp_path: Path) -> None:
+    record = Record.create(tmp_path / "record", {"kind": "locate", "question": {"midonet_vm": "Zenobia/quokka"}, **lookup})
+    copy, _aliases = anonymised(record, tmp_path / "copy")
+    assert not re.search("zenobia|quokka", texts(copy.path), re.IGNORECASE)
+    assert bool(copy.run.question) == bool(lookup)

@@ -139,6 +139,8 @@ def anonymised(record: Record, target: Path) -> tuple[Record, Aliases]:
     for key in _KEYS_WITH_LOCAL_PATHS:
         manifest[key] = {}
     manifest["maintenance"] = []  # patterns contain fragments of host names, which have no aliases
+    if not record.manifest.get("lookup"):  # the names in a question get their aliases from the lookup, which this run did not finish
+        manifest["question"] = {}
     copy.update_manifest(manifest)
     return copy, aliases
 

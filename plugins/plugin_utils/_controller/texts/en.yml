@@ -1012,6 +1012,7 @@ confirmation:
   idle: "not confirmed, because its traffic has stopped: {message}"
   new: "not confirmed, because it appeared at the end of the run: {message}"
   unasked: "not confirmed, because it involves too many hosts to collect again, or hosts outside this run: {message}"
+  unselected: "not confirmed, because the record was collected for other checks: {message}"
   fix: run again; if many hosts differ, choose some of them with --limit
   idle_fix: run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity
   again: Leave its port as it is, and check again in a few minutes.

@@ -312,6 +312,8 @@ def _how_to_unpause(domain: Domain, port: PortOnHost) -> str:
     """Write the advice for a paused VM. Nova unpauses only a VM that it knows to be paused."""
     through_nova = f"`openstack server unpause {shlex.quote(domain['uuid'] or '')}`"
     through_libvirt = f"`virsh resume {shlex.quote(domain['name'])}` on {port.host}"
+    if port.nova.task:
+        return "wait until Nova has finished working on it, and check again."
     if port.nova.status == "PAUSED":
         return f"{through_nova}."
     if port.nova.status:

@@ -10,6 +10,7 @@ snapshots, so a disagreement with both cannot come from a change in between. No 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from fnmatch import fnmatchcase
 from functools import cached_property
 from itertools import chain, product
 from typing import Final
@@ -657,6 +658,8 @@ class Confirmation(Struct):
                 is_explained = changes.are_based_on_outdated_taps(list(filter(is_problem, problem.findings)))
             if is_explained:
                 settled[problem_key] = [_downgrade_to_info(finding, _EXPLAINED_BY_CHANGE) for finding in problem.findings]
+            elif problem.why_open == "unasked" and _was_unselected(problem, record):
+                settled[problem_key] = [_mark_unconfirmed(finding, "unselected", check_config) for finding in problem.findings]
             elif self.rounds_done:
                 settled[problem_key] = [_mark_unconfirmed(finding, problem.why_open, check_config) for finding in problem.findings]
             elif changes.was_being_written(problem.findings[0]) or problem.kind in ("pair", "flow"):
@@ -754,6 +757,12 @@ class Confirmation(Struct):
         return [repr((finding.check, finding.status, finding.subject.host, *choice)) for choice in product(*choices)]
 
 
+def _was_unselected(problem: UnconfirmedProblem, record: Record) -> bool:
+    """Return whether midonet_checks left one of a problem's checks out when the record was collected, so that it got no round."""
+    patterns = record.original_run.options.checks or ["*"]
+    return not all(any(fnmatchcase(finding.check, pattern) for pattern in patterns) for finding in problem.findings)
+
+
 def _is_failure(finding: Finding) -> bool:
     return finding.status == "fail"
 
@@ -793,7 +802,7 @@ def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig
     informational finding is returned unchanged.
 
     Args:
-        why_open: Why the finding was not confirmed, as in UnconfirmedProblem.why_open.
+        why_open: Why the finding was not confirmed, as in UnconfirmedProblem.why_open, or "unselected".
     """
     is_pair = finding.subject.kind == "pair"
     # `shows` lists the network functions that a pass of the check would have proved to work.

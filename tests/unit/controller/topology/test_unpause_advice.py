@@ -1,0 +1,16 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""The advice for a paused VM follows its state in Nova."""
+
+import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import vm_state
+
+
+@pytest.mark.parametrize(
+    ("status", "task", "advice"),
+    [("PAUSED", "", "`openstack"), ("ACTIVE", "", "`virsh resume"), ("ACTIVE", "pausing", "wait"), ("MIGRATING", "migrating", "wait")],
+)
+def test_a_vm_is_not_resumed_while_nova_works_on_it(status, task, advice):
+    port = vm_state.PortOnHost("compute1", "tap1", nova=NovaState(status=status, task=task))
+    assert vm_state._how_to_unpause({"uuid": "1", "name": "instance-1"}, port).startswith(advice)
