@@ -7,7 +7,7 @@
 #
 #   ansible-playbook midonet.diagnostics.compare -i INVENTORY --become -e midonet_since=2h
 #
-# Exits with 2 if something new is broken, or a connection is lost or newly open to the outside.
+# Exits with 2 if something new is broken, or a connection is lost or newly open to external hosts.
 
 - name: Run the steps
   ansible.builtin.import_playbook: _steps.yml

@@ -31,7 +31,7 @@ options:
         required: true
       to:
         description:
-          - A VM or the outside as in O(questions[].from), the address of a router or load balancer, V(dhcp) or V(metadata).
+          - A VM or an external host as in O(questions[].from), the address of a router or load balancer, V(dhcp) or V(metadata).
           - A VM that is not named by an address is reached at its fixed address from behind its own router, and else at its floating IP.
           - Failover, paired and elastic addresses name their VM. V(ADDRESS@VM) is that VM at one address, also as a source.
             V(ADDRESS@external) is outside, and V(ADDRESS@any) is whatever the source reaches there.
@@ -84,7 +84,7 @@ EXAMPLES = r"""
   become: true
   register: result
 
-- name: Assert that the outside gets answers only to web traffic and pings
+- name: Assert that external hosts get answers only to web traffic and pings
   ansible.builtin.assert:
     that:
       - result.matrix.not_simulated == []
@@ -116,7 +116,7 @@ questions:
         server_name: {description: The VM's name; null if unknown., type: str}
         project: {description: ID of its project; null if unknown., type: str}
         project_name: {description: The project's name; null if unknown., type: str}
-        port: {description: UUID of that port; null for the outside., type: str}
+        port: {description: UUID of that port; null for an external host., type: str}
         verdict:
           description: V(reaches), V(blocked), V(depends) if only some of the possible paths work, or V(unknown) if it was not simulated.
           type: str
@@ -162,7 +162,7 @@ matrix:
         project_name: &project_name {description: "The project's name, or null if it is not known.", type: str}
     destinations:
       description:
-        - Each receiver at each address by which it is reached. Those that the outside reaches come first.
+        - Each receiver at each address by which it is reached. Those that external hosts reach come first.
         - Entries add up. What neither they nor RV(matrix.not_simulated) hold does not pass.
       type: list
       elements: dict
@@ -188,7 +188,7 @@ matrix:
               description:
                 - V(answered) if the request arrives and the reply comes back.
                 - V(on_some_paths) if that depends on the uplink, the route, the pool member or the port that SNAT picks.
-                - V(without_reply) if only the request arrives. This is listed for the outside only.
+                - V(without_reply) if only the request arrives. This is listed for external hosts only.
                 - V(one_way) for fragments, and ICMP other than pings, that arrive by at least one path. They expect no reply.
               type: str
             services: &services
@@ -233,7 +233,7 @@ matrix:
             result: *result
             services: *services
     not_outside:
-      description: The reserved networks and the cloud's public ones. What is said of the outside does not hold for them.
+      description: The reserved networks and the cloud's public ones. What is said of external hosts does not hold for them.
       type: list
       elements: str
     private_networks:
@@ -244,7 +244,7 @@ matrix:
       type: list
       elements: dict
       contains:
-        sources: {description: 'Names of VMs, or V(the outside).', type: list, elements: str}
+        sources: {description: 'Names of VMs, or V(external hosts).', type: list, elements: str}
         connections: {description: 'Services and addresses, in words.', type: list, elements: str}
         reason: {description: Why they were not simulated., type: str}
     unaddressed:

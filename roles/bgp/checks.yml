@@ -72,7 +72,7 @@ checks:
         when: [{cause: share, at_least: 1}, {cause: bound, in: [false]}, {effect: function, in: [outside]}]
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.uplink.forwarding
     asserts: A host that is the next hop of a virtual router has a route to it, and forwards its packets.
@@ -111,10 +111,10 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: true
-        because: Replies from the outside have no path into the cloud.
+        because: Replies from external hosts have no path into the cloud.
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.uplink.proxy_arp
     asserts: A host that routes a part of its own subnet to a virtual router answers ARP for it.
@@ -179,7 +179,7 @@ checks:
         because: Nothing comes back through any uplink.
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.uplink.delivery
     asserts: Connections that leave through an uplink get replies, through any uplink.
@@ -225,7 +225,7 @@ checks:
       unknown: >-
         run `ansible-playbook midonet.diagnostics.connectivity -e midonet_external_address=ADDRESS -e midonet_external_target=ADDRESS:PORT`
         with a free address of the external network and a server outside
-      info: To test it, open some connections from a VM to the outside and run again.
+      info: To test it, open some connections from a VM to external hosts and run again.
     report:
       label: uplinks that lose traffic
       caption: uplink loses traffic
@@ -316,6 +316,7 @@ checks:
     fails_when: daemons < 1 or hangs or (by_agent and known(daemon.has_router) and not daemon.has_router)
     warns_when: daemons > 1
     log: bgp
+    unknown_reason: the state of the BGP daemons in the namespace is unknown
     message:
       fail:
         - when: daemons < 1
@@ -406,6 +407,7 @@ checks:
     where: by_agent
     # The kernel puts gre0, gretap0 and erspan0 into every namespace, all down. They carry nothing and are not counted.
     fails_when: cut_off or len(links_down) > 0
+    unknown_reason: the interfaces in the namespace were not read
     message:
       - when: links < 1
         text: "{namespace} has no interface that leads to the uplink"
@@ -632,10 +634,10 @@ checks:
         because: The session is currently down.
       - checks: [bgp.redundancy]
         join: peer
-        because: Each lost session removes one path to the outside.
+        because: Each lost session removes one path to external hosts.
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.session.stable
     asserts: The BGP session is stable.
@@ -820,10 +822,10 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: true
-        because: Replies from the outside have no path into the cloud.
+        because: Replies from external hosts have no path into the cloud.
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.routes.default
     asserts: The daemon has learned a default route, unless a static one leads out.
@@ -878,7 +880,7 @@ checks:
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.redundancy
     asserts: Every gateway has an established BGP session.
@@ -912,10 +914,10 @@ checks:
       - checks: [bgp.uplink.replies]
         join: all
         from_warning: false
-        because: Replies from the outside have no path into the cloud.
+        because: Replies from external hosts have no path into the cloud.
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The test packets for the outside, and their replies, pass through the gateways.
+        because: The test packets for external hosts, and their replies, pass through the gateways.
 
   - id: bgp.watch.session
     asserts: BGP sessions stay up throughout a watch.

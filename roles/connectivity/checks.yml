@@ -308,7 +308,7 @@ checks:
       effect: true
 
   - id: connectivity.gateway.uplink
-    asserts: The outside answers the test connections that leave by each uplink.
+    asserts: External hosts answer the test connections that leave by each uplink.
     subjects: fleet.probed_uplinks
     subject: {kind: link, name: interface}
     none_reason: no uplink was observed

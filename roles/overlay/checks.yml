@@ -96,6 +96,7 @@ checks:
     skip_when: zone_count < 1
     skip_reason: the host is not in a tunnel zone
     fails_when: apart_count > 0
+    unknown_reason: the host's tunnel zones or virtual networks are unknown
     message:
       - when: apart_count > len(apart)
         text: "{host} (in {zones}) shares virtual networks but no tunnel zone with {apart} and others"
@@ -128,6 +129,7 @@ checks:
     # Whoever holds the address is right.
     fails_when: not address_on_host and (same_address > 1 or owner != '' or not in_common_subnet)
     warns_when: not in_common_subnet
+    unknown_reason: the tunnel zone's addresses or the hosts' own addresses are unknown
     message:
       fail:
         - when: owner != ''
@@ -652,7 +654,7 @@ checks:
         text: "the tunnel from {host} to {peer} may be broken: connections through it get no reply, and the few packets sent are missing"
       - when: not arrived and to_gateway
         text: >-
-          {peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s; connections with the outside fail if they take this
+          {peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s; external connections fail if they take this
           tunnel, so a VM may lose some connections or all
       - when: not arrived and (sent < sent_possibly or sent == 0)
         text: "{peer} received none of the tunnel packets that {host} sent in {seconds:.0f} s"

@@ -65,10 +65,10 @@ checks:
     explains:
       - checks: [connectivity.gateway.outside]
         join: all
-        because: The edge router has no route to the outside.
+        because: The edge router has no route to external hosts.
       - checks: [topology.promises]
         join: all
-        because: The edge router has no route to the outside.
+        because: The edge router has no route to external hosts.
         when: [{match: key}, {effect: function, in: [outside]}]
 
   - id: topology.router.routes
@@ -254,8 +254,8 @@ checks:
 
   - id: topology.promises
     asserts: >-
-      Running VMs reach their neighbours, floating IPs and the outside as their security groups allow, each public address is announced and
-      reached from each uplink, gateways share their flow state, and the tables of a network agree.
+      Running VMs reach their neighbours, floating IPs and external hosts as their security groups allow, each public address is announced
+      and reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
     keeps: [key]
     subjects: fleet.topology_problems
@@ -420,6 +420,7 @@ checks:
     none_reason: no other connectivity test has objects in MidoNet
     warns_when: expired_s > 0
     info_when: expired_s <= 0
+    unknown_reason: it is unknown whether the test network has expired
     message:
       warn: >-
         a connectivity test that was cut short left its router, bridges and chain in MidoNet; their names begin with {name}, and they expired

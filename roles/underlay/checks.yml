@@ -447,6 +447,7 @@ checks:
     subject: {kind: link, name: link, key: zone}
     none_reason: no agent host is a member of a tunnel zone
     fails_when: mtu < limit('underlay_vm_mtu') + overhead
+    unknown_reason: the MTU of the tunnel interface or the type of the tunnel zone is unknown
     message: "{link} has MTU {mtu}, but {limit('underlay_vm_mtu')}-byte VM packets need {limit('underlay_vm_mtu') + overhead} in a {zone_type} tunnel"
     remedy: >-
       Check that the switch port allows it, then run `ip link set {link} mtu {max(limit('underlay_vm_mtu') + overhead, common_mtu)}` on {host} and
@@ -486,6 +487,7 @@ checks:
     none_reason: no agent host is a member of a tunnel zone
     fails_when: mtu < common_mtu
     warns_when: mtu > common_mtu
+    unknown_reason: the MTU of the tunnel interface is unknown on this host or on its peers
     message:
       # trace and --limit query only a part of the zone.
       - when: known(zone) and members == 2
@@ -596,6 +598,7 @@ checks:
     subject: {kind: address, name: address, key: zone}
     none_reason: no agent host is a member of a tunnel zone
     fails_when: not address_on_host or not link_up
+    unknown_reason: the host's tunnel address or the state of its interface is unknown
     message:
       - when: not address_on_host
         text: zone {zone_name} sends tunnel traffic for {host} to {address}, but the host does not have that address

@@ -108,7 +108,7 @@ try out-source-nat "$works" compute1 "$(nsdb unfloat $from)" "$restore"
 more=midonet_capture=true try capture-source-nat "$works" compute1 "$(nsdb unfloat $from)" "$restore"
 try out-other-way-back "$works" rtr1 'ip route add 198.51.100.41 via 203.0.113.32' 'ip route del 198.51.100.41'
 try out-lost 'none comes out at gw1' gw1 "iptables -I ${drop/FORWARD/INPUT}" 'iptables -F INPUT'
-more=midonet_capture=true try out-upstream 'No packet from the outside.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
+more=midonet_capture=true try out-upstream 'No packet from an external host.*at the uplink' rtr1 'iptables -I INPUT -p icmp -j DROP' 'iptables -F INPUT'
 on compute1 "bridge fdb del fa:16:3e:00:00:1f dev tnvxlan-overlay"
 # Only 5.x lists the routes of the edge router.
 on api1 '[ $GENERATION = legacy ]' || try out-no-route 'has no route' rtr1 '/opt/lab/service frr stop; sleep 15' '/opt/lab/service frr start; sleep 20'

@@ -10,6 +10,7 @@ import field_names
 import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
@@ -71,11 +72,31 @@ def test_the_playbook_tells_it_too(real: RealRecord, ansible: AnsibleRunner) -> 
     assert_truth(real, record, ansible.run("ansible-playbook", *real.arguments(record), COLUMNS="400"))
 
 
-def test_a_replay_has_novas_recorded_response(in_process: InProcess) -> None:
+@pytest.mark.parametrize("arguments", [["troubleshoot"], ["trace", "-e", "midonet_from=10.0.1.11 midonet_to=10.0.2.12"]])
+def test_a_replay_has_novas_recorded_response(arguments: list[str], in_process: InProcess) -> None:
     record = RECORDS["demo-broken"].unpack(in_process.path)
     inventory = (ROOT / "inventories/real.yml").read_text()
     (in_process.path / "fleet.yml").write_text(inventory.replace("{{ inventory_dir }}/../records/demo/broken", str(record)))
-    assert "where Nova has the VM" in " ".join(in_process.play("troubleshoot", "--become").output.split())
+    screen = " ".join(in_process.play(*arguments, "--become").output.split())
+    assert "acme/db2 runs on gw1, but its port is bound to compute1" in screen
+    assert "where Nova has the VM" in screen
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["nova-migration-failed", "nova-migration-stuck", "nova-second-look-migrating", "nova-second-look-booting"]
+)
+def test_novas_response_hides_no_fault_in_a_replay(name: str, in_process: InProcess) -> None:
+    record = RECORDS[name].unpack(in_process.path)
+    analysed = in_process.read_record("analyse", {"midonet_record": str(record)})
+    causes = [cause["title"] for cause in in_process.result["causes"]]
+    inventory: dict = {"all": {"vars": {"ansible_connection": "local", "midonet_replay": str(record)}}}
+    for host, planned in Record.open(record).run.hosts.items():
+        for group in planned.groups:
+            inventory.setdefault(group, {"hosts": {}})["hosts"][host] = {}
+    (in_process.path / "fleet.yml").write_text(json.dumps(inventory))
+    assert in_process.play("troubleshoot", "--become").code == analysed.code
+    assert [cause["title"] for cause in in_process.result["causes"]] == causes
 
 
 def test_every_record_has_a_truth() -> None:

@@ -92,7 +92,7 @@ def test_a_module_queries_the_api_only_if_nsdb_fails(ansible, cloud, host, sourc
     [
         ("ansible", ["compare"], 2, "Only the virtual topology was compared"),
         ("in_process", ["compare", "-e", "midonet_since=2h"], 4, "The oldest possible time is 16:14:"),
-        ("in_process", ["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from the outside to web2 pass"),
+        ("in_process", ["trace", "-e", "midonet_from=external midonet_to=203.0.113.22"], 4, "let icmp from an external host to web2 pass"),
     ],
 )
 @pytest.mark.slow

@@ -11,6 +11,7 @@ from nova_edits import (
     NO_CARRIER,
     NO_DOMAIN,
     ON_GW1,
+    READER,
     STOPPED,
     UNBOUND,
     VM_ID,
@@ -18,6 +19,7 @@ from nova_edits import (
     in_nova,
     no_tap,
     record_with,
+    replaced,
     written,
 )
 
@@ -91,7 +93,21 @@ def test_a_fix_asks_for_novas_state_only_if_it_is_unknown(nova, words: str, in_p
 
 
 def test_a_trace_gives_novas_state(in_process: InProcess) -> None:
-    edits = [UNBOUND, NO_DOMAIN, no_tap, in_nova("SHELVED_OFFLOADED", host="")]
+    edits = [UNBOUND, NO_DOMAIN, no_tap(), in_nova("SHELVED_OFFLOADED", host="")]
     screen = answer(in_process, edits, "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
     assert "Nova shows the VM as SHELVED_OFFLOADED" in screen
     assert "openstack server show" not in screen
+
+
+def test_a_trace_gives_novas_state_for_a_missing_tap(in_process: InProcess) -> None:
+    answer(in_process, [NO_DOMAIN, no_tap(), in_nova("ACTIVE", host="gw1")], "trace", midonet_from="10.0.1.12", midonet_to=VM_ID)
+    verdict = in_process.result["verdict"]
+    assert verdict["kind"] == "no_tap"
+    assert "Nova shows the VM as ACTIVE on gw1" in verdict["fix"]
+
+
+def test_the_fix_for_neutrons_binding_gives_novas_state(in_process: InProcess) -> None:
+    on_gw1_in_neutron = replaced(READER, "topology.neutron", '"binding:host_id": ?"compute1"', '"binding:host_id":"gw1"')
+    record = record_with(in_process.path, [on_gw1_in_neutron, in_nova("ACTIVE")])
+    in_process.read_record("analyse", {"midonet_record": str(record.path)})
+    assert "Nova shows its VM as ACTIVE on compute1, with no task. Only while it is on compute1" in str(in_process.result)

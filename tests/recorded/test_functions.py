@@ -121,7 +121,7 @@ def test_compare_names_the_connections_that_an_announcement_took_along(tmp_path)
     comparison = pipeline.compare(opened("healthy", tmp_path), opened("nothing-announced", tmp_path))
     changes = comparison["connections"]["changes"]
     assert {(change["kind"], "no longer announces 203.0.113.0/24" in change["reason"]) for change in changes} == {("lost", True)}
-    assert {"the outside", "db1"} <= {source["name"] for change in changes for source in change["sources"]}
+    assert {"external hosts", "db1"} <= {source["name"] for change in changes for source in change["sources"]}
 
 
 @pytest.mark.parametrize("accepted", [False, True])

@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.redaction.outputs import Pseudonymiser
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.vm import libvirt
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.nova_vms import NovaState
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.anonymous import Aliases
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
@@ -316,3 +317,17 @@ def test_a_trace_names_the_vm_at_either_end(state, kind, words, fleet, tmp_path)
         assert (result["kind"], result["hosts"]) == (kind, [hosts[0].name])
         assert words in result["answer"]
         assert ("was not checked" in result["answer"]) == (state == "stopped")
+
+
+@pytest.mark.parametrize(("status", "by_nova", "by_libvirt"), [("PAUSED", True, False), ("ACTIVE", False, True), ("", True, True)])
+def test_novas_state_decides_how_to_unpause(status, by_nova, by_libvirt, tmp_path):
+    remedy = state_in(tmp_path, files_in("7.0/paused"), nova=NovaState(status)).remedy
+    assert ("server unpause" in remedy, "virsh resume" in remedy) == (by_nova, by_libvirt)
+
+
+@pytest.mark.parametrize("nova", [NovaState("ACTIVE", host="c2"), NovaState()])
+def test_the_fix_for_a_vm_that_runs_elsewhere_gives_novas_state(nova, tmp_path):
+    state = state_in(tmp_path, files_in("7.0/destroyed"), runs_on=["c2"], nova=nova)
+    assert state.condition == "elsewhere"
+    assert ("Nova shows it as ACTIVE on c2" in state.remedy) == bool(nova.status)
+    assert ("openstack server show" in state.remedy) != bool(nova.status)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# unchanged.sh COMMAND…: run a deployment, and exit with 2 if it broke something, cut a connection, or opened one to the outside.
+# unchanged.sh COMMAND…: run a deployment, and exit with 2 if it broke something, cut a connection, or opened one to external hosts.
 # Idle tunnels show nothing, so both runs send test packets (docs/tasks/test-tunnels.md).
 # Put the changes that you intend into waivers.yml.
 set -e

@@ -11,5 +11,5 @@ connectivity_round_trip_warn_ms: 500
 # Milliseconds from which it is a fault, if later packets are as slow. After a second, TCP takes the first packet of a connection for lost (RFC 6298).
 connectivity_round_trip_fail_ms: 1000
 
-# Test connections to the outside, out of 48, that must stay unanswered to make a fault.
+# Test connections to external hosts, out of 48, that must stay unanswered to make a fault.
 connectivity_outside_lost_least: 3

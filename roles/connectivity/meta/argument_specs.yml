@@ -39,4 +39,4 @@ argument_specs:
       connectivity_outside_lost_least:
         type: raw
         default: 3
-        description: Test connections to the outside, out of 48, that must stay unanswered to make a fault. Must be a number.
+        description: Test connections to external hosts, out of 48, that must stay unanswered to make a fault. Must be a number.

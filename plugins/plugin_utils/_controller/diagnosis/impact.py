@@ -403,6 +403,12 @@ def _has_values(finding: Finding, allowed: Mapping[str, Sequence[Any]]) -> bool:
 
 def hosts_at_fault(cause: CauseEntry) -> set[str]:
     """Return the hosts that a cause blames, or an empty set if the fault is in the network between them."""
+    is_unreachable_server = cause["folded"] == "server"
+    return {cause["group"]} if is_unreachable_server else failing_hosts(cause)
+
+
+def failing_hosts(cause: CauseEntry) -> set[str]:
+    """Return the hosts that a cause's findings count against, such as the clients of an unreachable server."""
     grouping_rule = cause["folded"]
     return set() if grouping_rule in _FAULTS_BETWEEN_HOSTS else blamed_hosts(map(subject_of, cause["findings"]))
 

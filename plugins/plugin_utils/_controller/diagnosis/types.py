@@ -468,7 +468,7 @@ class ConnectionChange(TypedDict):
     """Connections that changed in the same way between two records."""
 
     kind: Annotated[
-        Literal["lost", "opened", "gained", "unknown"], "opened: gained from the outside; unknown: it can no longer be simulated."
+        Literal["lost", "opened", "gained", "unknown"], "opened: gained from external hosts; unknown: it can no longer be simulated."
     ]
     text: Annotated[str, "The change in one sentence."]
     sources: list[ConnectionEnd]
@@ -495,7 +495,7 @@ class ConnectionChanges(TypedDict):
     changes: Annotated[list[ConnectionChange], "Lost ones first."]
     came: Annotated[list[str], "VMs that run only in the later record. Only external access to them counts as a change."]
     went: Annotated[list[str], "VMs that run only in the earlier record. Those of a failed host are among the changes."]
-    not_simulated: Annotated[int, "Senders (VMs, the outside) with connections that could not be simulated in one record or both."]
+    not_simulated: Annotated[int, "Senders (VMs, external hosts) with connections that could not be simulated in one record or both."]
     unaddressed: Annotated[int, "Running VMs that are left out as senders, because the topology has no IPv4 address for them."]
     counts: Annotated[bool, "A change other than gained is neither waived nor accepted."]
     from_log: Annotated[str, "With midonet_since: that hosts were not compared, and how far back ZooKeeper's files reach."]

@@ -54,7 +54,7 @@ METADATA = Endpoint("metadata", "the metadata service", METADATA_ADDRESS)
 
 def outside(ip: str | None = None) -> Endpoint:
     """Return the endpoint for a host beyond the uplinks, with a placeholder address if none is given."""
-    return Endpoint("outside", ip or "the outside", ip or _ANY_OUTSIDE)
+    return Endpoint("outside", ip or "an external host", ip or _ANY_OUTSIDE)
 
 
 def address(ip: str) -> Endpoint:

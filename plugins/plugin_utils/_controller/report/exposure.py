@@ -12,7 +12,7 @@ from msgspec import Struct
 
 from ..texts import count, t
 from ..texts.plain import natural, plain
-from ..topology.matrix.receivers import THE_OUTSIDE
+from ..topology.matrix.receivers import EXTERNAL_HOSTS
 
 Entry = Mapping[str, Any]
 _MAX_NAMES = 3
@@ -75,7 +75,7 @@ def exposure_of(matrix: Entry) -> Exposure:
         return ExposedService(service, sorted(names[vm] for vm in open_to_all), sorted(names[vm] for vm in open_to_some))
 
     most_common = sorted(reached, key=lambda service: _rank(service, len(reached[service])))[:_MAX_SERVICES]
-    is_outside_simulated = all(THE_OUTSIDE not in entry["sources"] for entry in matrix["not_simulated"])
+    is_outside_simulated = all(EXTERNAL_HOSTS not in entry["sources"] for entry in matrix["not_simulated"])
     return Exposure(
         exposed=len(set().union(*reached.values())),
         total=len(names.keys() | {vm["server"] or vm["port"] for vm in matrix["vms"]}),

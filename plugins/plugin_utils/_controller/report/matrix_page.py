@@ -18,7 +18,7 @@ from ..diagnosis.commands import trace_options
 from ..texts import count, t
 from ..texts.plain import natural, plain, with_short_ids
 from ..topology.matrix import Matrix
-from ..topology.matrix.receivers import THE_OUTSIDE
+from ..topology.matrix.receivers import EXTERNAL_HOSTS
 from ..topology.model import Topology, group_by
 from ..topology.model.gaps import gaps
 from ..topology.symbolic import OUTSIDE
@@ -129,7 +129,7 @@ def _members(topology: Topology, matrix: Matrix, endpoints: Sequence[_Endpoint])
     sizes = Counter(vm["project"] for vm in vms)
     vms.sort(key=lambda vm: (-sizes[vm["project"]], vm["project"], natural(vm["name"])))
     internet = _Member(
-        name="", project="", ports=[OUTSIDE], is_simulated=bool(topology.uplinks), has_unknown=has_gaps or THE_OUTSIDE in unknown_sources
+        name="", project="", ports=[OUTSIDE], is_simulated=bool(topology.uplinks), has_unknown=has_gaps or EXTERNAL_HOSTS in unknown_sources
     )
     return [internet, *vms]
 

@@ -23,7 +23,7 @@ from ..texts.plain import natural
 from ..topology.model import group_by
 
 # States of a host and of a tunnel, worst first.
-HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "fine")
+HOST_STATES = ("cause", "silent", "affected", "warning", "partial", "unconfirmed", "fine")
 _WORKING_STATES = ("pinged", "fine", "tested")
 TUNNEL_STATES = ("lost", "narrow", "slow", *_WORKING_STATES, "untested")
 # The values that each picture needs from the findings of its checks, including those that pass.
@@ -158,10 +158,10 @@ def host_states(diagnosis: Diagnosis) -> dict[str, str]:
     mark("cause", at_fault)
     mark("silent", (entry["host"] for entry in unresponsive_hosts(diagnosis)))
     mark("affected", affected)
-    mark("affected", _hosts(diagnosis["unconfirmed"]))
     mark("warning", chain.from_iterable(warning["hosts"] for warning in (*diagnosis["warnings"], *diagnosis["unexplained"])))
     mark("partial", (entry["host"] for entry in diagnosis["coverage"]["hosts"]["incomplete"]))
     mark("partial", chain.from_iterable(gap["hosts"] for gap in diagnosis["verdict"]["not_checked"]))
+    mark("unconfirmed", _hosts(diagnosis["unconfirmed"]))
     return states
 
 

@@ -683,7 +683,8 @@ picture:
   clocks_note: Number of hosts by offset from the fleet's median, beyond the margin of error.
   not_measured: not measured
 
-host: {cause: at fault, silent: no response, affected: affected, warning: warning, partial: partly checked, fine: nothing found}
+host: {cause: at fault, silent: no response, affected: affected, warning: warning, partial: partly checked,
+       unconfirmed: unconfirmed finding, fine: nothing found}
 tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: only pings tested, fine: tunnel packets arrived,
          tested: tested with real packets, untested: not tested}
 
@@ -777,7 +778,7 @@ trace_answer:
     stateful port group.
   no_probes: 'There is no traffic to follow, and probes can only be pings or TCP between fixed addresses. {answer}'
   sparse: '{a} sent too few packets to {b} to follow them; send at least one a second.'
-  other_uplink: The uplink {tap} of {x} is down, and the outside may still be sending there.
+  other_uplink: The uplink {tap} of {x} is down, and the upstream router may still be sending there.
   any_port: 'The flows match any port, so other connections may hide that {traffic} fails; -e midonet_capture=true tells them apart.'
   maybe_one_way: '{traffic} gets no answer, which is normal if it only goes one way.'
   maybe_service: '{traffic} could not be followed there and back; -e midonet_capture=true does that.'
@@ -888,6 +889,7 @@ trace_fix:
   never_left:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM.
     - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM.
+  allowed_address: An allowed address pair lets the VM use {address}. To follow those packets, trace from that address.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: `openstack port set
     --allowed-address ip-address={address} {port}`.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.
@@ -990,7 +992,7 @@ hop:
   to: to {vm}
   announced: '{address} announced by BGP'
   nowhere: no other host
-  outside: the outside
+  outside: an external host
   unknown_host: an unknown host
 
 # Why an agent or a tap drops packets.

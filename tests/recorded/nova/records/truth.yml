@@ -103,7 +103,8 @@ nova-ticket-no-router:
   playbook: locate
   vars: {midonet_vm: "globex/batch"}
   exit: 2
-  says: ["Action: tenant"]
+  says: ["Action: tenant", "attach it to a router", openstack router add subnet]
+  never: [If it needs one]
 nova-ticket-shelved:
   truth: >-
     shelved by its owner (locate with midonet_probe)

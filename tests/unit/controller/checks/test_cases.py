@@ -42,6 +42,7 @@ def test_case(case: dict[str, Any], healthy_facts: dict[str, dict[str, Any]]) ->
     statuses = {one.status for one in of_host}
     assert case["expect"] in statuses, [(str(one.subject), one.status, one.message, one.reason) for one in found]
     assert "error" not in statuses
+    assert not any("a necessary value" in one.reason for one in found), "the check needs an unknown_reason"
     for one in of_host:
         if one.status == case["expect"]:
             assert case.get("says", "") in one.message + one.reason

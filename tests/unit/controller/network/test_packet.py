@@ -94,7 +94,7 @@ def test_pings_tcp_dns_ntp_and_snmp_expect_a_reply(service):
 
 
 def test_the_outside_has_a_documentation_address_unless_one_is_named():
-    assert endpoint.outside() == endpoint.Endpoint("outside", "the outside", "192.0.2.200")
+    assert endpoint.outside() == endpoint.Endpoint("outside", "an external host", "192.0.2.200")
     assert endpoint.outside("198.51.100.7") == endpoint.Endpoint("outside", "198.51.100.7", "198.51.100.7")
 
 

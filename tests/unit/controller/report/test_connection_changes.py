@@ -118,7 +118,7 @@ def test_a_connection_that_is_gained_inside_the_cloud_is_reported_and_passes(tmp
 def test_one_that_is_newly_open_to_the_outside_does_not_pass(tmp_path):
     comparison = compared(tmp_path, {"variant": "rule-missing"}, {})
     opened = [change["text"] for change in comparison["connections"]["changes"] if change["kind"] == "opened"]
-    assert [text.startswith("the outside can now reach web1 at 203.0.113.21 on tcp/80") for text in opened] == [True], opened
+    assert [text.startswith("external hosts can now reach web1 at 203.0.113.21 on tcp/80") for text in opened] == [True], opened
     assert comparison["verdict"]["exceeded"]
 
 

@@ -46,7 +46,9 @@ def test_omitted_services_are_counted():
     assert printed(vm("web", *(f"tcp/{port}" for port in range(1, 121))))[-1] == "… and 110 more"
 
 
-@pytest.mark.parametrize("gap", [{"left_out": ["no uplink"]}, {"unaddressed": ["db"]}, {"not_simulated": [{"sources": ["the outside"]}]}])
+@pytest.mark.parametrize(
+    "gap", [{"left_out": ["no uplink"]}, {"unaddressed": ["db"]}, {"not_simulated": [{"sources": ["external hosts"]}]}]
+)
 def test_a_gap_gives_no_all_clear(gap):
     assert printed() == ["The internet cannot reach any VM over IPv4."]
     assert printed(**gap) == ["It is unknown whether the internet can reach any VM."]

@@ -7,7 +7,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import DiagnosisInput, diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.commands import format_run_options, prove
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import hosts_at_fault
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.impact import failing_hosts, hosts_at_fault
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.inputs import HostSummary
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.pictures import (
@@ -47,7 +47,7 @@ def test_each_host_has_its_worst_state() -> None:
         "gateway1": "affected",
         "compute5": "warning",
         "cassandra1": "partial",
-        "zk1": "affected",
+        "zk1": "unconfirmed",
         "cassandra2": None,
     }
     states = host_states(diagnosis(broken_fleet()))
@@ -62,6 +62,18 @@ def test_of_lossy_pairs_the_host_where_they_meet_is_at_fault() -> None:
 def test_hosts_behind_a_faulty_router_are_not_at_fault() -> None:
     found = [probe(host, "compute9", status="fail") for host in ("compute1", "compute2", "compute3")]
     assert hosts_at_fault({**entries(*found), "folded": "partition"}) == set()
+
+
+def test_an_unreachable_server_is_at_fault_and_its_clients_fail() -> None:
+    found = [finding("nsdb.zookeeper.connect", host, kind="connection", peer="zk2") for host in ("compute1", "compute2")]
+    cause = {**entries(*found), "folded": "server", "group": "zk2"}
+    assert hosts_at_fault(cause) == {"zk2"}
+    assert failing_hosts(cause) == {"compute1", "compute2"}
+
+
+def test_no_host_is_affected_without_a_cause() -> None:
+    found = [finding("agent.log.errors", "compute1")]
+    assert host_states(diagnosis(DiagnosisInput(hosts=[], findings=found, causes=[], unconfirmed=found))) == {"compute1": "partial"}
 
 
 def test_hosts_stand_by_rack_the_worst_first() -> None:

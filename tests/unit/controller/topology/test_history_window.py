@@ -70,6 +70,10 @@ def test_each_cut_is_named_with_its_time_and_value_and_no_harmless_change_is(win
     assert named.keys() == CUTS.keys() and compared["verdict"]["exceeded"]
     for clock, (by_neutron, value) in CUTS.items():
         assert (named[clock]["writer"] == "neutron") == by_neutron and value in named[clock]["text"]
+    # web2 also lost its floating IP, but would still get there through the router's SNAT.
+    rerouted = [change for change in compared["connections"]["changes"] if "100.64.7.0/24" in str(change["destinations"])]
+    assert {change["reason"] for change in rerouted} == {"the route to 100.64.7.0/24 via 10.0.1.99 of router r-alpha is new"}
+    assert "web2" in {source["name"] for change in rerouted for source in change["sources"]}
 
 
 @pytest.mark.parametrize(("status", "words"), [("SHELVED_OFFLOADED", []), ("ACTIVE", ["host"]), (None, ["shelved"])])

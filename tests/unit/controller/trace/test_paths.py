@@ -640,6 +640,18 @@ def test_a_second_fault_at_the_receiver_is_named_too() -> None:
     assert re.search("none comes out at c2.*second fault: tap-c2 of 10.0.0.2 on c2 is down", traced(facts)["answer"])
 
 
+@pytest.mark.parametrize("foreign", [{"sources": ["10.0.0.7"]}, {"out_ports": [], "from_mac": "02:00:00:00:00:09"}])
+def test_an_existing_address_pair_is_not_advised_again(foreign: dict[str, Any]) -> None:
+    sketch: Any = topology()
+    sketch["ports"][0]["in_filter"] = "chain"
+    sketch["neutron_copy"] = {"ports": [{"id": sketch["ports"][0]["id"], "addresses": ["10.0.0.1"], "address_pairs": ["10.0.0.0/28"]}]}
+    facts = healthy()
+    flows_of(facts, "c1")[0].update(foreign)
+    fix = follow(sketch, facts, *both(sketch))["fix"]
+    assert "allowed address pair" in fix
+    assert "--allowed-address" not in fix
+
+
 def test_a_drop_flow_shows_a_foreign_address_under_security_groups() -> None:
     sketch, facts = under_security_groups()
     flows_of(facts, "c2").clear()

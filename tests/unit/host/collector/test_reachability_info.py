@@ -40,7 +40,7 @@ def test_web_reaches_db_and_nothing_else_does(ask):
     database, public, balanced = ask(("all", "db1", "tcp/5432"), ("external", "web1", "tcp/80"), ("tool1", "10.0.1.50", "tcp/80"))
     assert database["reaching"] == ["web1", "web2"]
     assert database["blocked"] == ["app1", "app2", "pub1", "tool1", "vpn1"]
-    assert (public["reaching"], balanced["reaching"]) == (["the outside"], ["tool1"])
+    assert (public["reaching"], balanced["reaching"]) == (["an external host"], ["tool1"])
 
     documented = yaml.safe_load(module.RETURN)["questions"]["contains"]
     blocked = database["answers"][0]

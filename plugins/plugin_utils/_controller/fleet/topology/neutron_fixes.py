@@ -222,7 +222,7 @@ class Fixes:
         if "snat" in switched_off:
             external_network = next((port.network_id for port in self._router_ports(uuid, kinds.GATEWAY)), None) or "NETWORK"
             enable = Command.of("openstack", "router", "set", "--external-gateway", external_network, "--enable-snat", uuid)
-            return keep_or_cut(enable, "VMs without a floating IP off from the outside", resend_fix)
+            return keep_or_cut(enable, "VMs without a floating IP off from external hosts", resend_fix)
         return resend_fix
 
     def for_missing_virtual_port(self, port_id: str) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ...diagnosis.impact import hosts_at_fault
+from ...diagnosis.impact import failing_hosts
 from ...diagnosis.types import Diagnosis, NotChecked
 from ...diagnosis.verdict import UNEXPLAINED, summarise_functions
 from ...record.record import COLLECTED, RecordError
@@ -92,9 +92,9 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, shared_report: str) -> Non
 
 
 def _affected_hosts(diagnosis: Diagnosis) -> Iterator[str]:
-    """Yield the hosts that the verdict is about: those at fault, then those with gaps or warnings, then those with symptoms."""
+    """Yield the hosts that the verdict is about: those that fail, then those with gaps or warnings, then those with symptoms."""
     for cause in diagnosis["causes"]:
-        yield from sorted(hosts_at_fault(cause))
+        yield from sorted(failing_hosts(cause))
     for group in (*diagnosis["verdict"]["not_checked"], *diagnosis["warnings"], *diagnosis["unexplained"]):
         yield from group["hosts"]
     for cause in diagnosis["causes"]:

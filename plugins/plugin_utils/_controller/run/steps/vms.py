@@ -110,7 +110,7 @@ def _search_libvirt(record: Record, names: list[str]) -> Generator[Step, None, t
 def choose_hosts(run: RunState) -> Iterator[Step]:
     """Find the named VMs in the topology, and choose the hosts to collect from and the opt-in tools, such as tcpdump, to run there.
 
-    If locate finds an inactive or unbound port, it first searches all compute hosts for the VM. In check mode the tools are only announced.
+    If a port is inactive or unbound, all compute hosts are first searched for its VM. In check mode the tools are only announced.
 
     Raises:
         UserError: The topology was not read, or an endpoint is unknown or unsuitable.
@@ -120,9 +120,9 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
         nova_lookup.fetch_vm_states(record, _named_vm_ids(_require_topology(record), _endpoint_names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _history_window = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
-    is_unplugged = any(port["server"] and (port["active"] is False or not port["host_id"]) for port in endpoints)
-    if options.vm and is_unplugged:
-        yield from _search_unplugged(record, str(endpoints[0]["server"]), hosts_by_id)
+    unplugged_vms = {port["server"] for port in endpoints if port["active"] is False or not port["host_id"]}
+    for uuid in sorted(filter(None, unplugged_vms)):
+        yield from _search_unplugged(record, uuid, hosts_by_id)
     # Traffic is only followed between taps and uplinks.
     attached_endpoints = list(filter(has_attachment, endpoints))
     attachments = [_attachments_in_inventory(_require_topology(record), endpoint, hosts_by_id) for endpoint in attached_endpoints]

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from ...network.ip import PRIVATE_NETWORKS
 from ..explain import names
-from ..matrix.receivers import THE_OUTSIDE, each_address, receiver_name
+from ..matrix.receivers import EXTERNAL_HOSTS, each_address, receiver_name
 from ..matrix.symbolic_cloud import SymbolicCloud
 from ..model import group_by
 from ..running_vms import RunningVm
@@ -49,14 +49,14 @@ class NamedEndpoint(Struct, frozen=True, order=True):
         return cls(vm.name, vm.port_id, Addresses((vm.address,)), vm.name)
 
     @classmethod
-    def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = THE_OUTSIDE) -> NamedEndpoint:
-        """Build an endpoint that is named after its prefixes, with a label such as "10.0.0.0/8 but 10.1.0.0/16".
+    def of_addresses(cls, addresses: Addresses, services: tuple[str, ...] = (), everywhere: str = EXTERNAL_HOSTS) -> NamedEndpoint:
+        """Build an endpoint that is named after its prefixes, with a label such as "10.0.0.0/8 except 10.1.0.0/16".
 
         Args:
             everywhere: The name to use instead if the prefixes cover every address.
         """
         name = everywhere if addresses.prefixes == EVERY_ADDRESS.prefixes else names.listing(addresses.prefixes)
-        return cls(name, "", addresses, f"{name} but {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
+        return cls(name, "", addresses, f"{name} except {names.listing(addresses.excepted)}" if addresses.excepted else name, services)
 
 
 class Block(Struct, frozen=True):

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from msgspec import Struct
 
-from ...network.ip import parse_network
+from ...network.ip import is_in_network, parse_network
 from ...network.packet import ARP
 from ..model import NeutronPort, Port, Rule, Topology
 from ..relations import external_network, has_static_uplinks, sharing_ports
@@ -358,9 +358,29 @@ def _explain_anti_spoofing_drop(topology: Topology, termination: Termination, po
         fix = resend("port", [port_id])
         chain = topology.chain_for("OS_PORT_ANTI_SPOOF", port_id)
         return DropExplanation(port, f"{text}, although these are its own", fix, is_fault=True, nodes=[chain])
-    return DropExplanation(
-        port, text, remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id)
+    add_pair = remedy("To allow it, run `openstack port set --allowed-address ip-address={} {}`.", packet.source, port_id)
+    return DropExplanation(port, text, fix_for_existing_pair(topology, port_id, packet.source) or add_pair)
+
+
+def has_address_pair(topology: Topology, port_id: str, address: str) -> bool:
+    """Return whether one of a port's allowed address pairs covers an IP address.
+
+    Neutron's own list takes precedence, because MidoNet's copy may have missed an update.
+    """
+    sources = [*(response.objects for response in topology.neutron_answers), topology.neutron]
+    pairs = next((source.ports[port_id].address_pairs for source in sources if port_id in source.ports), None)
+    return any(is_in_network(prefix, address) for prefix in pairs or ())
+
+
+def fix_for_existing_pair(topology: Topology, port_id: str, address: str) -> str:
+    """Write the fix for a source address that is dropped despite an allowed address pair, or return "" if the port has no such pair."""
+    if not has_address_pair(topology, port_id, address):
+        return ""
+    text = (
+        "The port already has an allowed address pair for {}. Check that the VM sends from that pair's MAC address: "
+        "`openstack port show {}`. If it does, run troubleshoot, which compares the port in Neutron and MidoNet."
     )
+    return remedy(text, address, port_id)
 
 
 def _explain_security_group_drop(topology: Topology, termination: Termination, port_id: str, direction: str) -> DropExplanation:

@@ -45,7 +45,7 @@ class BlockedRoundTrip:
     def symptom(self) -> str:
         """A clause that describes the symptom, such as "web1 gets no reply from db1 on tcp/5432"."""
         if self.round_trip.lacks_state:
-            return "some connections to the outside fail: their replies return by a gateway that has no flow state for them"
+            return "some connections to external hosts fail: their replies return by a gateway that has no flow state for them"
         destination = self.question.destination
         verb = "gets no reply from" if self.round_trip.reply else "cannot reach"
         target_address = "" if destination.target_address in (None, destination.address) else f" at {destination.target_address}"

@@ -24,7 +24,7 @@ from ..symbolic import OUTSIDE, Connections, Disposition, SenderReachability, he
 from ..symbolic.reach import Branch, FanOut
 from ..symbolic.set_formatter import EVERY_ADDRESS, Addresses, SetFormatter
 from .outages import as_if_up, outages
-from .receivers import THE_OUTSIDE, each_address, receiver_kind, receiver_name
+from .receivers import EXTERNAL_HOSTS, each_address, receiver_kind, receiver_name
 from .schema import Destination, FromVms, LargeFanOut, Matrix, PortOwner, Result, ToFanOut, Traffic, Unknown, Vm
 from .symbolic_cloud import SymbolicCloud
 
@@ -163,7 +163,7 @@ class _MatrixBuilder:
         They cover answered connections, requests that arrive but are not answered on any path, and packets that expect no reply.
         """
         space = self._space
-        reach = self._reach_recording_unsimulated(THE_OUTSIDE, sender=None)
+        reach = self._reach_recording_unsimulated(EXTERNAL_HOSTS, sender=None)
         answered = _without_outside(reach.by_location(Disposition.ANSWERED))
         arrived = _without_outside(reach.by_location(Disposition.ARRIVED))
         entries = list(self._results_by_receiver(Disposition.ANSWERED, answered))
@@ -171,7 +171,7 @@ class _MatrixBuilder:
             unanswered = space.possibly(requests) - space.possibly(answered.get(receiver, space.nothing))
             entries.append((receiver, "without_reply", unanswered & (space.valid - space.one_way)))
         entries += self._results_by_receiver(Disposition.ARRIVED, arrived)
-        for receiver, result, connections in tracked(entries, "listing what the outside reaches"):
+        for receiver, result, connections in tracked(entries, "listing what external hosts reach"):
             for destination, traffic in self._traffic_by_client(
                 receiver, result, connections, self._cloud.outside_addresses_for(receiver, space.client)
             ):

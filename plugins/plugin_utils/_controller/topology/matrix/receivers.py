@@ -17,7 +17,7 @@ from ..symbolic.set_formatter import Addresses, SetFormatter
 from ..symbolic.sets import AddressVariable
 
 ReceiverKind = Literal["vm", "router", "service", "outside"]
-THE_OUTSIDE = "the outside"
+EXTERNAL_HOSTS = "external hosts"
 _MAX_RUN_LENGTH = 8  # a longer run of consecutive addresses on one port is treated as a network routed through it
 
 
@@ -33,14 +33,14 @@ def receiver_kind(topology: Topology, receiver: str) -> ReceiverKind:
 
 
 def receiver_name(topology: Topology, receiver: str, address: str = "") -> str:
-    """Return the display name of a receiver (a port UUID, a router UUID or OUTSIDE), such as "web1", "router r1" or "the outside".
+    """Return the display name of a receiver (a port UUID, a router UUID or OUTSIDE), such as "web1", "router r1" or "external hosts".
 
     Args:
         address: An address of the port or router to add to its name.
     """
     kind = receiver_kind(topology, receiver)
     if kind == "outside":
-        return THE_OUTSIDE
+        return EXTERNAL_HOSTS
     if kind == "router":
         return names.at_address(str(names.device(topology, receiver)), address)
     port = names.port(topology, receiver, address)

@@ -183,7 +183,7 @@ class _Conversation(Struct, frozen=True, dict=True):
         if source.kind == "outside":
             yield from self._send_from_outside()
         elif source.kind != "vm":
-            raise NotSimulated("the source must be a VM or the outside")
+            raise NotSimulated("the source must be a VM or an external host")
         elif source.mac and self.question.destination.kind == "dhcp":
             yield from self._send_dhcp_discover(source.mac)
         elif source.mac is None or source.address is None:

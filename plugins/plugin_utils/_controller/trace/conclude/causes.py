@@ -43,10 +43,17 @@ def match_causes(
             return result, []
         answer = phrase("trace_answer.impaired", x=result.hosts[0], y=result.hosts[1])
         return replace(result, outcome="broken", reason=LossReason.TUNNEL_IMPAIRED, answer=answer), about_all_hosts
-    matching = [cause for cause in causes if hosts & _hosts_of_relevant_findings(cause, result, taps)]
+    matching = [cause for cause in causes if hosts & _hosts_of_relevant_findings(cause, result, taps) or _locates_tap(cause, result)]
     if matching and result.reason is None:  # no loss was seen, but the tunnel could not be checked
         result = replace(result, answer=phrase("trace_answer.likely_tunnel", x=result.hosts[0], y=result.hosts[1]))
     return result, matching
+
+
+def _locates_tap(cause: NumberedCause, result: TraceResult) -> bool:
+    """Return whether a cause is about the port whose tap the trace did not find. Its VM may run on a host that is off the path."""
+    subjects = (finding["subject"] for finding in cause["findings"] if finding["check"].startswith(result.checks))
+    keys_on_hosts = {subject["key"] for subject in subjects if subject["host"] and subject["key"]}
+    return result.port_without_tap in keys_on_hosts
 
 
 def _is_flow_between(finding: FindingEntry, endpoints: Sequence[ResolvedEndpoint]) -> bool:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from ...topology.explain.drops import DropExplanation
+from ...topology.explain.drops import DropExplanation, has_address_pair
 from ..localize.localization import Lost
 from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
@@ -73,7 +73,14 @@ def describe_loss(lost: Lost) -> TraceResult:
         fix=lost.loss.fix or phrase(f"trace_fix.{_choose_fix(lost)}", **values),
         checks=_checks_that_can_explain(lost),
         expected=lost.loss.expected,
+        port_without_tap=_port_without_tap(lost),
     )
+
+
+def _port_without_tap(lost: Lost) -> str:
+    """Return the UUID of the port at fault if it is unbound or its host lacks the tap, otherwise ""."""
+    subject, _peer = _subject_and_peer(lost)
+    return subject.endpoint["port"] if lost.reason in (LossReason.PORT_UNBOUND, LossReason.TAP_MISSING) else ""
 
 
 def _subject_and_peer(lost: Lost) -> tuple[Attachment, Attachment]:
@@ -135,8 +142,17 @@ def _suggest_tool(lost: Lost) -> str:
     return ""
 
 
+def _sends_from_allowed_address(lost: Lost) -> bool:
+    if lost.reason is not LossReason.WRONG_SOURCE_IP:
+        return False
+    measured = lost.trace.measured
+    return has_address_pair(measured.context.topology, measured.sender.endpoint["port"], lost.loss.address)
+
+
 def _choose_fix(lost: Lost) -> str:
     """Return the key of the fix under trace_fix in en.yml: the loss reason's own key, unless a more specific fix applies."""
+    if _sends_from_allowed_address(lost):
+        return "allowed_address"
     measured = lost.trace.measured
     expected = lost.loss.expected
     if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:

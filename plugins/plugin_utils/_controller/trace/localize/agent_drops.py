@@ -7,6 +7,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ...network import ip
+from ...topology.explain.drops import fix_for_existing_pair
 from ...topology.explain.remedies import Command
 from ..observe.attachment import Attachment
 from ..observe.measurements import Measurements
@@ -124,7 +125,8 @@ def _explain_by_foreign_mac(measured: Measurements) -> Loss | None:
         return None
     address = next(iter(sender.endpoint["addresses"]), "ADDRESS")
     options = Command.of("--allowed-address", f"ip-address={address},mac-address={mac}", sender.endpoint["port"])
-    fix = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
+    add_pair = phrase("trace_fix.foreign_mac", vm=sender.name, options=options)
+    fix = fix_for_existing_pair(measured.context.topology, sender.endpoint["port"], address) or add_pair
     return _agent_drop(phrase("drop.foreign_mac", mac=mac), fix if sender.endpoint["filtered"] else "")
 
 

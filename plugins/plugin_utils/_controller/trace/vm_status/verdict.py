@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 from typing import Any, Literal
 
@@ -16,6 +16,7 @@ from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
 from ...texts.clauses import split_details
+from ...texts.plain import with_commands
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import DropExplainer
 from ...topology.vm_state import ActionOwner, VmState
@@ -243,4 +244,14 @@ def _verdict(outcome: Outcome, action_key: str, deciding: list[Stage]) -> Verdic
     """
     owner = deciding[0].owner
     action = t(f"action.{action_key}", owner=t(f"action_owner.{owner}")) if owner else t("action.unknown")
-    return Verdict(outcome, owner, action, deciding)
+    return Verdict(outcome, owner, action, list(_without_repeated_fixes(deciding)))
+
+
+def _without_repeated_fixes(stages: Iterable[Stage]) -> Iterator[Stage]:
+    """Yield the stages, leaving out a fix if earlier fixes have given all of its commands."""
+    given: set[str] = set()
+    for stage in stages:
+        commands = {piece for piece, is_command in with_commands(stage.fix) if is_command}
+        is_repeated = bool(commands) and commands <= given
+        yield replace(stage, fix="") if is_repeated else stage
+        given |= commands

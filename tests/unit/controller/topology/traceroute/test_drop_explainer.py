@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
+import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.traceroute import vm
+from msgspec.structs import replace
 
 from ..simulation.support import DB, MAC, WEB, rule
 from .support import FLOATING, OUTSIDE, UUID, NeutronCloud, nat
@@ -184,3 +186,13 @@ def test_a_packet_that_no_router_saw_is_not_blamed_on_one():
     cloud = NeutronCloud()
     cloud.add_subnet(gateway="10.0.1.12")
     assert cloud.why("web", "db").startswith("the packet (")
+
+
+@pytest.mark.parametrize(("pair", "exists"), [("10.0.2.96/28", True), ("10.0.2.200", False)])
+def test_an_allowed_address_pair_is_suggested_only_if_it_is_missing(pair, exists):
+    cloud = behind_default_deny("INBOUND")
+    cloud.chain_names = dict.fromkeys(cloud.chains, f"OS_PORT_{UUID}_ANTI_SPOOF")
+    cloud.neutron_ports[2].update(address_pairs=[pair])
+    sender = replace(vm(cloud.topology(), UUID), address="10.0.2.99")
+    fix = cloud.ask(sender, "web").round_trip.explanation.fix
+    assert ("already has" in fix, "--allowed-address" in fix) == (exists, not exists)

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from itertools import chain, pairwise
+from itertools import chain, pairwise, takewhile
 
 from msgspec import Struct, field
 from msgspec.structs import replace
 
 from ....network.ip import MalformedAddress
 from ....network.packet import ARP, Packet
-from ...model import NotRead, Rule
+from ...model import NotRead, Route, Rule
 from ...simulation import Outcome, Step, StepKind
 from . import devices, rules
 from .versions import Edit, TopologyVersions
@@ -48,6 +48,11 @@ class _Hop(Struct):
     def rules(self) -> list[Rule]:
         """The rules that matched the packet in this segment."""
         return [step.rule for step in self.steps if step.rule]
+
+    @property
+    def route(self) -> Route | None:
+        """The route that the packet took in this segment, if any."""
+        return next((step.route for step in self.steps if step.route), None)
 
 
 class LocatedEdit(Struct, frozen=True):
@@ -164,7 +169,8 @@ def _edits_at(versions: TopologyVersions, segment: PathSegment, passing_path: _P
     """Yield the edits in one segment of a connection's path, the most likely cause first.
 
     The port or device itself comes first. Next is the failing packet's last step, because a new rule that drops the packet outranks the
-    rule that the packet no longer reaches. The other steps and table look-ups follow, and finally the order of rules.
+    rule that the packet no longer reaches. For the same reason, whatever routes the packet elsewhere outranks the rules after routing.
+    The other steps and table look-ups follow, and finally the order of rules.
 
     Args:
         passing_path: The path in `versions.examined`.
@@ -182,11 +188,25 @@ def _edits_at(versions: TopologyVersions, segment: PathSegment, passing_path: _P
             yield from devices.device_edits(side, segment.device)
     if segment in failing_path:
         yield from _step_edits(versions.swapped(), _effective_steps(failing_path[segment].steps)[-1:])
+    if segment in failing_path and segment in passing_path:
+        yield from _rerouting_edits(versions, passing_path[segment], failing_path[segment])
     for side, hop in reversed(sides):
         yield from _step_edits(side, _effective_steps(hop.steps))
         yield from _look_up_edits(side, segment, hop)
     for rule in _rules_at(passing_path, segment):
         yield from rules.order_edits(versions, rule, _rules_at(failing_path, segment))
+
+
+def _rerouting_edits(versions: TopologyVersions, passing: _Hop, failing: _Hop) -> Iterator[Edit]:
+    """Yield the edits up to a router's choice of route, if it sends the two packets to different next hops."""
+    if passing.route is None or failing.route is None:
+        return
+    if (passing.route.port_id, passing.route.gateway) == (failing.route.port_id, failing.route.gateway):
+        return
+    before_routing = list(takewhile(lambda step: step.route is None, passing.steps))
+    yield from _step_edits(versions, _effective_steps(before_routing))
+    yield from devices.route_edits(versions, passing.route)
+    yield from devices.route_edits(versions.swapped(), failing.route)
 
 
 def _effective_steps(steps: Sequence[Step]) -> list[Step]:
