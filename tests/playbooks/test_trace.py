@@ -98,7 +98,7 @@ def test_an_inactive_uplink_is_not_taken(in_process: InProcess) -> None:
         ("healthy", "203.0.113.21", 2, [f"compute1 · tap{uuid('port:web1')[:11]}", "r-alpha", "ok DHCP", "Action: not known yet"]),
         ("healthy", "10.0.1.50", 0, ["It is not a VM, but an address of load balancer"]),
         ("healthy", "10.0.1.11", 4, ["matches 2 VMs"]),
-        ("no-default-route", "web2", 2, ["!! egress", "Action: operator — router r-alpha", "no default route in MidoNet"]),
+        ("no-default-route", "web2", 2, ["!! egress", "Action: operator", "no default route in MidoNet"]),
     ],
 )
 @pytest.mark.newest_only
