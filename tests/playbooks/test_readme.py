@@ -68,7 +68,7 @@ def test_example(ansible: AnsibleRunner, name: str) -> None:
     if name == "compare":
         assert ended.output.count("floating IP 203.0.113.22") == 1
         assert ended.lines[-1].startswith("2 changes affected connections since")
-        traced = run(ansible, next(line for line in ended.lines if "diagnostics.trace" in line))
+        traced = run(ansible, next(line.partition(" prove ")[2] for line in ended.output.splitlines() if "diagnostics.trace" in line))
         assert (traced.code, "cannot reach" in " ".join(traced.output.split())) == (2, True), traced.output
 
 

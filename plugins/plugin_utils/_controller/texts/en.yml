@@ -701,7 +701,7 @@ trace:
   hosts: Hosts
   simulated: simulated
   stops: stops there
-  hops_seen: "{n:hop} on {hosts}"
+  hops_seen: "no fault at {n:hop} on {hosts}"
   hops_unknown: "{n:hop} on {hosts} could not be checked"
   last_line: "{outcome} (-v and the report have the details)"
   healthy: no fault found
@@ -1122,7 +1122,6 @@ action:
   not_a_vm: ['It is not a VM, but {role}', It is outside the cloud]
   because: 'Reason: {text}'
   also: ['Also ({owner}): {text}', 'Also: {text}']
-  last_line: ['{action} — {reason}', '{action}']
   summary: ['{action}. Reason: {reason}', '{action}']
 
 stage_text:

@@ -30,7 +30,7 @@ from ...report.terminal_page import TerminalPage
 from ...report.vm_page import vm_page
 from ...texts import t
 from ...texts.plain import hosts as list_hosts
-from ...texts.plain import plain, with_short_ids
+from ...texts.plain import plain
 from ...topology.diff.history_window import HistoryWindow
 from ...topology.model import Topology
 from ...trace import diagnose, topology_history
@@ -229,7 +229,7 @@ def show_status(run: RunState) -> None:
 
     run.outcome.result = {"verdict": verdict, "ports": ports, "notes": notes}
     outcome = "faults" if vm_status.has_warning and options.fail_on == "warn" else vm_status.verdict.outcome
-    _set_outcome(run, diagnosis, outcome, with_short_ids(plain(vm_status.verdict.last_line)), plain(vm_status.verdict.summary))
+    _set_outcome(run, diagnosis, outcome, plain(vm_status.verdict.action), plain(vm_status.verdict.summary))
 
 
 def show_trace(run: RunState) -> None:
@@ -272,7 +272,7 @@ def show_trace(run: RunState) -> None:
     run.outcome.result = {"verdict": trace_result, "endpoints": endpoints, "causes": causes, "notes": notes}
     summary = t("trace_answer.summary", answer=trace_result["answer"], cause=causes and causes[0]["title"])
     outcome = _OUTCOME_OF_PATH[trace_result["outcome"]]
-    _set_outcome(run, diagnosis, outcome, t("trace.last_line", outcome=t(f"trace.{outcome}")), summary)
+    _set_outcome(run, diagnosis, outcome, t(f"trace.{outcome}"), summary)
 
 
 def _write_report(run: RunState, name: str, html: str) -> None:
@@ -526,6 +526,6 @@ def _set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, last_line: s
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)
-    outcome.summary = last_line
+    outcome.summary = t("trace.last_line", outcome=last_line)
     outcome.message = message
     outcome.tool_errors += diagnosis["tool_errors"]

@@ -15,7 +15,6 @@ from .....module_utils._host.facts import HostFacts
 from ...diagnosis.types import Diagnosis
 from ...network.service import Service
 from ...texts import t
-from ...texts.clauses import split_details
 from ...texts.plain import with_commands
 from ...topology.model import Topology, group_by
 from ...topology.traceroute import DropExplainer
@@ -84,12 +83,6 @@ class Verdict(Struct, frozen=True):
         """The verdict in one line: who has to act, and the main reason."""
         reason = self.deciding[0].text if self.deciding else ""
         return t("action.summary", action=self.action, reason=reason)
-
-    @property
-    def last_line(self) -> str:
-        """The summary without the reason's details, which the screen has already shown."""
-        reason = split_details(self.deciding[0].text)[0] if self.deciding else ""
-        return t("action.last_line", action=self.action, reason=reason)
 
     def as_dict(self) -> dict[str, Any]:
         """Return the fields as a dict that can be serialised as JSON."""
