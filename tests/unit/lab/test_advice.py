@@ -58,7 +58,7 @@ def test_the_history_decides_whether_a_cause_is_gone(
             raise LabError("exit code 1")
 
     def troubleshoot(_command: str) -> None:
-        record = tmp_path / str(len(taken))
+        record = tmp_path / f"2026-11-22T03-14-{len(taken):02}"
         record.mkdir()
         earlier = {"title": TITLE, "outcome": "fixed" if "cure" in taken else "unchecked"}
         (record / "diagnosis.json").write_text(json.dumps({"earlier_causes": [earlier]}))

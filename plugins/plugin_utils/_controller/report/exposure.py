@@ -118,14 +118,17 @@ def _rank(service: str, vm_count: int) -> tuple[object, ...]:
 
 
 def _vms_with(service: str, vms_by_service: Mapping[str, set[str]]) -> set[str]:
-    """Return the VMs that have a service, or a range of ports that includes it."""
+    """Return the VMs that have a service, or a wider one that includes it."""
+    return {vm for other, vms in vms_by_service.items() if _includes(other, service) for vm in vms}
+
+
+def _includes(wider: str, service: str) -> bool:
+    """Return whether a range of ports, or a label such as "other protocols but 47 and sctp", covers a service."""
     protocol, first, last = _port_range(service)
-    found = set()
-    for other, vms in vms_by_service.items():
-        other_protocol, other_first, other_last = _port_range(other)
-        if other_protocol == protocol and other_first <= first and last <= other_last:
-            found |= vms
-    return found
+    if wider.startswith("other protocols") and protocol.startswith(("sctp", "protocol ")):
+        return protocol.removeprefix("protocol ") not in wider.split()
+    wider_protocol, wider_first, wider_last = _port_range(wider)
+    return wider_protocol == protocol and wider_first <= first and last <= wider_last
 
 
 def _port_range(service: str) -> tuple[str, int, int]:

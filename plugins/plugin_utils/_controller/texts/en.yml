@@ -747,6 +747,7 @@ trace_answer:
   inactive: 'The agent on {x} reports the port of {a} as inactive: {tap} is missing, down or not in the datapath.'
   silent: '{a} sends nothing at all: no packet came out of {tap} on {x} in {seconds} s.'
   never_left: '{a} sends packets, but none to {b} enters the datapath of {x}.'
+  allowed_address: '{a} sends packets for {b} from {address}, which is in an allowed address pair. To follow them, trace that address.'
   wrong_address: '{a} sends packets for {b} with the address {address}, which does not belong to its port.'
   no_agent: '{a} sends packets, but the agent on {x} cannot forward them: it has no session with NSDB.'
   no_agent_there: Packets from {a} are not seen on {y}, whose agent has no session with NSDB.
@@ -889,7 +890,6 @@ trace_fix:
   never_left:
     - Keep traffic running from {a} to {b}, or add {option}. If it was running, check the address, routes and firewall inside the VM.
     - Keep traffic running from {a} to {b}. If it was running, check the address, routes and firewall inside the VM.
-  allowed_address: An allowed address pair lets the VM use {address}. To follow those packets, trace from that address.
   wrong_address: 'Give the VM the address of its port (DHCP, or its own configuration), or allow the other one: `openstack port set
     --allowed-address ip-address={address} {port}`.'
   no_agent: Start the agent on {x}, and check its log for why it exited or lost its session.

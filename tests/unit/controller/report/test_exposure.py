@@ -22,6 +22,11 @@ def printed(*destinations: dict[str, Any], about: dict[str, str] | None = None, 
     return [" ".join(line.split()) for line in text.splitlines()]
 
 
+def test_other_protocols_include_all_but_their_exceptions():
+    lines = printed(vm("gre", "protocol 47"), vm("esp", "protocol 50"), vm("wide", "other protocols but 50"))
+    assert {"protocol 47 gre, wide -", "protocol 50 esp -"} <= set(lines)
+
+
 def test_a_vm_counts_once_and_for_every_service_in_its_ranges():
     assert printed(
         vm("web", "tcp/22", clients="192.0.2.0/24"),

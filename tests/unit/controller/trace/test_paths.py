@@ -640,14 +640,26 @@ def test_a_second_fault_at_the_receiver_is_named_too() -> None:
     assert re.search("none comes out at c2.*second fault: tap-c2 of 10.0.0.2 on c2 is down", traced(facts)["answer"])
 
 
-@pytest.mark.parametrize("foreign", [{"sources": ["10.0.0.7"]}, {"out_ports": [], "from_mac": "02:00:00:00:00:09"}])
-def test_an_existing_address_pair_is_not_advised_again(foreign: dict[str, Any]) -> None:
+def traced_with_address_pair(**foreign: Any) -> Any:
     sketch: Any = topology()
     sketch["ports"][0]["in_filter"] = "chain"
     sketch["neutron_copy"] = {"ports": [{"id": sketch["ports"][0]["id"], "addresses": ["10.0.0.1"], "address_pairs": ["10.0.0.0/28"]}]}
     facts = healthy()
     flows_of(facts, "c1")[0].update(foreign)
-    fix = follow(sketch, facts, *both(sketch))["fix"]
+    return follow(sketch, facts, *both(sketch))
+
+
+@pytest.mark.parametrize(
+    ("source", "outcome", "words"), [("10.0.0.7", "unknown", "allowed address pair"), ("10.0.0.99", "broken", "does not belong")]
+)
+def test_only_a_source_outside_the_address_pairs_is_a_fault(source: str, outcome: str, words: str) -> None:
+    result = traced_with_address_pair(sources=[source])
+    assert result["outcome"] == outcome
+    assert words in result["answer"]
+
+
+def test_an_existing_address_pair_is_not_advised_again() -> None:
+    fix = traced_with_address_pair(out_ports=[], from_mac="02:00:00:00:00:09")["fix"]
     assert "allowed address pair" in fix
     assert "--allowed-address" not in fix
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from ...topology.explain.drops import DropExplanation, has_address_pair
+from ...topology.explain.drops import DropExplanation
 from ..localize.localization import Lost
 from ..localize.loss_reason import AGENT_CHECKS, MTU_CHECKS, ROUTING_CHECKS, SENDER_SILENT, LossReason
 from ..observe.attachment import Attachment
@@ -142,17 +142,8 @@ def _suggest_tool(lost: Lost) -> str:
     return ""
 
 
-def _sends_from_allowed_address(lost: Lost) -> bool:
-    if lost.reason is not LossReason.WRONG_SOURCE_IP:
-        return False
-    measured = lost.trace.measured
-    return has_address_pair(measured.context.topology, measured.sender.endpoint["port"], lost.loss.address)
-
-
 def _choose_fix(lost: Lost) -> str:
     """Return the key of the fix under trace_fix in en.yml: the loss reason's own key, unless a more specific fix applies."""
-    if _sends_from_allowed_address(lost):
-        return "allowed_address"
     measured = lost.trace.measured
     expected = lost.loss.expected
     if lost.reason is LossReason.SENDER_AGENT_DROPS and expected and expected.reaches:

@@ -6,11 +6,12 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from ...topology.explain.drops import has_address_pair
 from ..observe.attachment import FROM_VM, TO_VM
 from ..observe.flows import MIN_LOSS_SHARE, MIN_LOST_PACKETS, flows_with_specific_source, narrow_service
 from ..observe.measurements import Measurements
 from ..observe.observation import LINKS, Observations, all_seen, unchecked_observations
-from ..phrases import phrase
+from ..phrases import Text, phrase
 from .localization import Inconclusive, Localization, Lost, lost
 from .loss_reason import SENDER_SILENT, Loss, LossReason
 from .trace import Trace
@@ -29,11 +30,11 @@ def localize_forward_loss(trace: Trace, loss: Loss) -> Localization:
     """Build the result for a trace that ends with the loss of all requests.
 
     Returns:
-        Inconclusive if the packets take a detour through a gateway, or if the sender ignores the injected probes. Otherwise Lost, with the
+        Inconclusive if the packets could not be followed, or if the sender ignores the injected probes. Otherwise Lost, with the
         reason UNLOCATED if the packets may have vanished at an earlier hop that could not be checked.
     """
-    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
-        return _inconclusive_after_detour(trace.measured, loss, trace.observations)
+    if why := _why_not_followed(trace.measured, loss):
+        return Inconclusive(why=why, observations=trace.observations)
     if loss.reason in SENDER_SILENT and trace.measured.context.probes_requested:
         # A sender that ignores our probes may still be able to reach the receiver.
         return _inconclusive_without_probe_replies(trace, trace.observations)
@@ -53,8 +54,8 @@ def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localizatio
         loss: The loss at the end of `back`.
     """
     observations = forward.observations + back.observations
-    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
-        return _inconclusive_after_detour(back.measured, loss, observations)
+    if why := _why_not_followed(back.measured, loss):
+        return Inconclusive(why=why, observations=observations)
     if loss.reason in SENDER_SILENT:
         return _localize_missing_replies(forward, back)
     if loss.reason in _INFERRED_FROM_ABSENCE:
@@ -65,11 +66,14 @@ def localize_return_loss(forward: Trace, back: Trace, loss: Loss) -> Localizatio
     return replace(lost(back, loss, observations), may_be_one_way=may_be_one_way)
 
 
-def _inconclusive_after_detour(measured: Measurements, loss: Loss, observations: Observations) -> Inconclusive:
-    """Build the result for packets between two VMs that go to a gateway (`loss.peers[0]`), where the trace stops following them."""
+def _why_not_followed(measured: Measurements, loss: Loss) -> Text:
+    """Explain why the trace lost sight of packets that may well arrive, or return "" if the loss is a fault."""
     sender, receiver = measured.sender, measured.receiver
-    why = phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
-    return Inconclusive(why=why, observations=observations)
+    if loss.reason is LossReason.DETOUR_VIA_GATEWAY:
+        return phrase("trace_answer.detour", a=sender.name, b=receiver.name, x=sender.host_label, gateway=loss.peers[0])
+    if loss.reason is LossReason.WRONG_SOURCE_IP and has_address_pair(measured.context.topology, sender.endpoint["port"], loss.address):
+        return phrase("trace_answer.allowed_address", a=sender.name, b=receiver.name, address=loss.address)
+    return ""
 
 
 def _inconclusive_without_probe_replies(trace: Trace, observations: Observations) -> Inconclusive:
