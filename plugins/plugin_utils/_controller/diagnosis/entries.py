@@ -157,11 +157,19 @@ def impact_of(cause: NumberedCause) -> str:
 
 
 def _name_affected(impact: ImpactEntry) -> str:
-    """Name the affected VMs if they are few, otherwise the projects that have most of them ("" if none is known)."""
-    vms, projects = impact["vms"], impact["projects"]
-    are_few_and_named = len(vms) <= _MAX_NAMED and all(vm["server_name"] for vm in vms)
-    if impact["vm_count"] == 1 or are_few_and_named:
-        return names.listing((vm["name"] for vm in vms), _MAX_NAMED)
+    """Name the affected VMs if they are few, otherwise their projects. VMs whose names are unknown are identified by their ports."""
+    vms = impact["vms"]
+    if impact["vm_count"] > _MAX_NAMED:
+        return _name_projects(impact)
+    listed = names.listing((vm["name"] for vm in vms), _MAX_NAMED)
+    if all(vm["server_name"] for vm in vms):
+        return listed
+    return t("cause.impact_port" if len(vms) == 1 else "cause.impact_ports", ports=listed)
+
+
+def _name_projects(impact: ImpactEntry) -> str:
+    """Name the projects that have most of the affected VMs, or return "" if none is known."""
+    projects = impact["projects"]
     if projects and projects[0]["vm_count"] == impact["vm_count"]:
         return t("cause.impact_one_project", project=names.project(projects[0]["id"], projects[0]["name"]))
     listed = [

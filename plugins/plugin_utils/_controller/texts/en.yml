@@ -172,6 +172,8 @@ cause:
   no_impact: no VM is affected
   no_known_impact: nothing shows that a VM has lost connectivity
   impact_unknown: which VMs it affects, if any, is not known
+  impact_port: "port {ports}"
+  impact_ports: "ports {ports}"
   impact_one_project: "all in {project}"
   impact_project: "{n} in {project}"
   impact_projects: ["{listed}, and others in {more:more project} (affected.csv)", "{listed}"]

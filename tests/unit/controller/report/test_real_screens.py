@@ -36,7 +36,8 @@ def record_named(tmp_path):
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
         ("cloud-changed-while-cluster-down", ["change port db1 last changed 30 min ago"]),
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`", "`mm-ctl --bind-port b56aac0d"]),
-        ("dead-member-under-hash", ["affects 1 VM: "]),
+        ("dead-member-under-hash", ["affects 1 VM: port "]),
+        ("stale-floating-ip-moved", ["affects 2 VMs: ports web3 and app2"]),
     ],
 )
 def test_each_phrase_is_there_once(record_named, name, phrases):

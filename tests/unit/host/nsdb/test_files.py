@@ -104,7 +104,7 @@ def test_current_and_earlier_states_equal_the_clients_snapshots(server):
 def test_no_secret_leaves_the_host_and_the_former_value_does(server):
     assert "planted" not in server.nsdb.text
     deletion = events.timeline(recorded_cloud.from_outputs([server.nsdb.output]))[0]
-    assert "64501, password true" in deletion.former
+    assert "64501, password on" in deletion.former
 
 
 def test_history_begins_when_the_snapshot_file_was_finished(server, copy):
