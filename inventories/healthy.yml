@@ -4,6 +4,8 @@ all:
   vars:
     ansible_connection: local
     midonet_replay: "{{ inventory_dir }}/../records/demo/before"
+    # Otherwise its runs would report what has become of the demo's faults.
+    midonet_record_dir: records/healthy
   children:
     compute: {hosts: {compute1: {}, gw1: {}}}
     gateway: {hosts: {gw1: {}}}

@@ -108,7 +108,7 @@ def test_nova_knows_a_new_name_and_the_compute_hosts_stand_in_for_it(cloud, ansi
     shutil.rmtree(cloud.record.path / "hosts/compute03")  # a note would name this host if the run contacted it
     with openstack({vm["project"]: "Zenobia"}, [{"id": vm["server"], "name": "Quokka-1", "tenant_id": vm["project"]}]) as stand_in:
         screen, record = cloud.locate("zenobia/quokka-1", **stand_in.environment)
-        assert 'VM "Quokka-1"' in screen and "VMs of compute03" not in screen, screen
+        assert "Zenobia/Quokka-1" in screen and "VMs of compute03" not in screen, screen
         questions = json.dumps({"questions": [{"from": "zenobia/quokka-1", "to": "dhcp"}]})
         module = ("-m", "midonet.diagnostics.reachability_info", "-a", questions)
         screen = replace(cloud, ansible=ansible).run("ansible", "zk1", *module, **stand_in.environment)

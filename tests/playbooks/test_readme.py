@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 import shutil
@@ -23,7 +24,7 @@ ANSWERS = {
     "locate": (2, "runs on gw1, but its port is bound to compute1"),
     "trace": (2, "lets tcp/22 in from 10.0.1.11"),
     "compare": (2, "db is gone effect from to services lost acme/web1, acme/web2 acme/db1, acme/db2 tcp/5432"),
-    "smoke": (0, "healthy"),
+    "smoke": (0, "report records/healthy/"),
     "bgp_info": (0, "gw1 bgp-0413b6b 198.51.100.1 64513 established"),
     "reachability_info": (0, "The internet can reach 3 of 6 VMs. service open to anyone restricted"),
     "list_checks": (0, "underlay.mtu.path"),
@@ -46,6 +47,11 @@ def test_the_sample_inventory_has_every_group_of_the_healthy_cloud() -> None:
     assert re.findall(r"(?m)^\[(\w+)\]$", README) == list(healthy["all"]["children"])
 
 
+def test_the_collection_is_installed_where_the_clone_s_configuration_does_not_apply() -> None:
+    """There, ansible-galaxy would find the linked clone and install nothing."""
+    assert re.findall(r"(?m)^(.*)ansible-galaxy collection install", README) == ["(cd releases && "]
+
+
 def test_the_picture_shows_the_first_example_and_loads_nothing() -> None:
     assert EXAMPLES[0] == terminal_picture.COMMAND
     picture = terminal_picture.draw("\x1b[31mfaults\x1b[0m")
@@ -63,6 +69,8 @@ def test_example(ansible: AnsibleRunner, name: str) -> None:
     assert words in " ".join(ended.output.split())
     if name in ("trace", "locate"):
         assert " ".join(ended.output.split()).count(words) == 1
+    if name == "troubleshoot":
+        assert json.loads((ansible.path / "records/latest/manifest.json").read_text())["replayed"]
     if name == "trace":
         assert len(ended.output.splitlines()) <= 24
     if name == "compare":

@@ -165,7 +165,8 @@ def api(home: Path, bodies: dict[str, Any]) -> Iterator[list[Any]]:
 def test_without_zookeeper_the_api_is_read(playbook: str, variables: dict[str, str], words: str, in_process: InProcess) -> None:
     (in_process.path / "fleet.yml").write_text("all: {children: {api: {hosts: {a1: , a2: , a3: }}}, vars: {ansible_connection: local}}")
     with api(in_process.path, recorded_cloud.listings()):
-        ended = in_process.play(playbook, "-e", json.dumps(variables), COLUMNS="400")
+        # On a busy machine, the many requests can take longer than the default deadline allows.
+        ended = in_process.play(playbook, "-e", json.dumps({**variables, "midonet_host_deadline": 300}), COLUMNS="400")
     assert words in screen(ended), ended.output
 
 

@@ -47,6 +47,12 @@ def test_an_old_outage_stays_ahead_of_a_smaller_new_one(tmp_path):
     assert last["verdict"]["exceeded"] and "ip link set metadata up" in screen(last)
 
 
+def test_a_replay_is_no_part_of_a_live_cloud_s_history(tmp_path):
+    live = run(tmp_path, 10, [OLD])
+    assert "earlier_causes" not in run(tmp_path, 11, [OUT_OF_DATAPATH], replayed=True)
+    assert [cause["title"] for cause in run(tmp_path, 12, [])["earlier_causes"]] == [live["causes"][0]["title"]]
+
+
 def test_a_fault_that_has_spread_is_new(tmp_path):
     run(tmp_path, 10, [OLD])
     assert ages(run(tmp_path, 11, [OLD, no_metadata("compute1")]))[0] == "new"

@@ -116,6 +116,7 @@ class Run(Criteria):
     finished: str | None = ""  # None until the run ends; empty if the manifest lacks the key
     given: dict[str, Any] = {}  # Ansible's connection options and our -e options, to be repeated in suggested commands
     judged_by: dict[str, Any] = {}  # the Criteria of the last analysis, and the "record_dir" in which it found the record
+    replayed: bool = False  # the hosts' output came from another record (midonet_replay)
     last_healthy: str = ""  # the path of the last healthy run's record
     secrets: str | None = None  # "numbered" once numbers have replaced the keyed hashes of secrets
 

@@ -37,12 +37,21 @@ class _Cloud(Struct, frozen=True):
 
     hosts: set[str]
     zones: set[str]
+    is_recording: bool
+
+    @classmethod
+    def of(cls, record: Record, zones: Collection[str]) -> _Cloud:
+        """Identify the cloud of a record that has these tunnel zones."""
+        return cls(set(record.hosts()), set(zones), record.run.replayed)
 
     def is_same_as(self, other: _Cloud) -> bool:
         """Return whether the two clouds share a tunnel zone or, if either has no known zones, a host name.
 
-        Host names are only the fallback, because different clouds may use the same ones.
+        Host names are only the fallback, because different clouds may use the same ones. A replay, such as the demo, says nothing
+        about the present state of a live cloud.
         """
+        if self.is_recording != other.is_recording:
+            return False
         if self.zones and other.zones:
             return not self.zones.isdisjoint(other.zones)
         return not self.hosts.isdisjoint(other.hosts)
@@ -56,7 +65,7 @@ class DiagnosedRun:
 
     def __init__(self, record: Record, diagnosis: Diagnosis) -> None:
         """Index a diagnosis's failures by (check ID, subject), and note which checks and hosts its run covered."""
-        self.cloud = _Cloud(set(record.hosts()), set(diagnosis.get("zones", ())))
+        self.cloud = _Cloud.of(record, diagnosis.get("zones", ()))
         self.first_seen_by_failure: dict[FindingKey, str] = {}  # when each failure's cause was first seen
         self.affected_hosts: dict[FindingKey, frozenset[str]] = {}  # not VMs, which come and go while a cause stays the same
         for cause in diagnosis["causes"]:
@@ -118,13 +127,13 @@ def _earlier_records(record: Record) -> list[Path]:
 
 def _earlier_causes(record: Record, zones: Collection[str]) -> list[EarlierCause]:
     """Return the causes that the last run on the same cloud left open, even if that run was limited or interrupted."""
-    cloud = _Cloud(set(record.hosts()), set(zones))
+    cloud = _Cloud.of(record, zones)
     for path in _earlier_records(record):
         with contextlib.suppress(*_DAMAGED_RECORD_ERRORS):  # _find_previous_run() reports damaged records
             earlier = Record.open(path)
             if earlier.run.playbook.has_history and "diagnosis.json" in earlier.files.names():
                 diagnosis = earlier.read_json("diagnosis.json")
-                if cloud.is_same_as(_Cloud(set(earlier.hosts()), set(diagnosis.get("zones", ())))):
+                if cloud.is_same_as(_Cloud.of(earlier, diagnosis.get("zones", ()))):
                     return open_causes(diagnosis, earlier.hosts())
     return []
 

@@ -106,6 +106,7 @@ def _manifest(invocation: Invocation) -> dict[str, Any]:
         "started": now(),
         "finished": None,
         "given": invocation.given,
+        "replayed": invocation.is_replay,
         "question": options.question_variables(playbook),
         "options": {**structs.asdict(criteria.options), "host_deadline": options.host_deadline},
         "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
