@@ -745,6 +745,13 @@ def _selection_gaps(index: _FindingIndex, inputs: DiagnosisInput) -> Iterator[No
             yield verdict.gap("not_applicable", pattern=pattern)
 
 
+def _needs_all_checks(causes: Sequence[CauseEntry], inputs: DiagnosisInput) -> bool:
+    """Return whether a playbook ran only selected checks, and found no cause or an uncertain one."""
+    if not inputs.run.options.checks or inputs.run.playbook.is_role:
+        return False
+    return not causes or any(cause["certainty"] == "possible" for cause in causes)
+
+
 def _next_steps(
     tool_failed: bool, causes: Sequence[CauseEntry], functions: Sequence[FunctionStatus], unresponsive: set[str], inputs: DiagnosisInput
 ) -> list[NextStep]:
@@ -756,8 +763,7 @@ def _next_steps(
     steps: list[NextStep] = []
     if tool_failed:
         steps.append({"why": t("next.bug"), "do": t("next.bug_do")})
-    has_only_certain_causes = bool(causes) and all(cause["certainty"] != "possible" for cause in causes)
-    if inputs.run.options.checks and not inputs.run.playbook.is_role and not has_only_certain_causes:
+    if _needs_all_checks(causes, inputs):
         steps.append({"why": t("next.all_checks"), "do": rerun(inputs.connection_options, inputs.playbook_options, minutes=0)})
     if causes and not inputs.run.playbook.is_role:
         steps.append({"why": t("next.after_fix"), "do": _command_after_fix(causes, inputs)})

@@ -170,9 +170,7 @@ class DiagramBuilder:
         for name in (*self._cause["group"].split(), *shared):
             if name in shared:
                 return [shared[name]]
-        senders = sorted({path.subject.host for path in paths}, key=natural)
-        are_separate = len(senders) <= _MAX_ITEMS and not any(path.target in senders for path in paths)
-        return [{sender} for sender in senders] if are_separate else [set(senders)]
+        return _sender_sites(paths)
 
     def _site(self, members: set[str], paths: Sequence[_Failure]) -> Site:
         """Build a site with its links. An end of a failed path is not at fault itself, unless the cause singles it out."""
@@ -310,6 +308,13 @@ def _failures_of(cause: NumberedCause, details: CheckDetails) -> Iterator[_Failu
         state: State = "fault" if position < len(cause["findings"]) else "effect"
         caption = details[check].caption if finding["status"] == "fail" else ""  # it would overstate a warning
         yield _Failure(subject_of(finding), check.partition(".")[0], caption or details.label(check), state)
+
+
+def _sender_sites(paths: Sequence[_Failure]) -> list[set[str]]:
+    """Return a site for each sender, or one for all if they are many or send to each other."""
+    senders = sorted({path.subject.host for path in paths}, key=natural)
+    are_separate = len(senders) <= _MAX_ITEMS and not any(path.target in senders for path in paths)
+    return [{sender} for sender in senders] if are_separate else [set(senders)]
 
 
 def _direction(site: Collection[str], paths: Iterable[_Failure]) -> Direction:

@@ -110,28 +110,36 @@ def _unloadable_devices(topology: Topology) -> dict[str, str]:
 def _members(topology: Topology, matrix: Matrix, endpoints: Sequence[_Endpoint]) -> list[_Member]:
     """List the internet and then every VM, those of the largest project first."""
     senders = {vm["port"] for vm in matrix["vms"]}
-    in_matrix = senders | {destination["id"] for destination in matrix["destinations"] if destination["kind"] == "vm"}
     unknown_sources = {name for entry in matrix["not_simulated"] for name in entry["sources"]}
     unknown_ports = {vm["port"] for vm in matrix["vms"] if vm["name"] in unknown_sources}
     # An object that could not be read might let anything pass.
     has_gaps = any(gaps(topology)) or any(topology.all_broken())
-    vm_ports = (endpoint for endpoint in endpoints if endpoint["vm_id"] or endpoint["id"] in in_matrix)
-    vms = [
-        _Member(
-            name=ports[0]["name"],
-            project=ports[0]["project"] or "",
-            ports=[port["id"] for port in ports],
-            is_simulated=all(port["id"] in senders for port in ports),
-            has_unknown=has_gaps or any(port["id"] in unknown_ports for port in ports),
+    vms = []
+    for ports in _ports_of_each_vm(matrix, endpoints):
+        port_ids = [port["id"] for port in ports]
+        vms.append(
+            _Member(
+                name=ports[0]["name"],
+                project=ports[0]["project"] or "",
+                ports=port_ids,
+                is_simulated=senders.issuperset(port_ids),
+                has_unknown=has_gaps or not unknown_ports.isdisjoint(port_ids),
+            )
         )
-        for ports in group_by(vm_ports, lambda port: port["vm_id"] or port["id"]).values()
-    ]
     sizes = Counter(vm["project"] for vm in vms)
     vms.sort(key=lambda vm: (-sizes[vm["project"]], vm["project"], natural(vm["name"])))
     internet = _Member(
         name="", project="", ports=[OUTSIDE], is_simulated=bool(topology.uplinks), has_unknown=has_gaps or EXTERNAL_HOSTS in unknown_sources
     )
     return [internet, *vms]
+
+
+def _ports_of_each_vm(matrix: Matrix, endpoints: Sequence[_Endpoint]) -> Iterable[list[_Endpoint]]:
+    """Group the VMs' ports by VM. A port in the matrix whose owner is unknown counts as a VM of its own."""
+    in_matrix = {vm["port"] for vm in matrix["vms"]}
+    in_matrix.update(destination["id"] for destination in matrix["destinations"] if destination["kind"] == "vm")
+    vm_ports = (endpoint for endpoint in endpoints if endpoint["vm_id"] or endpoint["id"] in in_matrix)
+    return group_by(vm_ports, lambda port: port["vm_id"] or port["id"]).values()
 
 
 def _destinations(matrix: Mapping[str, Any]) -> list[dict[str, Any]]:

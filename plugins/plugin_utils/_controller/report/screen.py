@@ -314,7 +314,7 @@ class _Screen(TerminalPage):
 
         Findings that repeat the title's message, perhaps with other names in it, share a line that shows just where they were found.
         """
-        patterns_in_title = {_message_pattern(root) for root in cause["findings"] if _has_message(cause, root["message"])}
+        patterns_in_title = _patterns_in_title(cause)
         repeating = [root for root in cause["findings"] if _message_pattern(root) in patterns_in_title]
         others = [root for root in cause["findings"] if _message_pattern(root) not in patterns_in_title]
         lines = []
@@ -471,6 +471,11 @@ def _places(subjects: Sequence[SubjectEntry]) -> str:
     if len(host_names) == 1 and len(subjects) > 1:
         return f"{hosts(host_names)} {hosts(subject['name'] for subject in subjects)}".strip()
     return hosts(subject["host"] or subject["name"] for subject in subjects)
+
+
+def _patterns_in_title(cause: NumberedCause) -> set[str]:
+    """Return the messages that a cause's title and details already give, without their names."""
+    return {_message_pattern(root) for root in cause["findings"] if _has_message(cause, root["message"])}
 
 
 def _has_message(cause: NumberedCause, message: str) -> bool:

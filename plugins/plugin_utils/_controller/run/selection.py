@@ -40,12 +40,7 @@ def selected_checks(invocation: Invocation, criteria: Criteria) -> list[Check]:
         return in_layers
     selected = [check for check in in_layers if check.matches(*patterns)]
     for pattern in patterns:
-        owners = sorted({role_of(check) for check in known if check.matches(pattern)})
-        if not owners:
-            raise UserError(t("selection.no_match", pattern=pattern, similar=", ".join(_suggestions(pattern, known))))
-        is_left_to_other_role = invocation.playbook.is_role and bool(selected)
-        if not is_left_to_other_role and not any(check.matches(pattern) for check in selected):
-            raise UserError(t("selection.other_layer", pattern=pattern, layers=listed(owners)))
+        _validate_pattern(invocation, pattern, known, selected)
     if invocation.tests_connectivity and not any(check.role == "connectivity" for check in selected):
         raise UserError(t("selection.no_test"))
     return selected
@@ -55,6 +50,16 @@ def validate(invocation: Invocation, criteria: Criteria) -> None:
     """Raise UserError if midonet_checks is set and selected_checks() rejects it."""
     if criteria.options.checks:
         selected_checks(invocation, criteria)
+
+
+def _validate_pattern(invocation: Invocation, pattern: str, known: Sequence[Check], selected: Sequence[Check]) -> None:
+    """Raise UserError if a pattern matches no check at all, or only checks of layers that the run leaves out."""
+    owners = sorted({role_of(check) for check in known if check.matches(pattern)})
+    if not owners:
+        raise UserError(t("selection.no_match", pattern=pattern, similar=", ".join(_suggestions(pattern, known))))
+    is_left_to_other_role = invocation.playbook.is_role and bool(selected)
+    if not is_left_to_other_role and not any(check.matches(pattern) for check in selected):
+        raise UserError(t("selection.other_layer", pattern=pattern, layers=listed(owners)))
 
 
 def _suggestions(pattern: str, known: Sequence[Check]) -> list[str]:
