@@ -52,10 +52,7 @@ class RealRecord:
 
     def unpack(self, directory: Path) -> Path:
         """Extract the record into a directory, and return its path."""
-        with tarfile.open(self.archive) as archive:
-            archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-            archive.extractall(directory)
-            return directory / Path(archive.getnames()[0]).parts[0]
+        return directory / Path(extract_recording(self.archive, directory)[0]).parts[0]
 
     def arguments(self, record: Path) -> list[str]:
         """Return the ansible-playbook arguments that analyse the unpacked record."""
@@ -69,6 +66,14 @@ def real_records() -> dict[str, RealRecord]:
         for name, entry in yaml.safe_load(truths.read_text("utf-8")).items():
             records[name] = RealRecord(truths.with_name(f"{name}.tar.xz"), **entry)
     return records
+
+
+def extract_recording(path: Path, directory: Path) -> list[str]:
+    """Extract one of this repository's own archives into a directory, and return the names of its members."""
+    with tarfile.open(path) as archive:
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python 3.11.2 has no filters
+        archive.extractall(directory)
+        return archive.getnames()
 
 
 def unpack_demo(directory: Path) -> None:

@@ -14,7 +14,6 @@ import re
 import shutil
 import signal
 import subprocess
-import tarfile
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -32,7 +31,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import CONFIRMATION_DIR, Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from parser_cases import FUNCTIONS
-from real_records import real_records
+from real_records import extract_recording, real_records
 from simulator import generate, inject, layout, nsdb_edits, simulate, write
 
 HERE = Path(__file__).parent
@@ -83,8 +82,7 @@ class Fleets:
         """Return the path of a base record, and its faulty hosts."""
         path, roots = self.directory / f"{base}-{generation}", []
         if base == "healthy":
-            with tarfile.open(HERE / "healthy-fleet.tar.xz") as archive:
-                archive.extractall(path, filter="data")
+            extract_recording(HERE / "healthy-fleet.tar.xz", path)
         elif base in real_records():
             path = real_records()[base].unpack(path)
         else:

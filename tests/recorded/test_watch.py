@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import re
 import shutil
-import tarfile
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, previous_causes
+from real_records import extract_recording
 
 RECORDS = Path(__file__).parent / "watch"
 
@@ -19,8 +19,7 @@ RECORDS = Path(__file__).parent / "watch"
 def records(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Record]:
     directory = tmp_path_factory.mktemp("watch")
     for path in RECORDS.glob("*.tar.xz"):
-        with tarfile.open(path) as archive:
-            archive.extractall(directory, filter="data")
+        extract_recording(path, directory)
     return {path.name: Record.open(path) for path in directory.iterdir()}
 
 

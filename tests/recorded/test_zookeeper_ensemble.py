@@ -6,19 +6,18 @@ from __future__ import annotations
 
 import json
 import shutil
-import tarfile
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.zookeeper import purge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
+from real_records import extract_recording
 
 
 def diagnose(name: str, directory: Path, without: tuple[str, ...] = ()) -> tuple[set[str], str]:
     """Return the causes as check@host, and the whole diagnosis as text."""
-    with tarfile.open(Path(__file__).with_name("zookeeper-3.10") / "records.tar.xz") as archive:
-        archive.extractall(directory, filter="data")
+    extract_recording(Path(__file__).with_name("zookeeper-3.10") / "records.tar.xz", directory)
     record = directory / name
     manifest = json.loads((record / "manifest.json").read_text())
     for host in without:

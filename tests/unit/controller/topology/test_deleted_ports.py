@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import json
-import tarfile
 from pathlib import Path
 
 import pytest
@@ -17,14 +16,14 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.audit import Kind, Problem
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change, Topology
+from real_records import extract_recording
 from recorded_cloud import Listings, rules, topology_of, uuid
 
 WEB = uuid("sg:web")  # db1 admits its members on tcp/5432
 
 
 def nova_record(name: str, folder: Path) -> Record:
-    with tarfile.open(recorded_cloud.RECORDED.parent / f"nova/records/nova-{name}.tar.xz") as archive:
-        archive.extractall(folder / name, filter="data")
+    extract_recording(recorded_cloud.RECORDED.parent / f"nova/records/nova-{name}.tar.xz", folder / name)
     return Record.open(next((folder / name).iterdir()))
 
 

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import subprocess
-import tarfile
 
 import printed_commands
 import pytest
@@ -26,6 +25,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.tr
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.conclude.result import render_result
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.endpoints.resolve import resolve_vm
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.trace.observe.tool_results import read_tool_results
+from real_records import extract_recording
 from simulator import generate
 from simulator.printers import nsdb, rest
 from simulator.topology import api
@@ -44,8 +44,7 @@ def record_fixture(tmp_path_factory):
 
     def opened(name):
         if not (root / name).exists():
-            with tarfile.open(recorded_cloud.RECORDED.parent / f"gateways/records/ha-{name}.tar.xz") as archive:
-                archive.extractall(root / name, filter="data")
+            extract_recording(recorded_cloud.RECORDED.parent / f"gateways/records/ha-{name}.tar.xz", root / name)
         return Record.open(next((root / name).rglob("hosts")).parent)
 
     return opened

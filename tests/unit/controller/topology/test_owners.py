@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import tarfile
 from copy import deepcopy
 
 import pytest
@@ -15,12 +14,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import admin_state
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Change
+from real_records import extract_recording
 from topology_sketch import built
 
 
 def real_record(name, tmp_path) -> Record:
-    with tarfile.open(real_fixes.FOLDER.parent / f"whole-cloud/records/cloud-{name}.tar.xz") as archive:
-        archive.extractall(tmp_path, filter="data")
+    extract_recording(real_fixes.FOLDER.parent / f"whole-cloud/records/cloud-{name}.tar.xz", tmp_path)
     return Record.open(next(tmp_path.rglob("hosts")).parent)
 
 

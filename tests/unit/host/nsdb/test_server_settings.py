@@ -7,7 +7,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import tarfile
 import time
 from pathlib import Path
 
@@ -18,6 +17,7 @@ import recorded_nsdb
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
 from nsdb_from_files import Member, read, read_copy
+from real_records import extract_recording
 
 RECORDED = recorded_cloud.RECORDED.parent / "zookeeper-3.10"
 LAST_ZXID = 0x200000070
@@ -35,8 +35,7 @@ def server(monkeypatch):
 
 
 def unpack(directory: Path, server: recorded_nsdb.Server, my_id: int = 1, setting: str = "") -> Member:
-    with tarfile.open(RECORDED / "files.tar.xz") as archive:
-        archive.extractall(directory, filter="data")
+    extract_recording(RECORDED / "files.tar.xz", directory)
     (directory / "data/myid").write_text(f"{my_id}\n")
     with (directory / "zoo.cfg").open("a") as config:
         config.write(f"dataDir={directory}/data\ndataLogDir={directory}/txlog\n{setting}\n")

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import lzma
 import os
-import tarfile
 from collections import Counter
 from functools import cache
 from random import Random
@@ -43,6 +42,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
     round_trips,
 )
 from msgspec.structs import fields
+from real_records import extract_recording
 
 from ..traceroute.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
@@ -171,8 +171,7 @@ def test_random_rules_have_every_condition():
 
 
 def whole_cloud(name, folder):
-    with tarfile.open(WHOLE_CLOUD / f"records/cloud-{name}.tar.xz") as archive:
-        archive.extractall(folder, filter="data")
+    extract_recording(WHOLE_CLOUD / f"records/cloud-{name}.tar.xz", folder)
     return host_facts.topology_of(Record.open(next(folder.rglob("hosts")).parent))
 
 
