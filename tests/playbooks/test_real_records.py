@@ -11,6 +11,7 @@ import printed_commands
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import nova_lookup
 from real_records import RealRecord, real_records
 
 from .in_process import InProcess
@@ -39,6 +40,14 @@ def verbose_texts(record: Path) -> tuple[str, str]:
 
 def case_of(name: str, real: RealRecord) -> object:
     return pytest.param(real, id=name, marks=pytest.mark.xfail(bool(real.known_wrong), reason=real.known_wrong, strict=True))
+
+
+def write_replay_inventory(record: Path, in_process: InProcess) -> None:
+    inventory: dict = {"all": {"vars": {"ansible_connection": "local", "midonet_replay": str(record)}}}
+    for host, planned in Record.open(record).run.hosts.items():
+        for group in planned.groups:
+            inventory.setdefault(group, {"hosts": {}})["hosts"][host] = {}
+    (in_process.path / "fleet.yml").write_text(json.dumps(inventory))
 
 
 def assert_truth(real: RealRecord, record: Path, ended: RunResult) -> None:
@@ -90,11 +99,7 @@ def test_novas_response_hides_no_fault_in_a_replay(name: str, in_process: InProc
     record = RECORDS[name].unpack(in_process.path)
     analysed = in_process.read_record("analyse", {"midonet_record": str(record)})
     causes = [cause["title"] for cause in in_process.result["causes"]]
-    inventory: dict = {"all": {"vars": {"ansible_connection": "local", "midonet_replay": str(record)}}}
-    for host, planned in Record.open(record).run.hosts.items():
-        for group in planned.groups:
-            inventory.setdefault(group, {"hosts": {}})["hosts"][host] = {}
-    (in_process.path / "fleet.yml").write_text(json.dumps(inventory))
+    write_replay_inventory(record, in_process)
     assert in_process.play("troubleshoot", "--become").code == analysed.code
     assert [cause["title"] for cause in in_process.result["causes"]] == causes
 
@@ -142,3 +147,15 @@ def test_no_repair_is_made_from_a_record(ansible: AnsibleRunner) -> None:
     ended = ansible.play("repair", "-e", "midonet_repair=addresses", "-e", "midonet_object=all")
     assert ended.code == 4
     assert "needs the real hosts" in ended.output
+
+
+@pytest.mark.parametrize("name", ["nova-ticket-migrating", "nova-ticket-error"])
+def test_a_replayed_locate_has_novas_recorded_response(name: str, in_process: InProcess, monkeypatch: pytest.MonkeyPatch) -> None:
+    live_queries = []
+    monkeypatch.setattr(nova_lookup, "fetch_vm_states", lambda *arguments: live_queries.append(arguments))
+    real = RECORDS[name]
+    record = real.unpack(in_process.path)
+    write_replay_inventory(record, in_process)
+    [vm_id] = Record.open(record).run.lookup.states
+    assert_truth(real, record, in_process.play("locate", "--become", "-e", f"midonet_vm={vm_id}"))
+    assert live_queries == []

@@ -72,14 +72,15 @@ class TopologyReader:
         """Copy the host's Neutron listing, and any snapshot read without a quorum, from the replayed record into the new one.
 
         If the replayed record has no confirmation rounds, there is no later snapshot to replay, so this one is marked as final. A
-        confirmation round also gets the recorded states of VMs in Nova.
+        confirmation round, a locate and a trace, which would query Nova, get the recorded states of VMs in Nova.
         """
         record = self._record
         progress.is_replayed = True
         replayed = open_for_reading(host.options.replay)
         progress.is_final = not replayed.confirmation_rounds()
         is_confirmation_round = record.path.parent.name == CONFIRMATION_DIR
-        if is_confirmation_round and replayed.run.lookup.states:
+        would_query_nova = is_confirmation_round or bool(record.run.playbook.vm_options)
+        if would_query_nova and replayed.run.lookup.states:
             lookup = record.run.lookup
             lookup.states = replayed.run.lookup.states
             record.update_manifest({"lookup": lookup})

@@ -82,7 +82,8 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     topology_readers.Progress(wants_neutron=topology_readers.wants_neutron(record), part=partial_read_ids, ensemble=ensemble).save(
         round_record
     )
-    nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
+    if not topology_readers.Progress.of(record).is_replayed:  # a replay gets the recorded states with the topology
+        nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.invocation.cloud, run.note)
     round_2_params = pipeline.plan(record).params if record.run.slices else {}
 
     title = f"Confirmation round {number}"

@@ -115,9 +115,8 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
     Raises:
         UserError: The topology was not read, or an endpoint is unknown or unsuitable.
     """
+    _load_vm_states(run)
     record, options = run.record, run.options
-    if not topology_readers.Progress.of(record).is_final:
-        nova_lookup.fetch_vm_states(record, _named_vm_ids(_require_topology(record), _endpoint_names(run)), run.invocation.cloud, run.note)
     endpoints, _choices, _history_window = _resolve(run)
     hosts_by_id = _hosts_by_id(record)
     unplugged_vms = {port["server"] for port in endpoints if port["active"] is False or not port["host_id"]}
@@ -133,6 +132,16 @@ def choose_hosts(run: RunState) -> Iterator[Step]:
             job = run.tools.setdefault(task.host, Round(_ROUND_OF_TOOLS, {"tool_run": f"r{secrets.token_hex(6)}"}))
             job.tools.append(task.command)
             job.params.update(task.params)
+
+
+def _load_vm_states(run: RunState) -> None:
+    """Query Nova for the states of the named VMs. A replay uses the recorded states, because Nova knows only the present."""
+    record = run.record
+    if topology_readers.Progress.of(record).is_replayed:
+        run.open(Record.open(record.path))  # the worker that replayed the topology has added them to the manifest
+        return
+    vm_ids = _named_vm_ids(_require_topology(record), _endpoint_names(run))
+    nova_lookup.fetch_vm_states(record, vm_ids, run.invocation.cloud, run.note)
 
 
 def _search_unplugged(record: Record, uuid: str, hosts_by_id: Mapping[str, str | None]) -> Iterator[Step]:
