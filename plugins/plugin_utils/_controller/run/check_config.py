@@ -175,6 +175,15 @@ def roles_of(record: Record) -> list[str]:
     return [role for role in requested if role in roles()] or list(roles())
 
 
+def checks_left_out(record: Record, check_config: CheckConfig) -> dict[str, str]:
+    """Return the checks that a partial run does not evaluate, as {check ID: role}.
+
+    A run is partial with midonet_checks, midonet_layers or tags, and if a role is used alone.
+    """
+    evaluated = {check.id for check in check_config.checks_of(*roles_of(record))}
+    return {check.id: role_of(check) for check in check_config.checks if check.id not in evaluated}
+
+
 def unneeded_commands(record: Record) -> set[str]:
     """Return the IDs of the commands that can be skipped because the run is limited to certain layers (roles).
 

@@ -23,7 +23,7 @@ from ..record.findings import CheckResults, LatestState
 from ..record.playbooks import RESTRICTED_OPTIONS
 from ..record.record import ERROR_LOG, Record
 from ..topology.model import group_by
-from .check_config import CheckConfig, collection_checks, unneeded_commands
+from .check_config import CheckConfig, checks_left_out, collection_checks, unneeded_commands
 from .facts import HostOverview
 from .firewall_diff import with_firewall_differences
 from .selection import with_unselected_suspect
@@ -171,8 +171,8 @@ def gather_input(record: Record, check_config: CheckConfig, by_role: Mapping[str
         errors.append(f"comparing hosts: {crash_text(error)}")
 
     run = record.run
-    if run.options.checks:
-        root_causes = tuple(with_unselected_suspect(cause, check_config.edges, results.assertion_by_check) for cause in root_causes)
+    if left_out := checks_left_out(record, check_config):
+        root_causes = tuple(with_unselected_suspect(cause, check_config.edges, left_out) for cause in root_causes)
     suppression = _build_suppression(record, check_config, overview, results)
     unneeded = unneeded_commands(record)
     login, options = format_run_options(command_line(record), collection_checks()[-1].thresholds)

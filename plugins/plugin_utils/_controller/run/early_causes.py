@@ -19,11 +19,12 @@ from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
 from .cache_keys import findings_key
-from .check_config import CheckConfig, roles_of, without_cloud_simulation
+from .check_config import CheckConfig, checks_left_out, roles_of, without_cloud_simulation
 from .check_results import findings_of
 from .confirmation.rounds import Confirmation
 from .diagnosis_input import gather_input, with_suppression
 from .facts import LoadedFacts
+from .selection import with_unselected_suspect
 
 _MAX_AT_ONCE = 5
 
@@ -63,7 +64,10 @@ class EarlyCauses:
             may_be_suppressed = any(map(check_config.may_suppress, cause.findings))
             return not may_be_suppressed and cause.certainty == "direct evidence" and cause.findings[0].check in conclusive
 
-        self._show_new_causes(filter(is_certain, causes.find(findings, check_config.edges, {}).causes), vms={})
+        left_out = checks_left_out(self._record, check_config)
+        found = causes.find(findings, check_config.edges, {}).causes
+        qualified = (with_unselected_suspect(cause, check_config.edges, left_out) for cause in found)
+        self._show_new_causes(filter(is_certain, qualified), vms={})
 
     def show_confirmed(self, confirmation: Confirmation, check_config: CheckConfig) -> None:
         """Print the causes whose findings need no further confirmation, and that no pending check is likely to explain.

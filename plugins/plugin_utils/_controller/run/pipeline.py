@@ -84,7 +84,7 @@ def plan(record: Record, servers: Record | None = None, say: Callable[[str], Non
         params = fleet.plan_whole(facts.hosts, facts.topology, record.run.fleet_probes)
         if record.run.watch_s:
             watch_params = fleet.plan_watch(facts.hosts, facts.topology)
-        if say and record.run.playbook.shows_early_causes and not record.run.options.checks:  # an unselected check might explain them
+        if say and record.run.playbook.shows_early_causes:
             EarlyCauses(record, say).show_conclusive(facts, CheckConfig.of(record))
     return Plan(params, watch_params)
 

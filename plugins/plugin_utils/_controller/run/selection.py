@@ -8,7 +8,7 @@ The selection narrows the layers' checks, and not what is collected, so a later 
 from __future__ import annotations
 
 import difflib
-from collections.abc import Collection, Sequence
+from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from msgspec.structs import replace
@@ -21,6 +21,7 @@ from ..texts import t
 from ..texts.plain import listed
 from .check_config import role_of, roles, with_stored_checks
 from .errors import UserError
+from .layers import LAYERS
 from .state import Invocation
 
 _MAX_SUGGESTIONS = 3
@@ -73,16 +74,18 @@ def _suggestions(pattern: str, known: Sequence[Check]) -> list[str]:
     return difflib.get_close_matches(pattern.lower(), [*check_ids, *layer_patterns], n=_MAX_SUGGESTIONS)
 
 
-def with_unselected_suspect(cause: Cause, edges: causes.Edges, evaluated: Collection[str]) -> Cause:
-    """Mark a cause as only possible if a check that was not `evaluated` could have explained it.
+def with_unselected_suspect(cause: Cause, edges: causes.Edges, left_out: Mapping[str, str]) -> Cause:
+    """Mark a cause as only possible if one of the checks in `left_out`, {check ID: role}, could have explained it.
 
     Dozens of checks may qualify, and nothing favours any of them, so a single suspect without a check ID stands for all.
     """
     root_checks = {root.check for root in cause.findings}
     explainers = {explainer for check in root_checks for explainer in causes.possible_explainers(edges, check)}
-    unselected = sorted(explainers.difference(evaluated))
+    unselected = sorted(explainers.intersection(left_out))
     if not unselected:
         return cause
-    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=t("selection.suspect", n=len(unselected)))
+    layers = sorted({left_out[check] for check in unselected} & set(LAYERS), key=LAYERS.index)
+    reason = t("selection.suspect", n=len(unselected), layers=", ".join(layers))
+    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=reason)
     suspect = PossibleCause(finding, t("selection.because", checks=listed(unselected)))
     return replace(cause, certainty="possible", suspects=(*cause.suspects, suspect))

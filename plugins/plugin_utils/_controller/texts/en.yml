@@ -1298,7 +1298,9 @@ selection:
     - "No fault found by {n:selected check}."
   line_healthy: "no fault found; {scope}"
   without_result: "no result from {checks}"
-  suspect: "may be a symptom: this partial run leaves out {n:check} that could explain it"
+  suspect:
+    - "may be a symptom: this partial run leaves out {n:check} that could explain it ({layers})"
+    - "may be a symptom: this partial run leaves out {n:check} that could explain it"
   because: "The results of {checks} could explain it."
   no_match:
     - "midonet_checks: no check matches {pattern} (did you mean {similar}?). The playbook midonet.diagnostics.list_checks lists them."

@@ -26,7 +26,7 @@ AWKS = [words for words in (["mawk"], ["gawk"], ["gawk", "--posix"], ["busybox",
 
 # A fake mm-dpctl that prints the contents of $DATA and logs its arguments.
 TOOL = """#!/bin/sh
-echo "$(ps -o ni= -p $$ 2>/dev/null) $*" >>"$DATA/calls"
+echo "$(nice) $*" >>"$DATA/calls"
 case " $* " in
 *" --timeout 5 "*show*) cat "$DATA/show" ;;
 *dump*) cat "$DATA/dump" ;;
