@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+import secrets
 import shutil
 from copy import deepcopy
 from dataclasses import replace
@@ -90,7 +91,7 @@ def collect(root, files, awk="awk"):
     shell = re.sub(r"find_service .*", f"service_root={root}", COMMAND.commands["any"])
     shell = re.sub(r"/proc/|/sys/", rf"{root}\g<0>", shell).replace("| awk ", f"| {awk} ")
     command = replace(COMMAND, commands={"any": f"ps() {{ cat {root}/ps; }}\nlibvirtd() {{ cat {root}/version; }}\n{shell}"})
-    nonce = "ab" * 16
+    nonce = secrets.token_hex(16)
     (output,) = stream.decode(on_host.run(script.compile_script([command], nonce, 60), 60), nonce, [command]).outputs
     assert (output.exit_code, output.stderr) == (0, "")
     return output

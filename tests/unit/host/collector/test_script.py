@@ -20,6 +20,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import load_commands
 from support import REAL_PRIORITIES, SHELLS, Run, available_shells, make_command, processes_with
 
+# A collector kills the stray processes that carry its nonce, so tests that run in parallel must not share one.
+NONCE = os.urandom(16).hex()
 ROOT = Path(__file__).resolve().parents[4]
 
 pytestmark = pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="the collector is for Linux")
@@ -469,12 +471,12 @@ def test_the_argument_form(shell, tmp_path):
     """The script is passed as plain text, and its output survives a terminal even with a minimal PATH."""
     every = 'i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done; echo e >&2'
     commands = [make_command("quotes", "echo 'it'\"'\"'s ~ \\midolman' `echo \"$((1 + 1))\"`"), make_command("every", every)]
-    command = f"echo motd; {script.compile_argument(commands, 'ab' * 16, 30)}; echo logout"
+    command = f"echo motd; {script.compile_argument(commands, NONCE, 30)}; echo logout"
     assert "while [ \\$i -lt 256 ]" in command and "base64" not in command and "eval" not in command.partition("umask")[0]
     program, *options = SHELLS[shell]
     for path in (os.environ["PATH"], tools(tmp_path, *NEEDED)):
         said = run_on_terminal([shutil.which(program) or program, *options, "-c", command], env={"PATH": path})
-        answer = decode(said, "ab" * 16, commands)
+        answer = decode(said, NONCE, commands)
         assert answer.complete and answer.outputs[0].stdout == "it's ~ \\midolman 2\n"
         assert answer.outputs[1].stdout.encode("utf-8", "surrogateescape") == bytes(range(256)) and answer.outputs[1].stderr == "e\n"
 
@@ -485,9 +487,9 @@ def test_no_java_without_memory(tmp_path):
     old, new = "MemFree: 9000 kB\nBuffers: 1000 kB\nCached: 40000 kB\n", "MemFree: 9 kB\nMemAvailable: 400000 kB\n"
     for text, told in ((old, "only 50 MB"), (new, ""), ("", "")):
         (tmp_path / "meminfo").write_text(text)
-        source = script.compile_script(commands, "ab" * 16, 30).replace("/proc/meminfo", str(tmp_path / "meminfo"))
+        source = script.compile_script(commands, NONCE, 30).replace("/proc/meminfo", str(tmp_path / "meminfo"))
         done = subprocess.run(["dash", "-s"], input=source.encode(), capture_output=True, check=True)
-        first, second = decode(done.stdout, "ab" * 16, commands).outputs
+        first, second = decode(done.stdout, NONCE, commands).outputs
         assert second.stdout == "next\n" and (first.state == "not_run") == bool(told) and told in first.reason
 
 
@@ -505,7 +507,7 @@ def test_all_commands_of_the_roles_fit_into_arguments():
     groups = script.split(commands, params)
     assert sorted(position for group in groups for position in group) == list(range(len(commands)))
     for group in groups:
-        command = script.compile_argument([commands[i] for i in group], "ab" * 16, 30, params, numbers=group)
+        command = script.compile_argument([commands[i] for i in group], NONCE, 30, params, numbers=group)
         assert len(command.encode()) <= script.ARGUMENT_LIMIT * (2 if len(group) == 1 else 1)
     # The commands of the connectivity test are sent one at a time anyway.
     assert len(script.split([command for command in commands if command.role != "connectivity"], params)) <= 12
@@ -535,7 +537,7 @@ def test_generations():
 )
 def test_parameters_that_are_no_words_are_refused(value):
     with pytest.raises(script.ScriptError):
-        script.compile_script([make_command("x", "echo $server", needs=("server",))], "ab" * 16, 30, {"server": value})
+        script.compile_script([make_command("x", "echo $server", needs=("server",))], NONCE, 30, {"server": value})
 
 
 def test_parameters_arrive(shell):
@@ -549,15 +551,15 @@ def test_nonsense_is_refused():
     with pytest.raises(script.ScriptError):
         script.compile_script([], "not hex", 30)
     with pytest.raises(script.ScriptError):
-        script.compile_script([make_command("x", "echo", scrub=("nothing",))], "ab" * 16, 30)
+        script.compile_script([make_command("x", "echo", scrub=("nothing",))], NONCE, 30)
     with pytest.raises(script.ScriptError):
-        script.compile_script([make_command("x", "echo", needs=("nothing",))], "ab" * 16, 30)
+        script.compile_script([make_command("x", "echo", needs=("nothing",))], NONCE, 30)
 
 
 def test_half_a_script_does_nothing(shell, tmp_path):
     """A connection that breaks while the script is sent must not run half of it."""
     canary = tmp_path / "canary"
-    text = script.compile_script([make_command("x", f"touch {canary}")], "ab" * 16, 30)
+    text = script.compile_script([make_command("x", f"touch {canary}")], NONCE, 30)
     for share in (0.3, 0.6, 0.9, 0.99):
         half = text[: int(len(text) * share)]
         subprocess.run([*SHELLS[shell], "-s"], input=half.encode(), capture_output=True, check=False)
@@ -565,7 +567,7 @@ def test_half_a_script_does_nothing(shell, tmp_path):
 
 
 def test_a_reader_that_goes_away_ends_everything(shell):
-    nonce = "cd" * 16
+    nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
     text = script.compile_script(
         [make_command("hang", "sleep 341", timeout_s=2), make_command("b", "sleep 342", timeout_s=2, lane="slow")], nonce, 30

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import ast
 import base64
+import secrets
 import subprocess
 import zlib
 from collections import Counter
@@ -29,7 +30,7 @@ def block(*entries: str) -> str:
 
 def test_a_large_cloud_gets_more_time_and_a_higher_cap(monkeypatch):
     def call(commands, deadline_s):
-        nonce = "ab" * 16
+        nonce = secrets.token_hex(16)
         ended = subprocess.run(script.compile_argument(commands, nonce, deadline_s), shell=True, capture_output=True, check=True)
         return stream.decode(ended.stdout, nonce, commands)
 
