@@ -234,7 +234,8 @@ def test_a_role_alone(ansible):
     findings = json.loads((ansible.path / "findings.json").read_text())
     assert {finding["host"] for finding in findings} == {"zk2", ""}
     assert any(finding["status"] == "fail" for finding in findings)
-    assert re.search(r"^ 1  zk2: .*/var/lib/zookeeper.*\n(.*\n)*    fix +Free space on", ended.output, re.MULTILINE), ended.output
+    assert re.search(r"(?ms)^ 1  possible cause: zk2: [^\n]*/var/lib/zookeeper.*\n    fix +Free space on", ended.output), ended.output
+    assert "could explain it (underlay)" in ended.output
     ended = ansible.run("ansible-playbook", "-i", "web.yml", "role.yml", "-e", "zookeeper_fail_on=fail")
     assert ended.code == 2, ended.output
     assert "; fix: " in ended.output
