@@ -201,3 +201,16 @@ def test_a_vm_without_an_egress_rule_still_has_its_replies_checked(in_process):
 def test_one_port_with_a_floating_ip_is_enough():
     private, public = Stage("ingress", Status.LIMITED, "", "tenant"), Stage("ingress", Status.WORKS, "")
     assert [decide(stages).owner for stages in ([private], [private, public])] == ["tenant", None]
+
+
+@pytest.mark.parametrize(
+    ("vm", "heading"), [("9a56d4f9-e1b1-4f3c-93df-267e56e16a02", "acme/db2"), ("10.0.2.12", "acme/db2 at 10.0.2.12")], ids=["ID", "address"]
+)
+def test_the_pages_name_the_vm_and_set_the_fix_apart(vm, heading, in_process):
+    record = real_records()["demo-broken"].unpack(in_process.path)
+    locate(in_process, record, vm)
+    page = (record / "locate.html").read_text("utf-8")
+    assert f"<h1>{heading}</h1>" in page
+    assert "<dt>fix</dt><dd>Run " in page
+    in_process.read_record("trace", {"midonet_record": str(record), "midonet_from": "web1", "midonet_to": vm})
+    assert f"acme/web1 → {heading}</h1>" in (record / "trace.html").read_text("utf-8")

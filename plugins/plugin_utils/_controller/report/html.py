@@ -34,7 +34,7 @@ from .affected_projects import AffectedProjects
 from .cause_diagram import DiagramBuilder
 from .change_tables import change_tables, count_by_status, shown_and_omitted
 from .evidence_quotes import Quote, key_lines, quotes_of
-from .path_screen import Notes, describe_endpoint, packets_pass_step
+from .path_screen import Notes, describe_endpoint, endpoint_heading, packets_pass_step
 
 _TEMPLATES = Path(__file__).parent / "templates"
 # These limits keep the page small for any fleet. diagnosis.json has everything.
@@ -125,7 +125,7 @@ def path_html(ends: Iterable[Mapping[str, Any]], path: Mapping[str, Any], causes
     simulation = path["simulation"]
     steps = [{**step, "state": packets_pass_step(simulation, step)} for step in simulation["steps"]] if simulation else []
     ways = {direction: (_boxes(steps, direction, "device"), _boxes(path["hops"], direction, "host")) for direction in ("there", "back")}
-    described_ends = [(end["asked"], describe_endpoint(end)) for end in ends]
+    described_ends = [(endpoint_heading(end), describe_endpoint(end)) for end in ends]
     return render("path", CheckDetails(), ends=described_ends, path=path, ways=ways, causes=list(causes), notes=notes)
 
 

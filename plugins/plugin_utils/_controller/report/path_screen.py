@@ -9,6 +9,7 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Any
 
+from ..network.ip import is_ipv4_address
 from ..texts import catalogue, count, t
 from ..texts.plain import hosts, plain
 from .terminal_page import TerminalPage
@@ -209,6 +210,15 @@ def _add_endpoint(page: TerminalPage, endpoint: Mapping[str, Any]) -> None:
         return
     for name, text in attributes.items():
         page.put(f"    {name:<8} ", plain(text))
+
+
+def endpoint_heading(endpoint: Mapping[str, Any]) -> str:
+    """Name an endpoint as PROJECT/NAME if that is known, keeping the address if the user asked about a particular one."""
+    label: str = endpoint["label"]
+    asked: str = endpoint["asked"]
+    if label and is_ipv4_address(asked):
+        return t("trace.at_address", vm=label, address=asked)
+    return label or asked
 
 
 def describe_endpoint(endpoint: Mapping[str, Any]) -> dict[str, str]:

@@ -13,7 +13,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..texts import t
 from ..topology.model import Topology
 from .html import render
-from .path_screen import Notes, describe_deciding_stage, describe_endpoint
+from .path_screen import Notes, describe_deciding_stage, describe_endpoint, endpoint_heading
 from .project_drawing import Drawings
 
 _ICON_BY_STATUS = {
@@ -45,12 +45,7 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
         date: The date to show, in ISO 8601.
         history: (time, description) for each past topology change to list.
     """
-    reasons = []
-    for index, stage in enumerate(verdict["deciding"]):
-        # The page renders text in backticks as a command, which a name chosen by a tenant must not trigger.
-        reason = describe_deciding_stage(stage, is_first=index == 0).replace("`", "'")
-        reasons.append(f"{reason}. {stage['fix']}")
-    answer = Row(verdict["action"], _ICON_BY_OUTCOME[verdict["outcome"]], " ".join(reasons))
+    reasons = [(describe_deciding_stage(stage, is_first=index == 0), stage["fix"]) for index, stage in enumerate(verdict["deciding"])]
     sections = [(", ".join(port["addresses"]), _rows(port)) for port in ports]
     if history:
         sections.append((t("past.title"), [Row(label=when, status="", text=text) for when, text in history]))
@@ -64,9 +59,11 @@ def vm_page(topology: Topology, ports: Sequence[Mapping[str, Any]], verdict: Map
     return render(
         "locate",
         CheckDetails(),
-        title=first["asked"],
+        title=endpoint_heading(first),
         date=date,
-        answer=answer,
+        action=verdict["action"],
+        status=_ICON_BY_OUTCOME[verdict["outcome"]],
+        reasons=reasons,
         sections=sections,
         drawing=drawing,
         excerpt=excerpt,

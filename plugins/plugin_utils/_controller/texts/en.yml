@@ -691,6 +691,7 @@ tunnel: {lost: lost, narrow: large packets lost, slow: slow or lossy, pinged: on
          tested: tested with real packets, untested: not tested}
 
 trace:
+  at_address: "{vm} at {address}"
   title: Trace
   there: Forward path
   back: Return path
@@ -1451,8 +1452,8 @@ connections:
   host_failed: the agent on {host} is no longer alive
   all_lost: "all connections of {sources} are lost: {reason}"
   verdict: "{n:change} affected connections since {when}"
-  came: "VMs that run only in the later run: {vms}"
-  went: "VMs that ran only in the earlier run: {vms}"
+  came: "VMs whose port has become active: {vms}"
+  went: "VMs whose port is gone or no longer active: {vms}"
   not_simulated: "not simulated: some connections of {n:sender}; reachability_info lists them"
   unaddressed: "not simulated: {n:VM} without a known IPv4 address"
   no_topology_at_all: "connections were not compared: neither run read the rules of the virtual topology"

@@ -137,8 +137,11 @@ def test_a_waiver(waiver, exceeded, tmp_path):
 
 
 def test_a_removed_vm_is_no_change(tmp_path):
-    connections = compared(tmp_path, {}, WEB2_STOPPED)["connections"]
+    comparison = compared(tmp_path, {}, WEB2_STOPPED)
+    connections = comparison["connections"]
     assert connections["went"] == ["web2"]
+    # The topology does not show whether the VM itself still runs.
+    assert "VMs whose port is gone or no longer active: web2" in comparison_screen(comparison)
     # The VM was a member of the load balancer's pool, and losing a member does count as a change.
     assert {(change["on_some_paths"], change["reason"]) for change in connections["changes"]} == {(True, "port web2 is no longer active")}
 

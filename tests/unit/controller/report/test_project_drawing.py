@@ -15,7 +15,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.di
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.affected_projects import affected_projects
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import render
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.project_drawing import Drawing, Drawings, Mark, Node
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.vm_page import Row
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Bridge, Port, Router, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms
@@ -38,7 +37,9 @@ def page_of(drawing: Drawing, *chosen: str) -> str:
         CheckDetails(),
         title="title",
         date="",
-        answer=Row("verdict", "pass", ""),
+        action="verdict",
+        status="pass",
+        reasons=[],
         sections=[],
         drawing=drawing,
         excerpt=None,
