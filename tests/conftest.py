@@ -2,6 +2,7 @@
 
 import gc
 import json
+import time
 from collections import Counter
 
 import pytest
@@ -24,6 +25,8 @@ settings.load_profile("quick")
 providers._get_local_constants = lambda: providers._local_constants
 
 _SWEEP_STEP = 10
+_COLLECTION_INTERVAL_S = 45  # of processor time
+_LAST_COLLECTION = pytest.StashKey[float]()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -76,6 +79,14 @@ def _check_diagnoses_of_playbooks(request: pytest.FixtureRequest):
         if file.is_file() and b'"losses"' in file.read_bytes():
             diagnosis = json.loads(file.read_bytes())
             _assert_agreement(diagnosis["causes"], diagnosis["functions"])
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Collect garbage now and then. An analysis pauses the collector, so its topology would otherwise keep its memory and threads."""
+    stash = item.config.stash
+    if time.process_time() - stash.get(_LAST_COLLECTION, 0.0) > _COLLECTION_INTERVAL_S:
+        gc.collect()
+        stash[_LAST_COLLECTION] = time.process_time()
 
 
 def pytest_sessionfinish() -> None:

@@ -56,6 +56,7 @@ def test_a_role_without_a_selected_check_is_refused(in_process):
     assert "belongs to bgp" in in_process.refusal("role", {"midonet_checks": "bgp.*"}, role="zookeeper")
 
 
+@pytest.mark.newest_only
 def test_a_pass_is_partial_and_shows_no_function_working(in_process):
     healthy = (*DEMO, "-e", f"midonet_replay={ROOT}/tests/inventories/demo-healthy")
     ended = in_process.run("ansible-playbook", "troubleshoot", *healthy, *SITE, "-e", "midonet_checks=overlay.*")
@@ -68,12 +69,14 @@ def test_a_pass_is_partial_and_shows_no_function_working(in_process):
 
 
 @pytest.mark.parametrize("check", ["bgp.neigh", "underlay.resource.disk"])
+@pytest.mark.newest_only
 def test_a_check_that_applies_nowhere_or_cannot_run_does_not_pass(in_process, check):
     ended, diagnosis = select(in_process, f"zookeeper.process,{check}", "-e", "midonet_skip_evidence=underlay.filesystems")
     assert (ended.code, diagnosis["verdict"]["outcome"]) == (2, "incomplete")
     assert diagnosis["selection"]["without_result"] == [check]
 
 
+@pytest.mark.newest_only
 def test_the_findings_of_a_selected_info_check_are_shown(in_process):
     check = {"id": "site.link", "asserts": "No link exists.", "subjects": "facts.links", "subject": {"kind": "link", "name": "name"}}
     (in_process.path / "site.yml").write_text(json.dumps({"checks": [{**check, "info_when": "mtu > 0", "message": "{name} is a link"}]}))
@@ -107,6 +110,7 @@ def test_a_cause_is_only_possible_if_a_layer_that_was_left_out_could_explain_it(
 
 
 @pytest.mark.slow
+@pytest.mark.newest_only
 def test_an_unselected_fault_is_neither_fixed_nor_new(in_process):
     select(in_process, "")
     _ended, diagnosis = select(in_process, "zookeeper.process")
