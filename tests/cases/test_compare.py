@@ -178,6 +178,6 @@ def test_an_address_that_changes_hands(name, reason):
 
 
 def test_a_lost_rule_that_only_made_the_agent_track_the_connection_is_named():
-    before, after = (json.loads((Path(__file__).parent / "field-3/eucalyptus.json").read_text()) for _side in range(2))
+    before, after = (json.loads((Path(__file__).parent / "topology/eucalyptus.json").read_text()) for _side in range(2))
     lost = rules(after, "ic_i-55ee66ff_postchain").pop(5)
     assert {change.cause.edit.object_id for change in changes(before, after).changes} == {lost["id"]}

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The states of VMs, waivers, and hosts that are out of service, on edits of a real record. tests/cases/field-5 has larger fleets."""
+"""The states of VMs, waivers, and hosts that are out of service, on edits of a real record. tests/cases/maintenance has larger fleets."""
 
 from __future__ import annotations
 

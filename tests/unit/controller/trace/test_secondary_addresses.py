@@ -91,7 +91,7 @@ def test_a_dead_failover_address_needs_an_announcement(address):
 
 
 def eucalyptus():
-    listings = json.loads((edge_cloud.FOLDER.parents[1] / "cases/field-3/eucalyptus.json").read_text())
+    listings = json.loads((edge_cloud.FOLDER.parents[1] / "cases/topology/eucalyptus.json").read_text())
     return {path: body for path, body in listings.items() if body is not None}
 
 

@@ -48,7 +48,7 @@ from ..traceroute.support import NeutronCloud
 from .random_clouds import FAR_ADDRESSES, TopologyMutator, random_service
 
 SEEDS = int(os.environ.get("RANDOM_CLOUDS", "9"))  # for each of CLOUDS
-EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/field-3/eucalyptus-vpc/case.json").read_text())
+EUCALYPTUS = json.loads((recorded_cloud.RECORDED.parents[1] / "cases/topology/eucalyptus-vpc/case.json").read_text())
 WHOLE_CLOUD = recorded_cloud.RECORDED.parent / "whole-cloud"
 
 
