@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.commands import with_labels
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 
 _COMMAND = re.compile(r"`[^`]*`")
 _IDENTIFIER = re.compile(r"(?<![\w/.=-])[a-z]+(?:[_.][a-z0-9]+)+\b")

@@ -11,6 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from accuracy_harness import smallest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import begin_confirmation
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.diagnosis_input import gather_input, with_suppression
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import (
@@ -20,10 +24,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.re
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.spreadsheet import affected_csv
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import begin_confirmation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.diagnosis_input import gather_input, with_suppression
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from msgspec.structs import replace
 from simulator import generate, write
 

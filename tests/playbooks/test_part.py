@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from recorded_nsdb import GET_CHILDREN, MODELS, recording, served
 
 pytestmark = pytest.mark.newest_only

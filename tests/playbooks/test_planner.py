@@ -29,13 +29,15 @@ import os, signal, time
 from operator import length_hint
 from types import SimpleNamespace
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import waiting
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NAME = 2.0, "aggregate", "patches"
 """
 VERIFIES_IN_BACKGROUND = "intent_verification.LARGE_CLOUD_PORTS = 0"
-NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; intent_verification.verify = lambda topology: signal.pause()"
+NEVER_VERIFIES = f"{VERIFIES_IN_BACKGROUND}; verification.verify = lambda topology: signal.pause()"
 HANGS = "pipeline.plan = lambda record, servers, say: (say(f'planner {os.getpid()}'), signal.pause())"
 WAITS_13_TIMES = """
 attempts = iter([["compute1"]] * 12 + [["compute2"]])

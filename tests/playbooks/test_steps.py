@@ -11,8 +11,9 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record, RecordError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.jobs import ReadTopology, Round
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import collect
 from nova_edits import READER, record_with, replaced

@@ -8,8 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import previous_causes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline, previous_causes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from real_records import extract_recording
 
 RECORDS = Path(__file__).parent / "watch"

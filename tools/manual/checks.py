@@ -9,10 +9,13 @@ from functools import cache
 from itertools import groupby
 from pathlib import Path
 
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
+    collection_checks,
+    collection_edges,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import ROLES
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report import check_list
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks, collection_edges
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.layers import ROLES
 from generate_role_docs import Role, load_role, load_yaml
 from generated import ROOT
 

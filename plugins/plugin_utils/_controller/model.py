@@ -41,7 +41,7 @@ BLOCKER = "obstacle"
 # Key in Finding.values for a VM's transitional state, such as "migrating" (fleet/agent/transitional_states.py).
 TRANSITIONAL_STATE = "transit"
 
-# Key in Finding.values that marks an unconfirmed finding (run/confirmation).
+# Key in Finding.values that marks an unconfirmed finding (analysis/confirmation).
 # Its value is "gone", "overtaken" by a change, or "unsettled" if it may be a fault.
 CONFIRMATION = "second_look"
 # Keys in Finding.values for the hosts and addresses whose flows a confirmation round samples if too little traffic was seen.

@@ -14,8 +14,8 @@ import time
 from pathlib import Path
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import facts_of
 
 from .conftest import AnsibleRunner, RunResult, ansible_bin_dirs
 from .ssh_fleet import SshFleet

@@ -8,13 +8,13 @@ import shutil
 
 import nova_edits as edits
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation import rounds
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import builders
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.index import index_hosts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import archive
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation import rounds
 from nova_edits import (
     INACTIVE,
     NO_CARRIER,

@@ -7,12 +7,15 @@ from __future__ import annotations
 import nova_edits as edits
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import intent_verification
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import CheckConfig, roles_of
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_results import (
+    apply_new_rounds,
+    begin_confirmation,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.confirmation.rounds import Confirmation, RoundPlan
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import intent_verification
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_results import apply_new_rounds, begin_confirmation
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.confirmation.rounds import Confirmation, RoundPlan
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from msgspec.structs import replace
 from simulator import generate, simulate, topology, write
 from simulator.printers import nsdb

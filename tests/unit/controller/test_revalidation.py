@@ -12,12 +12,12 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import Host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.agent import flows
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.merge import anonymised
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import evaluation, pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps.collect import round_1_jobs
 from dumped_flows import sample_of
 from msgspec.structs import replace

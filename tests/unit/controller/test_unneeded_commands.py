@@ -6,11 +6,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
+    CheckConfig,
+    roles,
+    unneeded_commands,
+)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import HostOverview
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import commands, merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import CheckConfig, roles, unneeded_commands
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import HostOverview
 from real_records import real_records
 
 RECORDS = real_records()

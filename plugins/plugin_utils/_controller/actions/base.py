@@ -20,8 +20,8 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ..analysis.gc_tuning import without_garbage_collection
 from ..run import errors
-from ..run.gc_tuning import without_garbage_collection
 from ..run.outcome import Outcome
 from ..texts import t
 from ..topology import progress

@@ -29,6 +29,7 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ....module_utils._host.underlay.watch import TUNNEL_COMMAND
+from ..analysis.vm_names import LIBVIRT_COMMAND, vms_on
 from ..fleet.agent.packet_processing import WATCH_LIMIT_S
 from ..inventory.nova_vms import NovaVm
 from ..record.commands import select
@@ -36,7 +37,6 @@ from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import jobs, loaders, pipeline, topology_readers
 from ..run.errors import UserError, one_line
-from ..run.vm_names import LIBVIRT_COMMAND, vms_on
 from ..texts import t
 from ..texts.plain import plain
 from .assignments import Assignment, RunInfo

@@ -23,6 +23,7 @@ from ....module_utils._host.collector.command import Command, Output
 from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, not_collected
 from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
+from ..analysis.gc_tuning import without_garbage_collection
 from ..fleet.underlay.routing import PrefixTable
 from ..model import UUID
 from ..network import ip
@@ -30,7 +31,6 @@ from ..network.service import ANY
 from ..record.record import COLLECTED
 from ..run import loaders, nsdb_partial_read, topology_readers
 from ..run.errors import UserError, internal_error_result
-from ..run.gc_tuning import without_garbage_collection
 from ..run.options import HostOptions
 from ..schema import did_you_mean
 from ..topology import sources

@@ -8,9 +8,9 @@ import contextlib
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
+from ..analysis import layers
 from ..record.manifest import PlannedHost
 from ..record.untrusted import as_dict
-from ..run import layers
 from ..run.errors import UserError
 from ..run.options import GroupOptions, Template
 from ..run.state import Hosts

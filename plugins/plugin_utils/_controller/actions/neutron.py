@@ -16,10 +16,10 @@ from dataclasses import asdict
 from typing import Any
 
 from ....module_utils._host.collector.command import Command, Output
+from ..analysis import layers
 from ..inventory.client import ApiError
 from ..inventory.login import has_openstack_settings, query_openstack
 from ..record.record import Record
-from ..run import layers
 from ..run.topology_readers import NEUTRON_COMMAND
 from ..texts import t
 from ..topology.sources.neutron import error_of

@@ -23,8 +23,8 @@ from typing import Any
 
 import msgspec
 
+from ..analysis.check_config import collection_edges
 from ..fleet.known_messages import known_messages
-from ..run.check_config import collection_edges
 from ..run.jobs import Result, Step
 from ..run.playbooks import steps_of
 from ..run.state import Invocation, RunState

@@ -14,12 +14,12 @@ from ansible.utils.vars import load_extra_vars
 from msgspec import Struct
 from msgspec.structs import asdict
 
+from ..analysis.gc_tuning import without_garbage_collection
 from ..report.matrix import matrix_csv
 from ..report.matrix_page import matrix_html
 from ..run import nova_lookup
 from ..run import options as run_options
 from ..run.errors import UserError, internal_error_result
-from ..run.gc_tuning import without_garbage_collection
 from ..texts import t
 from ..texts.plain import plain
 from ..topology import traceroute

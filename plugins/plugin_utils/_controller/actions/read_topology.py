@@ -12,14 +12,14 @@ from msgspec.structs import replace
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Output
+from ..analysis.host_facts import topology_of
+from ..analysis.vm_names import directory_of_lookup
 from ..network.service import ANY
 from ..record.playbooks import Playbook
 from ..record.record import COLLECTED, CONFIRMATION_DIR, Record
 from ..run import nsdb_partial_read, topology_readers
 from ..run import options as run_options
-from ..run.host_facts import topology_of
 from ..run.nsdb_files import Accepts, with_shell_prefix
-from ..run.vm_names import directory_of_lookup
 from ..texts import t
 from ..texts.plain import plain
 from ..trace.partial_read import UserQuery, needs_whole

@@ -18,15 +18,16 @@ from ansible.playbook.task import Task
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
 
+from ..analysis import layers
+from ..analysis.check_config import with_own_checks
+from ..analysis.connection_changes import WAIVABLE
 from ..checks import override_thresholds
 from ..diagnosis.commands import ANSIBLE_OPTIONS
 from ..diagnosis.waivers import load_waivers
 from ..record.manifest import Criteria, RecordedOptions
 from ..record.playbooks import PLAYBOOKS, RESTRICTED_OPTIONS, TOOL_OPTIONS, Playbook, playbook_named
-from ..run import layers, loaders
+from ..run import loaders
 from ..run import options as run_options
-from ..run.check_config import with_own_checks
-from ..run.connection_changes import WAIVABLE
 from ..run.errors import UserError
 from ..run.options import Options
 from ..run.record_dir import short_path

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Cache results in a record's findings/<name>.json, for the next stage or for a later run on the same record.
 
-A result is only valid with the cache key of its inputs (run/cache_keys.py), which differs for a copied or foreign record.
+A result is only valid with the cache key of its inputs (analysis/cache_keys.py), which differs for a copied or foreign record.
 """
 
 from __future__ import annotations

@@ -10,6 +10,13 @@ from collections.abc import Callable, Iterable, Mapping
 from msgspec import Struct
 
 from .. import causes
+from ..analysis.cache_keys import findings_key
+from ..analysis.check_config import CheckConfig, checks_left_out, roles_of, without_cloud_simulation
+from ..analysis.check_results import findings_of
+from ..analysis.confirmation.rounds import Confirmation
+from ..analysis.diagnosis_input import gather_input, with_suppression
+from ..analysis.facts import LoadedFacts
+from ..analysis.unselected import with_unselected_suspect
 from ..diagnosis.entries import FindingKey, entry_key, finding_key, symptoms_of
 from ..diagnosis.title import title_and_details
 from ..diagnosis.types import Diagnosis
@@ -18,13 +25,6 @@ from ..record.cache import Cache
 from ..record.record import Record
 from ..texts import t
 from ..texts.plain import plain
-from .cache_keys import findings_key
-from .check_config import CheckConfig, checks_left_out, roles_of, without_cloud_simulation
-from .check_results import findings_of
-from .confirmation.rounds import Confirmation
-from .diagnosis_input import gather_input, with_suppression
-from .facts import LoadedFacts
-from .selection import with_unselected_suspect
 
 _MAX_AT_ONCE = 5
 

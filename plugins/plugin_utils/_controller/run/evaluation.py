@@ -14,14 +14,15 @@ from collections.abc import Callable, Collection, Iterator
 
 from msgspec.structs import replace
 
+from ..analysis.check_config import CheckConfig, roles_of
+from ..analysis.check_results import apply_new_rounds, begin_confirmation, finish_and_cache_results
+from ..analysis.confirmation.rounds import Confirmation, RoundPlan
+from ..analysis.facts import LoadedFacts
+from ..analysis.intent_verification import is_large_run
 from ..record.record import Record
 from ..topology import progress
-from .check_config import CheckConfig, roles_of
-from .check_results import apply_new_rounds, begin_confirmation, finish_and_cache_results
-from .confirmation.rounds import Confirmation, RoundPlan
 from .early_causes import EarlyCauses
-from .facts import LoadedFacts
-from .intent_verification import Verification, is_large_run
+from .verification import Verification
 
 
 def evaluate(

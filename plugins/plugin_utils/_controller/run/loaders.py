@@ -13,15 +13,16 @@ from pathlib import Path
 from typing import Any
 
 from ....module_utils._host.collector.command import Command
+from ..analysis import layers
+from ..analysis.host_facts import topology_of
 from ..checks import load_thresholds
 from ..record.commands import load_commands
 from ..record.record import Record
 from ..schema import FileError, did_you_mean
 from ..topology.diff.history_window import HistoryUnavailable, HistoryWindow
 from ..topology.model.history import Since
-from . import layers, topology_readers
+from . import topology_readers
 from .errors import UserError
-from .host_facts import topology_of
 from .options import CommandOptions
 
 

@@ -13,6 +13,8 @@ from collections.abc import Callable, Collection, Iterable
 from msgspec import structs
 
 from ....module_utils._host.redaction.outputs import Pseudonymiser
+from ..analysis.check_config import CheckConfig
+from ..analysis.vm_names import directory_of, late_names, owner_of
 from ..diagnosis.types import Diagnosis
 from ..inventory import nova
 from ..inventory.client import ApiError
@@ -24,9 +26,7 @@ from ..record.record import Record
 from ..texts import plain, t
 from ..topology.model import NameDirectory, group_by
 from ..trace.endpoints.resolve import host_key
-from .check_config import CheckConfig
 from .errors import one_line
-from .vm_names import directory_of, late_names, owner_of
 
 Note = Callable[[str], None]
 

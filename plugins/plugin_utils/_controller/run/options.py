@@ -23,6 +23,7 @@ from typing import Annotated, Any, Literal, TypeVar, get_args, get_type_hints
 import msgspec
 from msgspec import Meta, Struct
 
+from ..analysis.layers import GROUPS, LAYERS, ROLES
 from ..diagnosis.intermittent import MAX_WATCH_MINUTES
 from ..inventory.host_cache import state_directory
 from ..model import UUID, Function, Threshold
@@ -33,7 +34,6 @@ from ..schema import did_you_mean
 from ..topology.explain import api_repairs
 from ..topology.model.history import Since
 from .errors import UserError
-from .layers import GROUPS, LAYERS, ROLES
 
 PREFIX = "midonet_"
 SECRET = "midonet_pseudonym_key"  # its value is never shown

@@ -26,6 +26,15 @@ from msgspec import Struct
 from ....module_utils._host.connectivity.results import is_answered
 from ....module_utils._host.facts import SUBSYSTEMS
 from .. import fleet
+from ..analysis.check_config import CheckConfig, roles_of, thresholds_of
+from ..analysis.check_results import results_by_role, results_for_trace
+from ..analysis.connection_changes import connection_changes
+from ..analysis.diagnosis_input import gather_input
+from ..analysis.facts import HostOverview, LoadedFacts
+from ..analysis.gc_tuning import without_garbage_collection
+from ..analysis.history import diagnose_with_history
+from ..analysis.host_facts import facts_of
+from ..analysis.reports import write_reports
 from ..connectivity import plan as connectivity
 from ..diagnosis.build import diagnosis
 from ..diagnosis.comparison import Side, comparison
@@ -39,16 +48,7 @@ from ..record.record import Record, RecordError
 from ..report.html import comparison_html
 from ..topology.diff.history_window import HistoryWindow
 from ..topology.model.history import as_datetime
-from .check_config import CheckConfig, roles_of, thresholds_of
-from .check_results import results_by_role, results_for_trace
-from .connection_changes import connection_changes
-from .diagnosis_input import gather_input
 from .early_causes import EarlyCauses
-from .facts import HostOverview, LoadedFacts
-from .gc_tuning import without_garbage_collection
-from .history import diagnose_with_history
-from .host_facts import facts_of
-from .reports import write_reports
 
 _SCREEN_WIDTH = 100
 _MAX_HOSTS_FOR_INDENTED_JSON = 200  # above this, diagnosis.json is not indented, which would double its size

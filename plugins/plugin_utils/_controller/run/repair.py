@@ -8,11 +8,11 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ..analysis.facts import LoadedFacts
 from ..fleet import FleetFacts
 from ..inventory.client import ApiError, Client
 from ..record.record import Record
 from ..topology.explain.api_repairs import Request, collecting_offers
-from .facts import LoadedFacts
 
 # Sends a request (method, path, body) to Neutron, and returns the decoded response; None if there is no such object.
 Neutron = Callable[[str, str, object], Any]

@@ -8,20 +8,15 @@ The selection narrows the layers' checks, and not what is collected, so a later 
 from __future__ import annotations
 
 import difflib
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
-from msgspec.structs import replace
-
-from .. import causes
+from ..analysis.check_config import role_of, roles, with_stored_checks
 from ..checks import Check
-from ..model import Cause, Finding, PossibleCause, Subject
 from ..record.manifest import Criteria
 from ..texts import t
 from ..texts.plain import listed
-from .check_config import role_of, roles, with_stored_checks
 from .errors import UserError
-from .layers import LAYERS
 from .state import Invocation
 
 _MAX_SUGGESTIONS = 3
@@ -72,20 +67,3 @@ def _suggestions(pattern: str, known: Sequence[Check]) -> list[str]:
             return [wider]
     layer_patterns = sorted({check_id.partition(".")[0] + ".*" for check_id in check_ids})
     return difflib.get_close_matches(pattern.lower(), [*check_ids, *layer_patterns], n=_MAX_SUGGESTIONS)
-
-
-def with_unselected_suspect(cause: Cause, edges: causes.Edges, left_out: Mapping[str, str]) -> Cause:
-    """Mark a cause as only possible if one of the checks in `left_out`, {check ID: role}, could have explained it.
-
-    Dozens of checks may qualify, and nothing favours any of them, so a single suspect without a check ID stands for all.
-    """
-    root_checks = {root.check for root in cause.findings}
-    explainers = {explainer for check in root_checks for explainer in causes.possible_explainers(edges, check)}
-    unselected = sorted(explainers.intersection(left_out))
-    if not unselected:
-        return cause
-    layers = sorted({left_out[check] for check in unselected} & set(LAYERS), key=LAYERS.index)
-    reason = t("selection.suspect", n=len(unselected), layers=", ".join(layers))
-    finding = Finding("", Subject("fleet"), "unknown", cause.findings[0].layer, "", reason=reason)
-    suspect = PossibleCause(finding, t("selection.because", checks=listed(unselected)))
-    return replace(cause, certainty="possible", suspects=(*cause.suspects, suspect))

@@ -11,6 +11,7 @@ from typing import Any
 
 from msgspec import Struct, field
 
+from ..analysis.layers import GROUPS
 from ..connectivity.plan import Plan
 from ..inventory.client import Client
 from ..record.manifest import Criteria, PlannedHost
@@ -18,11 +19,10 @@ from ..record.playbooks import Playbook
 from ..record.record import Record
 from ..schema import SET_LATER
 from ..texts import t
-from .intent_verification import Verification
 from .jobs import Round
-from .layers import GROUPS
 from .options import Options
 from .outcome import Outcome
+from .verification import Verification
 
 Hosts = dict[str, PlannedHost]  # by inventory name
 ParamsByHost = Mapping[str, Mapping[str, Any]]

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import layers, options
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import layers
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options
 
 ROOT = Path(__file__).resolve().parents[4]
 PLAYBOOKS = {path.stem: yaml.safe_load(path.read_text()) for path in (ROOT / "playbooks").glob("*.yml")}

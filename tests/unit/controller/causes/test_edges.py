@@ -9,17 +9,17 @@ from pathlib import Path
 from typing import get_args
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
+    collection_checks,
+    collection_edges,
+    with_own_checks,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.declarations import mechanisms
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.joins import JOINS
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.partitions import probing_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import Join, Traits
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import (
-    collection_checks,
-    collection_edges,
-    with_own_checks,
-)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import FileError
 
 OWN_CHECK = """\

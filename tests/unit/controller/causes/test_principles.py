@@ -8,11 +8,11 @@ import time
 from collections.abc import Iterable
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import Edges, find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.finding_index import FindingIndex
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.graph import Graph, sorted_failures
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Cause, Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from broken_fleet import finding, healthy, names, with_statuses
 from msgspec.structs import replace
 

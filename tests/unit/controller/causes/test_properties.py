@@ -7,10 +7,10 @@ from __future__ import annotations
 import random
 
 import pytest
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_edges
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes import find
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.causes.root_causes import RootCauses
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_edges
 from broken_fleet import finding
 from hypothesis import given
 from hypothesis import strategies as st

@@ -9,6 +9,10 @@ from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.services import signatures
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.underlay import kernel_log
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
+    collection_checks,
+    collection_edges,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files import role_files
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.check_files.definition import (
     CheckFile,
@@ -17,7 +21,6 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ch
     Traits,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet.known_messages import known_messages
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks, collection_edges
 
 ROOT = Path(__file__).parents[4]
 CONTROLLER = ROOT / "plugins" / "plugin_utils" / "_controller"

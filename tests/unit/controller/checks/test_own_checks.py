@@ -11,11 +11,11 @@ from typing import Any
 import jsonschema
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import with_own_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import CheckError, load_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.types import Diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import with_own_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
 
 DEMO = Path(__file__).parents[4] / "tests/inventories/demo-record"

@@ -14,12 +14,13 @@ from unittest.mock import Mock
 import cloud_cases
 import pytest
 import recorded_cloud
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import connection_changes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.change_tables import change_tables
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.comparison_screen import comparison_screen
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.html import comparison_html
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.matrix import matrix_csv
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import connection_changes, pipeline
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.matrix import Matrix, build_matrix
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.symbolic import space

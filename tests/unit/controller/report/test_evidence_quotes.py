@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller import COLLECTION
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import collection_checks
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import finding_dict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_details import CheckDetails
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.evidence_quotes import quotes_of
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.check_config import collection_checks
 from report_cases import finding
 
 LOST = "2 packets transmitted, 0 received, 100% packet loss"

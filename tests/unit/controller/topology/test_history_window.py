@@ -10,12 +10,12 @@ from datetime import datetime
 import pytest
 import recorded_cloud
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record import merge
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import options, pipeline
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.host_facts import topology_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.diff.history_window import (
     HistoryUnavailable,

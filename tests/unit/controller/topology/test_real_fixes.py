@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 import real_fixes
 import real_neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 
 TRIALS = json.loads((real_fixes.FOLDER / "trials.json").read_text())
 BEHAVIOUR = Path(__file__).resolve().parents[4] / "docs/behaviour.md"

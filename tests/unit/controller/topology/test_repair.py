@@ -10,9 +10,9 @@ from unittest.mock import Mock
 import pytest
 import real_fixes
 import real_neutron
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.inventory.client import ApiError
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import repair
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.facts import LoadedFacts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.steps import repair as action
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import api_repairs
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain.api_repairs import PORTS

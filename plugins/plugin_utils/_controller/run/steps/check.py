@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from ...analysis import layers
+from ...analysis.check_config import CheckConfig, collection_checks, roles_of
 from ...checks import Check
 from ...diagnosis.types import Diagnosis
 from ...model import Finding
@@ -16,8 +18,7 @@ from ...record.findings import CheckResults
 from ...report import check_list
 from ...report.screen import screen
 from ...texts import count, plain, t
-from .. import layers, pipeline, selection
-from ..check_config import CheckConfig, collection_checks, roles_of
+from .. import pipeline, selection
 from ..jobs import LAYER_PLAYS, Step
 from ..state import Invocation, RunState
 

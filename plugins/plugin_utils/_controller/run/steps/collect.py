@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
+from ...analysis.host_facts import facts_of
 from ...fleet.agent.flows import MAX_FLOWS, sample_size
 from ...model import SERVERS
 from ...network.ip import is_ipv4_address
@@ -16,7 +17,6 @@ from ...record.record import RecordError
 from ...texts import t
 from .. import pipeline, topology_readers
 from ..errors import UserError, logged_internal_errors
-from ..host_facts import facts_of
 from ..jobs import Counter, Job, ReadTopology, Round, Step
 from ..state import RunState
 from . import slices

@@ -9,19 +9,21 @@ from collections.abc import Callable, Collection, Iterator
 
 from msgspec import structs
 
+from ...analysis import intent_verification
+from ...analysis.check_config import CheckConfig, roles_of
+from ...analysis.confirmation.rounds import RoundPlan
+from ...analysis.host_facts import topology_of
 from ...fleet.agent.packet_processing import FLOW_LIFETIME_S, WATCH_LIMIT_S
 from ...record.record import CONFIRMATION_DIR, Record
 from ...record.secret_numbering import number_secrets
 from ...schema import FileError
 from ...texts import plain, t
 from ...topology import progress
-from .. import evaluation, intent_verification, nova_lookup, nsdb_partial_read, pipeline, topology_readers
-from ..check_config import CheckConfig, roles_of
-from ..confirmation.rounds import RoundPlan
+from .. import evaluation, nova_lookup, nsdb_partial_read, pipeline, topology_readers
 from ..errors import one_line
-from ..host_facts import topology_of
 from ..jobs import Round, Step, WatchAgent
 from ..state import RunState
+from ..verification import Verification
 from .collect import non_empty_params, round_1_jobs, snapshot_jobs
 
 # A real agent took up to 2.2 s to activate a port. Two collections within that time would wrongly confirm that it is inactive.
@@ -39,7 +41,7 @@ def start_verifying_intents(run: RunState) -> None:
     checks = CheckConfig.of(record).checks_of(*roles_of(record))
     needs_simulation = any(check.definition.not_in_trace for check in checks)
     if needs_simulation and not intent_verification.is_verified(record):
-        run.verification = intent_verification.Verification(record)
+        run.verification = Verification(record)
 
 
 def check_and_confirm(run: RunState) -> Iterator[Step]:

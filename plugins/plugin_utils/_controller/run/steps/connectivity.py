@@ -20,11 +20,12 @@ from msgspec.structs import asdict
 
 from .....module_utils._host.collector.command import Output
 from .....module_utils._host.connectivity.results import PROBE, START, STOP
+from ...analysis import layers
 from ...connectivity.plan import EMPTY_PARAMETER, CannotTest, Member, Plan, choose_peers
 from ...inventory.client import ApiError
 from ...record.record import Record
 from ...texts import plain, t
-from .. import layers, pipeline
+from .. import pipeline
 from ..errors import UserError, one_line
 from ..jobs import Job, RunTestCommand, Step
 from ..state import ConnectivityTest, RunState

@@ -25,6 +25,8 @@ from .....module_utils._host.collector.script import compile_script
 from .....module_utils._host.collector.stream import NOT_RUN, decode
 from .....module_utils._host.underlay.watch import COMMAND as WATCH_COMMAND
 from ... import COLLECTION
+from ...analysis import layers
+from ...analysis.check_config import unneeded_commands
 from ...checks import override_thresholds
 from ...record import archive
 from ...record import merge as merging
@@ -37,9 +39,8 @@ from ...record.record import Record, RecordError
 from ...schema import did_you_mean
 from ...texts import count, plain, t
 from ...topology import progress
-from .. import layers, loaders, nova_lookup, selection, topology_readers
+from .. import loaders, nova_lookup, selection, topology_readers
 from .. import options as run_options
-from ..check_config import unneeded_commands
 from ..errors import NAME, UserError, one_line
 from ..record_dir import (
     LATEST,

@@ -12,6 +12,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any
 
+from ...analysis.facts import LoadedFacts
 from ...inventory.client import ApiError
 from ...inventory.login import query_openstack
 from ...texts import t
@@ -19,7 +20,6 @@ from ...texts.plain import plain
 from ...topology.explain.api_repairs import Request
 from .. import repair as repairs
 from ..errors import UserError
-from ..facts import LoadedFacts
 from ..state import RunState
 
 _TIMEOUT_S = 60

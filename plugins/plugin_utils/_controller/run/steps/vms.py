@@ -13,6 +13,10 @@ from msgspec import structs
 from msgspec.structs import replace
 
 from .....module_utils._host.collector.command import is_word
+from ...analysis import vm_names
+from ...analysis.diagnosis_input import command_line
+from ...analysis.facts import LoadedFacts
+from ...analysis.host_facts import facts_of, topology_of
 from ...diagnosis.commands import with_login
 from ...diagnosis.types import Diagnosis
 from ...diagnosis.verdict import exceeded
@@ -57,11 +61,8 @@ from ...trace.observe.tool_plan import ToolTask, plan_tools, plan_vm_probes
 from ...trace.observe.tool_results import ToolResults, read_tool_results
 from ...trace.vm_status.faults import NEUTRON_SYNC_CHECK
 from ...trace.vm_status.verdict import PortEvidence, evaluate_vm_status
-from .. import loaders, nova_lookup, pipeline, topology_readers, vm_names
-from ..diagnosis_input import command_line
+from .. import loaders, nova_lookup, pipeline, topology_readers
 from ..errors import UserError
-from ..facts import LoadedFacts
-from ..host_facts import facts_of, topology_of
 from ..jobs import ListVms, Round, Step
 from ..record_dir import short_path
 from ..state import Invocation, RunState

@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
+from ...analysis.layers import GROUPS
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import findings_of
 from ...diagnosis.types import Diagnosis, FindingEntry
@@ -19,7 +20,6 @@ from ...record.record import Record
 from ...texts import plain, t
 from .. import pipeline, topology_readers
 from ..jobs import Step
-from ..layers import GROUPS
 from ..state import RunState
 from ..topology_readers import SNAPSHOT_COMMANDS
 from .collect import round_1_jobs, snapshot_jobs

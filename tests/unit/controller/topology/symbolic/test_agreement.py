@@ -18,10 +18,10 @@ import pytest
 import real_neutron
 import recorded_cloud
 import recorded_nsdb
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.endpoint import address, outside
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import parse_service
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import host_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology import diff, intent
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Condition, NatTarget
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.running_vms import RunningVms

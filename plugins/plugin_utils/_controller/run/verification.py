@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Verify a snapshot's intents, and cache the result in the record."""
+"""Verify a large cloud's intents in the background, while the run collects from the hosts."""
 
 from __future__ import annotations
 
@@ -13,43 +13,12 @@ from multiprocessing.connection import Connection
 
 import msgspec
 
+from ..analysis.host_facts import topology_of
+from ..analysis.intent_verification import violations_cache
 from ..fleet.topology.problems import TopologyProblem, verify
-from ..record.cache import Cache
 from ..record.record import Record
 from ..topology import progress
-from ..topology.model import Topology
-from . import cache_keys
 from .errors import log_internal_error
-from .host_facts import topology_of
-
-LARGE_CLOUD_PORTS = 200  # the intents of a smaller cloud are verified in under a second
-
-
-def is_large_run(record: Record, topology: Topology) -> bool:
-    """Return whether the playbook collects from the whole fleet, and the cloud is large enough to be slow to simulate."""
-    return record.run.playbook.collects and len(topology.ports) >= LARGE_CLOUD_PORTS
-
-
-def find_violations(snapshot: Record, run: Record, topology: Topology) -> list[TopologyProblem]:
-    """Return the intent violations in a topology snapshot, from the record's cache if possible.
-
-    Args:
-        snapshot: The record that `topology` comes from: either `run` or one of its confirmation rounds.
-        run: The main record of the run.
-    """
-    return _violations_cache(snapshot, run).get_or_compute(lambda: verify(topology))
-
-
-def is_verified(record: Record) -> bool:
-    """Return whether the record has an up-to-date cached result of intent verification."""
-    return _violations_cache(record, record).read() is not None
-
-
-def _violations_cache(snapshot: Record, run: Record) -> Cache[list[TopologyProblem]]:
-    """Return the cache of intent violations in `snapshot`, which is either the record `run` or one of its confirmation rounds."""
-    # No threshold or waiver changes the result, but the run's names of VMs do.
-    inputs = [(cache_keys.facts_key(record), record.run.lookup) for record in dict.fromkeys((snapshot, run))]
-    return Cache(snapshot, "promises", list[TopologyProblem], cache_keys.findings_key(inputs))
 
 
 class Verification:
@@ -87,7 +56,7 @@ class Verification:
             self._process.join()
         topology = topology_of(record)
         if topology is self._topology and topology.directory.vms == self._vm_names_at_start:
-            _violations_cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
+            violations_cache(record, record).write(msgspec.convert(message, list[TopologyProblem]))
 
     def _verify(self, sender: Connection) -> None:
         """Verify the intents in the child process, and send the progress and the result to the parent."""

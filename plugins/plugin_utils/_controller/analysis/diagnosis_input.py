@@ -26,7 +26,7 @@ from ..topology.model import group_by
 from .check_config import CheckConfig, checks_left_out, collection_checks, unneeded_commands
 from .facts import HostOverview
 from .firewall_diff import with_firewall_differences
-from .selection import with_unselected_suspect
+from .unselected import with_unselected_suspect
 from .vm_names import with_late_names
 
 # In the error log, each entry begins with this prefix, followed by the time and a one-line summary.
